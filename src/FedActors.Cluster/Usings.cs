@@ -1,4 +1,4 @@
-// These need no using here and in projects that refer to this one.
+// Global usings for this project and the projects that reference it.
 global using FedActors.Cluster.Associations;
 global using FedActors.Cluster.Frames;
 global using FedActors.Cluster.Members;

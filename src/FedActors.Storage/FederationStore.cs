@@ -1,12 +1,14 @@
 namespace FedActors.Storage;
 
 /// <summary>
-/// Everything that a federation remembers: the lease, the journal, the sites, the runs and the models. What is opened here is safe for
-/// many threads and closed with the store.
+/// A federation's persistent state: the lease, the journal, the sites, the runs and the models. The objects that it returns are
+/// thread-safe and are closed with the store.
 /// </summary>
 internal abstract class FederationStore : IDisposable
 {
-    /// <summary>The nodes' registrations and the aggregator's own questions, when it takes over.</summary>
+    /// <summary>
+    /// The number of connections needed at failover for the nodes' registrations and the aggregator's own queries.
+    /// </summary>
     private protected const int RehearsedAtOnce = 5;
 
     private readonly StoreMemory _memory;
@@ -15,7 +17,7 @@ internal abstract class FederationStore : IDisposable
     private protected FederationStore(string name) =>
         (Name, _memory, _retention) = (name, new StoreMemory(name), new ModelRetention(this));
 
-    /// <summary>How messages name the store; never with a password.</summary>
+    /// <summary>The store's name in messages. It never includes a password.</summary>
     public string Name { get; }
 
     public abstract ILeaseStore Lease { get; }
@@ -38,27 +40,29 @@ internal abstract class FederationStore : IDisposable
 
     public ICentreReports Reports => field ??= new SqlSiteReports(Database);
 
-    /// <summary>The committed rounds; appends are those of that holder.</summary>
+    /// <summary>Opens the journal of committed rounds. Appends are made as the given lease holder.</summary>
     public IRoundJournal OpenJournal(SeedIncarnation holder) => new SqlJournal(Database, _memory, holder);
 
-    /// <summary>What regions have handed up last; it is kept by that holder.</summary>
+    /// <summary>
+    /// Opens the last closed round that a region sent to its parent run. Writes are made as the given lease holder.
+    /// </summary>
     public IClosedRounds OpenClosedRounds(SeedIncarnation holder) => new SqlClosedRounds(Database, holder);
 
-    /// <summary>The privacy ledgers; appends are those of that holder.</summary>
+    /// <summary>Opens the privacy ledgers. Appends are made as the given lease holder.</summary>
     public IPrivacyLedgerStore OpenLedger(SeedIncarnation holder) => new SqlLedger(Database, holder);
 
     /// <summary>
-    /// The models of a run for the aggregator that leads at that epoch: once it leads no more, nothing is deleted through it. Models that
-    /// no journal names and no run starts from, left by attempts that failed, are deleted when the first run of an epoch is opened.
+    /// Opens a run's models for the leader of an epoch. Deletes have no effect once that leader has lost the lease. Opening the
+    /// first run of an epoch also deletes the unreferenced models of failed attempts.
     /// </summary>
     /// <param name="shape">Null for a computation's queries and result, whose lengths differ.</param>
-    /// <param name="keptMax">How many committed models besides the first are kept, 2 or more.</param>
+    /// <param name="keptMax">The number of committed models to keep in addition to the first; at least 2.</param>
     public IModelStore OpenModels(string runId, ModelShape? shape, SeedIncarnation holder, Epoch epoch, int keptMax = BlobModels.KeptMaxDefault) =>
         _retention.OpenModels(runId, shape, FenceBlobs(holder, epoch), epoch, keptMax);
 
     /// <summary>
-    /// Reads what a seed reads first when it takes over, and changes nothing: connections to a server are open then, and have seen these tables. Without that the
-    /// first questions take as long as the rest of a take-over.
+    /// Warms up the connections by running the read-only queries of a failover. Without this, the first queries take as long as
+    /// the rest of the failover.
     /// </summary>
     public void Rehearse(string runId) => Parallel.For(0, RehearsedAtOnce, _ =>
     {
@@ -69,18 +73,23 @@ internal abstract class FederationStore : IDisposable
         ListBlobs();
     });
 
-    /// <summary>What a strategy's server keeps from round to round, for the aggregator that leads at that epoch; opened after the models.</summary>
+    /// <summary>
+    /// Opens the server-side state of a run's strategy for the leader of an epoch. Call it after opening the models.
+    /// </summary>
     public IModelStore OpenServerVectors(string runId, ModelShape? shape, SeedIncarnation holder, Epoch epoch) =>
         _retention.OpenServerVectors(runId, shape, FenceBlobs(holder, epoch), epoch);
 
-    /// <summary>Stores the weights that a run is to start from; no other run deletes them meanwhile.</summary>
+    /// <summary>Stores a run's starting weights and protects them from deletion by other runs.</summary>
     public void KeepUpload(Sha256Digest digest, Action<Stream> write)
     {
         _retention.Pin(digest);
         Blobs.Put(digest, write);
     }
 
-    /// <summary>Keeps the whole first model of a run that trains only a part of it, for as long as the run is known.</summary>
+    /// <summary>
+    /// Stores the complete initial model of a run that trains only part of it. The model is kept as long as the run is
+    /// registered.
+    /// </summary>
     internal Sha256Digest KeepWhole(TensorFile model, SeedIncarnation holder, Epoch epoch)
     {
         Sha256Digest digest = model.Digest();
@@ -89,29 +98,29 @@ internal abstract class FederationStore : IDisposable
         return digest;
     }
 
-    /// <summary>Committed rounds of a run in order as they are stored, from the given round on.</summary>
+    /// <summary>Returns a run's raw journal entries in order, starting at the given round.</summary>
     public IReadOnlyList<JournalEntry> ReadEntries(string runId, int from = 1, int countMax = int.MaxValue) => SqlJournal.Entries(Database, runId, from, countMax);
 
-    /// <summary>The last committed round of a run as it is stored, or null before the first.</summary>
+    /// <summary>Returns a run's last raw journal entry, or null if no round is committed.</summary>
     public JournalEntry? LastEntry(string runId) => SqlJournal.LastEntry(Database, runId);
 
-    /// <summary>The runs that have committed rounds, by name.</summary>
+    /// <summary>Returns the names of the runs that have committed rounds.</summary>
     public IReadOnlyList<string> JournalRuns() => SqlJournal.Runs(Database);
 
-    public IReadOnlyList<LeaseTerm> Terms() => Database.Do("listing who led", session => session.Rows(
+    public IReadOnlyList<LeaseTerm> Terms() => Database.Do("listing the leadership terms", session => session.Rows(
         row => new LeaseTerm(new Epoch(row.GetInt64(0)), row.GetString(1), row.GetString(2), StoreClock.Read(row, 3)),
         "select epoch, holder, address, taken_at from terms order by epoch"));
 
     public abstract void Dispose();
 
-    /// <summary>Every blob in the store.</summary>
+    /// <summary>Returns the digests of all stored blobs.</summary>
     public abstract IReadOnlyList<Sha256Digest> ListBlobs();
 
-    /// <summary>Reads a blob where it is kept, past any copy, and tells whether it is there and its bytes still have its digest.</summary>
+    /// <summary>Whether a blob exists and matches its digest. It reads the stored blob, bypassing any cache.</summary>
     public abstract bool IsWhole(Sha256Digest blob);
 
     private protected abstract ISqlDatabase Database { get; }
 
-    /// <summary>The blobs as the leader of that epoch may change them: a delete has no effect once another leads.</summary>
+    /// <summary>Returns the blobs for the leader of an epoch. Deletes have no effect once another seed node leads.</summary>
     private protected abstract IBlobStore FenceBlobs(SeedIncarnation holder, Epoch epoch);
 }

@@ -1,5 +1,5 @@
 namespace FedActors.Storage;
 
-/// <summary>One seed's time as leader.</summary>
-/// <param name="Holder">Who led: <see cref="Core.Leadership.SeedIncarnation"/> as text.</param>
+/// <summary>One seed node's term as leader.</summary>
+/// <param name="Holder">The leader's <see cref="Core.Leadership.SeedIncarnation"/> as text.</param>
 internal sealed record LeaseTerm(Epoch Epoch, string Holder, string Address, DateTimeOffset TakenAt);

@@ -1,9 +1,9 @@
 namespace FedActors.Storage;
 
-/// <summary>Decides which models stay in a store while several runs add and delete theirs. Safe for many threads.</summary>
+/// <summary>Decides which models a store retains while several runs add and delete theirs. Thread-safe.</summary>
 internal sealed class ModelRetention(FederationStore store)
 {
-    // The committed one and the one that is to follow it: nobody but the next round asks for them.
+    // Only the committed strategy state and its successor are kept, because only the next round reads them.
     private const int ServerVectorsKept = 2;
 
     private readonly Lock _gate = new();
@@ -12,7 +12,7 @@ internal sealed class ModelRetention(FederationStore store)
     private Epoch _epoch;
     private Epoch? _surveyed;
 
-    /// <param name="blobs">The blobs, fenced by that epoch.</param>
+    /// <param name="blobs">The blob store, fenced by the given epoch.</param>
     public IModelStore OpenModels(string runId, ModelShape? shape, IBlobStore blobs, Epoch epoch, int keptMax)
     {
         BlobOwners owners = SurveyedOwnersIn(epoch, blobs, keptMax);
@@ -42,7 +42,7 @@ internal sealed class ModelRetention(FederationStore store)
         return new BlobModels(OwnersIn(epoch).For(BlobOwners.VectorsOf(runId), blobs), shape, kept);
     }
 
-    /// <summary>Protects a blob that is stored before the registry names it.</summary>
+    /// <summary>Protects a blob from deletion until the run registry references it.</summary>
     public void Pin(Sha256Digest digest)
     {
         lock (_gate)
@@ -52,7 +52,7 @@ internal sealed class ModelRetention(FederationStore store)
         }
     }
 
-    /// <summary>Claims what each run in the store needs; the store is only read.</summary>
+    /// <summary>Claims the blobs that each stored run needs. Does not modify the store.</summary>
     public void Survey(BlobOwners owners, int keptMax)
     {
         owners.Claim(BlobOwners.Registry, store.Runs.All().SelectMany(NamedBy));
@@ -65,7 +65,8 @@ internal sealed class ModelRetention(FederationStore store)
     }
 
     /// <summary>
-    /// The first run of an epoch surveys the store and deletes what nobody needs, before any run of that epoch has committed.
+    /// Returns the epoch's blob owners. The first call in an epoch surveys the store and deletes unreferenced blobs, before any
+    /// run commits in that epoch.
     /// </summary>
     private BlobOwners SurveyedOwnersIn(Epoch epoch, IBlobStore blobs, int keptMax)
     {
@@ -98,27 +99,29 @@ internal sealed class ModelRetention(FederationStore store)
                 (_epoch, _owners) = (epoch, new BlobOwners());
             }
 
-            // The deletes of an earlier epoch are fenced, and must not end the claims of this one.
+            // An earlier epoch gets a throwaway instance: its deletes are fenced and must not release the current epoch's
+            // claims.
             return epoch == _epoch ? _owners : new BlobOwners();
         }
     }
 
     /// <summary>
-    /// A started run has its weights only here, from when it is queued, and reads them again whenever a seed takes it up.
+    /// Returns the blobs that a registered run references. The store holds the only copy of a run's weights, which each new
+    /// leader reads again.
     /// </summary>
     private static IEnumerable<Sha256Digest> NamedBy(RegisteredRun run) =>
         new[] { run.InitialModel, run.StartingWeights, run.WholeModel }.OfType<Sha256Digest>();
 
-    /// <summary>The last committed rounds of a run, the oldest first.</summary>
+    /// <summary>Returns a run's last committed records, oldest first.</summary>
     private RoundRecord[] LastRecords(string runId, int count) => store.LastEntry(runId) is not { } last ? []
         : [.. store.ReadEntries(runId, Math.Max(1, last.Round.Value - count + 1), count).Select(entry => entry.Open(store.Name))];
 
-    /// <summary>What a run's strategy kept after the last of these rounds, the oldest first.</summary>
+    /// <summary>Returns the digests of the strategy state after the last of these rounds, oldest first.</summary>
     private static IEnumerable<Sha256Digest> ServerVectorsOf(IEnumerable<RoundRecord> last) =>
         last.TakeLast(ServerVectorsKept).Select(record => record.ServerVectors).OfType<Sha256Digest>();
 
     /// <summary>
-    /// The models of a run that have to stay: the one before its first round, the best one, then those after its last few.
+    /// Returns the models that a run must keep: the initial model, the best model, and those of its last few rounds.
     /// </summary>
     private Sha256Digest[] ModelsOf(string runId, RoundRecord[] last) => last.Length == 0 ? [] :
     [

@@ -3,14 +3,14 @@ using System.Net;
 namespace FedActors.Storage;
 
 /// <summary>
-/// Where a federation's store is: <c>sqlite:DIRECTORY</c> on this machine, or
-/// <c>postgres://user@host:port/database?schema=name</c>, whose password may stand in it or, better, in PGPASSWORD or PGPASSFILE.
+/// The location of a federation's store: <c>sqlite:DIRECTORY</c> or <c>postgres://user@host:port/database?schema=name</c>. The
+/// password can be in the address, but PGPASSWORD or PGPASSFILE is preferable.
 /// </summary>
 internal abstract record StoreAddress
 {
     private const string SqliteScheme = "sqlite:", SchemaDefault = "fedactors";
 
-    // What leaves this machine is encrypted, and the server is who it says it is, unless somebody asks for less.
+    // By default, connections to other machines are encrypted and verify the server's identity.
     private const string TlsAway = "verify-full", TlsHere = "prefer";
 
     private static readonly string[] PostgresSchemes = ["postgres://", "postgresql://"];
@@ -19,26 +19,28 @@ internal abstract record StoreAddress
     {
     }
 
-    /// <summary>A directory of this machine with a SQLite database and blob files; one seed only.</summary>
+    /// <summary>A local directory with a SQLite database and blob files, for a single seed node.</summary>
     public sealed record Sqlite(string Directory) : StoreAddress
     {
         internal const string DatabaseFile = "federation.db";
 
-        /// <summary>The file without which the directory holds no store.</summary>
+        /// <summary>The database file, which every store directory must contain.</summary>
         public string DatabasePath => Path.Combine(Directory, DatabaseFile);
 
         public override string ToString() => $"{SqliteScheme}{Directory}";
     }
 
-    /// <summary>A schema of a PostgreSQL database, shared by any number of seeds.</summary>
+    /// <summary>A PostgreSQL schema, shared by any number of seed nodes.</summary>
     /// <param name="Host">Host name, address, or the directory of a Unix socket.</param>
-    /// <param name="Password">The password; null takes it from PGPASSWORD or PGPASSFILE.</param>
-    /// <param name="Schema">The schema with the tables, made where it is missing: one federation each.</param>
-    /// <param name="TlsMode">disable, allow, prefer, require, verify-ca or verify-full, which other machines' databases have by default.</param>
+    /// <param name="Password">The password; null to use PGPASSWORD or PGPASSFILE.</param>
+    /// <param name="Schema">The schema that holds one federation's tables. It is created if missing.</param>
+    /// <param name="TlsMode">
+    /// One of disable, allow, prefer, require, verify-ca or verify-full. Remote databases default to verify-full.
+    /// </param>
     public sealed record Postgres(string Host, int Port, string Database, string User, string? Password, string Schema, string TlsMode)
         : StoreAddress
     {
-        /// <summary>Never with the password.</summary>
+        /// <summary>Formats the address without the password.</summary>
         public override string ToString()
         {
             string host = Host.StartsWith('/') ? Uri.EscapeDataString(Host) : Host.Contains(':') ? $"[{Host}]" : Host;
@@ -46,9 +48,9 @@ internal abstract record StoreAddress
         }
     }
 
-    /// <summary>Reads an address.</summary>
-    /// <param name="source">Where it stands, for messages: a file and setting, or an option.</param>
-    /// <exception cref="MalformedInputException">The text is no address of a known kind.</exception>
+    /// <summary>Parses an address.</summary>
+    /// <param name="source">The origin of the text for error messages: a file and setting, or a command-line option.</param>
+    /// <exception cref="MalformedInputException">The text is not a valid store address.</exception>
     public static StoreAddress Parse(string text, string source = "store")
     {
         if (text.StartsWith(SqliteScheme, StringComparison.Ordinal))
@@ -62,8 +64,8 @@ internal abstract record StoreAddress
         return PostgresSchemes.Any(scheme => text.StartsWith(scheme, StringComparison.Ordinal))
             ? ParsePostgres(text, source)
             : throw new MalformedInputException(
-                source, $"\"{WithoutPassword(text)}\" is no store's address. Write sqlite:DIRECTORY for a store on this machine, or "
-                    + "postgres://user@host:port/database?schema=name for one that several seeds share.");
+                source, $"\"{WithoutPassword(text)}\" is not a store address. Write sqlite:DIRECTORY for a store on this "
+                    + "machine, or postgres://user@host:port/database?schema=name for one that several seed nodes share.");
     }
 
     private static Postgres ParsePostgres(string text, string source)
@@ -71,7 +73,7 @@ internal abstract record StoreAddress
         const string Form = "Write postgres://user@host:port/database?schema=name.";
         string shown = WithoutPassword(text);
 
-        // The host of a Unix socket is a directory; an address with %2F in the host is one that the Uri class does not take.
+        // The host of a Unix socket is a directory. The Uri class rejects %2F in a host, so substitute a placeholder.
         string host = "";
         int at = text.IndexOf('@'), authority = text.IndexOf("://", StringComparison.Ordinal) + 3;
         int hostStart = at < 0 ? authority : at + 1, hostEnd = text.IndexOfAny([':', '/', '?'], hostStart);
@@ -114,9 +116,10 @@ internal abstract record StoreAddress
                 ["schema", var name] when IsSchemaName(name) => (name, tls),
                 ["sslmode", "disable" or "allow" or "prefer" or "require" or "verify-ca" or "verify-full"] => (schema, pair[1]),
                 ["schema", var name] => throw new MalformedInputException(
-                    source, $"\"{name}\" is no name for a schema: 1 to 63 characters of a-z, 0-9 and _, no digit first."),
+                    source, $"\"{name}\" is not a valid schema name. Use 1 to 63 characters of a-z, 0-9 and _, not starting "
+                        + "with a digit or pg_."),
                 _ => throw new MalformedInputException(
-                    source, $"\"{shown}\" has the setting \"{pair[0]}\"; known are schema=NAME and "
+                    source, $"\"{shown}\" has the setting \"{pair[0]}\"; the supported settings are schema=NAME and "
                         + "sslmode=disable|allow|prefer|require|verify-ca|verify-full."),
             };
         }

@@ -5,27 +5,31 @@ internal sealed record StoreOptions
     private readonly int _cachedBlobsMax = 16;
 
     /// <summary>
-    /// The federation it must belong to: a new store is given the name, one of another federation is refused. Null takes any.
+    /// The federation that the store must belong to. A new store records this name, and another federation's store is refused.
+    /// Null accepts any store.
     /// </summary>
     public string? Federation { get; init; }
 
-    /// <summary>Opens it for reading only, beside a process that writes: for checks.</summary>
+    /// <summary>Opens the store read-only, which allows audits while another process writes.</summary>
     public bool ReadOnly { get; init; }
 
-    /// <summary>Where a PostgreSQL store keeps copies of blobs, for one process; a directory under the system's temporary one by default.</summary>
+    /// <summary>
+    /// The directory in which this process caches the blobs of a PostgreSQL store. The default is a temporary directory.
+    /// </summary>
     public string? CacheDirectory { get; init; }
 
-    /// <summary>How many blobs that lie in a database have a copy as a file, 2 or more; the ones used last.</summary>
+    /// <summary>The number of most recently used database blobs to cache as files; at least 2.</summary>
     public int CachedBlobsMax
     {
         get => _cachedBlobsMax;
         init => _cachedBlobsMax = value >= 2 ? value : throw new ArgumentOutOfRangeException(
-            nameof(value), value, string.Create(CultureInfo.InvariantCulture, $"A cache of {value} blobs is too small; the least is 2."));
+            nameof(value), value, string.Create(CultureInfo.InvariantCulture, $"A cache of {value} blobs is too small; the "
+                + $"minimum is 2."));
     }
 
-    /// <summary>The clock by which an embedded store's lease runs; PostgreSQL uses its own.</summary>
+    /// <summary>The clock for an embedded store's lease. PostgreSQL uses its own clock.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>Told in a sentence what went wrong where a method can only answer that the outcome is unknown; must be quick.</summary>
+    /// <summary>Called with the error message when a method can only report an unknown outcome. It must not block.</summary>
     public Action<string>? Trouble { get; init; }
 }

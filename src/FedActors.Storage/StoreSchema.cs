@@ -1,6 +1,8 @@
 namespace FedActors.Storage;
 
-/// <summary>The tables of a store. Both databases have the same but for their types, the lease's time and the blobs.</summary>
+/// <summary>
+/// The tables of a store. The two databases differ only in column types, the lease's expiry and the blob tables.
+/// </summary>
 internal static class StoreSchema
 {
     public const int Version = 1;

@@ -1,21 +1,23 @@
 namespace FedActors.Storage;
 
-/// <summary>What a store says of itself, checked against what this program can use.</summary>
+/// <summary>Validates a store's metadata against this program.</summary>
 internal static class StoreSettings
 {
-    /// <summary>Refuses tables that a newer program made, or whose version nobody knows.</summary>
+    /// <summary>Rejects a schema version that is unknown or newer than this program supports.</summary>
     public static void RequireVersion(string store, string? found, int known)
     {
         if (!int.TryParse(found, NumberStyles.None, CultureInfo.InvariantCulture, out int version))
         {
             throw new MalformedInputException(
-                store, "the store does not say which version its tables have: it is damaged or not a store of this program. Restore a backup or name another.");
+                store, "the store has no valid schema version: it is damaged or is not a FedActors store. Restore a backup or "
+                    + "specify another store.");
         }
 
         if (version > known)
         {
             throw new MalformedInputException(
-                store, $"the store's tables have version {version}; this program knows up to {known}. Start a newer program; nothing was changed.");
+                store, $"the store's tables have version {version}; this program supports versions up to {known}. Use a newer "
+                    + "release; nothing was changed.");
         }
     }
 
@@ -25,7 +27,8 @@ internal static class StoreSettings
         if (found is not null && wanted is not null && found != wanted)
         {
             throw new MalformedInputException(
-                store, $"the store belongs to the federation \"{found}\", not to \"{wanted}\". Each federation has a store (in PostgreSQL: a schema) of its own.");
+                store, $"the store belongs to the federation \"{found}\", not to \"{wanted}\". Each federation needs its own "
+                    + "store (in PostgreSQL, its own schema).");
         }
     }
 }

@@ -29,15 +29,15 @@ public sealed class FrameGuardTests
     }
 
     [Theory]
-    [InlineData(1, "", "does not travel between members")]
-    [InlineData(2, "Google.Protobuf.WellKnownTypes.Any, Google.Protobuf", "does not travel between members")]
-    [InlineData(3, "", "does not travel between members")]
-    [InlineData(-5, "", "does not travel between members")]
-    [InlineData(16, "STF", "'STF', which does not travel")]
-    [InlineData(16, "PP", "'PP', which only seeds send")]
-    [InlineData(22, "Akka.Dispatch.SysMsg.Terminate, Akka", "does not travel between members")]
-    [InlineData(5, "Akka.Cluster.ClusterUserAction+Down, Akka.Cluster", "does not travel between members")]
-    [InlineData(5, "Akka.Cluster.InternalClusterAction+Welcome, Akka.Cluster", "which only seeds send")]
+    [InlineData(1, "", "is not allowed between cluster members")]
+    [InlineData(2, "Google.Protobuf.WellKnownTypes.Any, Google.Protobuf", "is not allowed between cluster members")]
+    [InlineData(3, "", "is not allowed between cluster members")]
+    [InlineData(-5, "", "is not allowed between cluster members")]
+    [InlineData(16, "STF", "'STF', which is not allowed")]
+    [InlineData(16, "PP", "'PP', which only seed nodes may send")]
+    [InlineData(22, "Akka.Dispatch.SysMsg.Terminate, Akka", "is not allowed between cluster members")]
+    [InlineData(5, "Akka.Cluster.ClusterUserAction+Down, Akka.Cluster", "is not allowed between cluster members")]
+    [InlineData(5, "Akka.Cluster.InternalClusterAction+Welcome, Akka.Cluster", "which only seed nodes may send")]
     public void What_names_types_or_stops_others_is_refused_also_within_a_selection(int serializer, string manifest, string reason)
     {
         Assert.Contains(reason, Objection(AkkaMessages.ToActor(Actor, [], serializer, manifest)), StringComparison.Ordinal);
@@ -48,16 +48,16 @@ public sealed class FrameGuardTests
     [Fact]
     public void Who_claims_another_address_role_or_receiver_is_refused_with_the_reason()
     {
-        Assert.Contains("calls itself 'site.b' in Akka's handshake", Objection(AkkaMessages.Handshake("site.b")), StringComparison.Ordinal);
-        Assert.Contains("wants to join as another member", Objection(AkkaMessages.ToActor(Daemon, JoinOf("site.b", "centre"), 5, Join)), StringComparison.Ordinal);
-        Assert.Contains("wants to join with the role 'seed'", Objection(AkkaMessages.ToActor(Daemon, JoinOf("site.a", "centre", "seed"), 5, Join)), StringComparison.Ordinal);
+        Assert.Contains("claimed to be 'site.b' in Akka's handshake", Objection(AkkaMessages.Handshake("site.b")), StringComparison.Ordinal);
+        Assert.Contains("tried to join as another member", Objection(AkkaMessages.ToActor(Daemon, JoinOf("site.b", "centre"), 5, Join)), StringComparison.Ordinal);
+        Assert.Contains("tried to join with the role 'seed'", Objection(AkkaMessages.ToActor(Daemon, JoinOf("site.a", "centre", "seed"), 5, Join)), StringComparison.Ordinal);
         Assert.Contains("in the name of another member", Objection(AkkaMessages.ToActor(Daemon, From("site.b"), 5, Gossip)), StringComparison.Ordinal);
         Assert.Contains("in the name of another member", Objection(AkkaMessages.ToActor(Daemon, AddressOf("site.b"), 5, Leave)), StringComparison.Ordinal);
         Assert.Contains("another member's actor", Objection(AkkaMessages.ToActor(Actor, [], sender: "akka.fed://fedactors@seed.one:1/user/y")), StringComparison.Ordinal);
-        Assert.Contains("to an actor that is elsewhere", Objection(AkkaMessages.ToActor("akka.fed://fedactors@site.b:1/user/x", [])), StringComparison.Ordinal);
+        Assert.Contains("to an actor on another member", Objection(AkkaMessages.ToActor("akka.fed://fedactors@site.b:1/user/x", [])), StringComparison.Ordinal);
         Assert.Contains("only actors under /user can be reached", Objection(AkkaMessages.ToActor("akka.fed://fedactors@seed.one:1/system/log", [])), StringComparison.Ordinal);
-        Assert.Contains("speak only for itself", FrameGuard.Objection(Centre, Frame(AkkaMessages.Handshake("site.b")) with { Sender = Other }), StringComparison.Ordinal);
-        Assert.Contains("data centres talk with seeds only", FrameGuard.Objection(Centre, Frame(AkkaMessages.Handshake("site.a")) with { Receiver = Other }), StringComparison.Ordinal);
+        Assert.Contains("send only under its own name", FrameGuard.Objection(Centre, Frame(AkkaMessages.Handshake("site.b")) with { Sender = Other }), StringComparison.Ordinal);
+        Assert.Contains("sites' nodes communicate only with seed nodes", FrameGuard.Objection(Centre, Frame(AkkaMessages.Handshake("site.a")) with { Receiver = Other }), StringComparison.Ordinal);
     }
 
     [Fact]

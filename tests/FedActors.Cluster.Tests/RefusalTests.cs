@@ -37,8 +37,8 @@ public sealed class RefusalTests
         Assert.IsType<Terminated>(await watcher.ReceiveAsync(Patience));
         foreach (TestMember side in (TestMember[])[seed, centre])
         {
-            Assert.Contains("node a sends a message of Akka's serializer 16, 'PP', which only seeds send.", side.Refusals);
-            Assert.Contains(side.Refusals, refusal => refusal.Contains("'Akka.Dispatch.SysMsg.Terminate, Akka', which does not travel between members", StringComparison.Ordinal));
+            Assert.Contains("node a sent a message of Akka's serializer 16, 'PP', which only seed nodes may send.", side.Refusals);
+            Assert.Contains(side.Refusals, refusal => refusal.Contains("'Akka.Dispatch.SysMsg.Terminate, Akka', which is not allowed between cluster members", StringComparison.Ordinal));
             Assert.DoesNotContain(side.Refusals, refusal => refusal.Contains("ended", StringComparison.Ordinal));
         }
     }
@@ -59,7 +59,7 @@ public sealed class RefusalTests
 
         Assert.Equal("the next one", await remote.Ask<string>("the next one", Patience, Cancellation));
         await centre.SaysAsync("max allowed size 128000 bytes, actual size of encoded System.String was 128");
-        await centre.SaysAsync($"A message of the type {typeof(Unknown)} does not travel between members.");
+        await centre.SaysAsync($"A message of the type {typeof(Unknown)} cannot be sent between cluster members.");
         Assert.DoesNotContain(centre.Said, said => said.Contains("ended", StringComparison.Ordinal));
     }
 
@@ -82,11 +82,11 @@ public sealed class RefusalTests
 
         foreach (string reason in (string[])
             [
-                "node hospital-b sends a frame of 1000000 bytes to the cluster; allowed are",
-                "a frame of node hospital-b is of kind 0",
-                "node hospital-b calls itself 'site.hospital-a' in Akka's handshake; its certificate says site.hospital-b",
-                "node hospital-b sends a frame as node hospital-a; its certificate lets it speak only for itself",
-                "node hospital-b sends something that is no message of Akka.Remote",
+                "node hospital-b sent a frame of 1000000 bytes to the cluster; the limit is",
+                "a frame from node hospital-b has kind 0",
+                "node hospital-b claimed to be 'site.hospital-a' in Akka's handshake; its certificate names site.hospital-b",
+                "node hospital-b sent a frame as node hospital-a; its certificate allows it to send only under its own name",
+                "node hospital-b sent a payload that is not an Akka.Remote message",
             ])
         {
             await RealMember.Until(() => seed.Said.Any(said => said.Contains(reason, StringComparison.Ordinal)), reason);
@@ -119,7 +119,7 @@ public sealed class RefusalTests
         }
 
         Assert.Equal("quick", await remote.Ask<string>("quick", Patience, Cancellation));
-        const string reason = "node b sends more to the cluster than the 8 MB or 8000 messages a second that a seed takes from one member: it is slowed down.";
+        const string reason = "node b exceeds the limit of 8 MB or 8000 messages per second that a seed node accepts from one cluster member: it is slowed down.";
         Assert.Contains(reason, seed.Refusals);
         Assert.Contains(Waiting(toFlooder), told => told.Kind == FrameKind.Refused && told.Reason == reason);
         Assert.Empty(honest.Refusals);
@@ -164,7 +164,7 @@ public sealed class RefusalTests
             daemon.Tell(gossip);
         }
 
-        const string reason = "node a opens associations, or writes to Akka.Cluster, more often than the 50 times a second that a seed takes from one data centre.";
+        const string reason = "node a exceeds the limit of 50 association requests and Akka.Cluster messages per second that a seed node accepts from one node.";
         await RealMember.Until(() => seed.Refusals.Contains(reason) && flooder.Refusals.Contains(reason), reason);
         late.Join(seed);
         await Task.WhenAll(seed.SeesAsync(3), late.SeesAsync(3));

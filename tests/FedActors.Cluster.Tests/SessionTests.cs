@@ -46,7 +46,7 @@ public sealed class SessionTests
 
         Assert.Equal(Enumerable.Range(0, 1000), await counted.Task.WaitAsync(Patience, Cancellation));
         await second.SeesAsync("up", "up", "up");
-        Assert.DoesNotContain(centre.Said, said => said.Contains("it joins again", StringComparison.Ordinal));
+        Assert.DoesNotContain(centre.Said, said => said.Contains("rejoining", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class SessionTests
 
         await RealMember.Until(() => seed.Member.ProcessOf(centre.Name) is { } now && now != 0 && now != before, "a new actor system of the data centre");
         await Task.WhenAll(seed.SeesAsync("up", "up"), centre.SeesAsync("up", "up"));
-        Assert.Single(centre.Said, said => said.Contains("it joins again", StringComparison.Ordinal));
+        Assert.Single(centre.Said, said => said.Contains("rejoining", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -114,7 +114,7 @@ public sealed class StarTests
         honest.Join(seed);
         await seed.SeesAsync(2);
 
-        const string reason = "node beta wants to join with the role 'seed'; its certificate gives it the role 'centre' and no other.";
+        const string reason = "node beta tried to join with the role 'seed'; its certificate allows only the role 'centre'.";
         await RealMember.Until(() => seed.Refusals.Contains(reason) && liar.Refusals.Contains(reason), $"both sides to hear: {reason}");
         Assert.DoesNotContain(seed.Cluster.State.Members, member => member.Address == liar.Name.Address);
     }

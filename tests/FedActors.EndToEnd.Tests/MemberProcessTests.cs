@@ -30,7 +30,7 @@ public sealed class MemberProcessTests
         seed.UntilRound(seed.LastRound() + 2);
         node.Signal("CONT");
         await UntilAsync("up");
-        Assert.DoesNotContain(node.Said("cluster"), line => line.Text("text")!.Contains("joins again", StringComparison.Ordinal));
+        Assert.DoesNotContain(node.Said("cluster"), line => line.Text("text")!.Contains("rejoining", StringComparison.Ordinal));
 
         node.Kill();
         await UntilAsync("away");

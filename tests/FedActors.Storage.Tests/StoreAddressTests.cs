@@ -33,17 +33,17 @@ public sealed class StoreAddressTests
         Assert.Equal(tls, Assert.IsType<StoreAddress.Postgres>(StoreAddress.Parse($"postgres://fed@{host}/trials{settings}")).TlsMode);
 
     [Theory]
-    [InlineData("", "is no store's address. Write sqlite:DIRECTORY")]
-    [InlineData("data", "\"data\" is no store's address.")]
+    [InlineData("", "is not a store address. Write sqlite:DIRECTORY")]
+    [InlineData("data", "\"data\" is not a store address.")]
     [InlineData("sqlite:", "names no directory")]
-    [InlineData("mysql://a@b/c", "is no store's address.")]
+    [InlineData("mysql://a@b/c", "is not a store address.")]
     [InlineData("postgres://db/trials", "must name a user and one database")]
     [InlineData("postgres://fed@db", "must name a user and one database")]
     [InlineData("postgres://fed@db/a/b", "must name a user and one database")]
     [InlineData("postgres://fed@db:99999/a", "cannot be read")]
-    [InlineData("postgres://fed@db/a?schema=Robert\"); drop", "is no name for a schema")]
-    [InlineData("postgres://fed@db/a?schema=pg_temp", "is no name for a schema")]
-    [InlineData("postgres://fed@db/a?shema=x", "has the setting \"shema\"; known are schema=NAME and sslmode=")]
+    [InlineData("postgres://fed@db/a?schema=Robert\"); drop", "is not a valid schema name")]
+    [InlineData("postgres://fed@db/a?schema=pg_temp", "is not a valid schema name")]
+    [InlineData("postgres://fed@db/a?shema=x", "has the setting \"shema\"; the supported settings are schema=NAME and sslmode=")]
     [InlineData("postgres://fed@db/a?sslmode=off", "has the setting \"sslmode\"")]
     public void Other_text_is_refused_with_the_form_that_is_wanted(string text, string words)
     {

@@ -5,12 +5,13 @@ using TokenBucket = FedActors.Network.Server.TokenBucket;
 namespace FedActors.Cluster.Associations;
 
 /// <summary>
-/// One association of Akka.Remote. It belongs to no connection: what was not confirmed is sent again over whichever comes next, so that nothing is lost and
-/// nothing comes twice while both processes live.
+/// One Akka.Remote association, independent of any connection. Unacknowledged messages are retransmitted over the next
+/// connection, so delivery is exactly-once as long as both processes are alive.
 /// </summary>
 internal sealed class Association(ulong id, MemberName peer, AssociationTable port)
 {
-    // What the other side may have repeated: each time it is all that is not confirmed, for one short frame.
+    // Rate-limits the retransmissions that the peer can request, because one short frame triggers a resend of all
+    // unacknowledged data.
     private const int RepeatedBytesPerSecond = 8_000_000, RepeatedBytesBurst = 4 * RepeatedBytesPerSecond;
 
     private readonly Lock _lock = new();
@@ -27,7 +28,7 @@ internal sealed class Association(ulong id, MemberName peer, AssociationTable po
 
     public MemberName Peer => peer;
 
-    /// <summary>Names who takes what comes; what has come already is given at once.</summary>
+    /// <summary>Sets the listener for incoming messages and immediately delivers those that arrived earlier.</summary>
     public void Attend(IHandleEventListener listener)
     {
         lock (_lock)
@@ -45,7 +46,10 @@ internal sealed class Association(ulong id, MemberName peer, AssociationTable po
         }
     }
 
-    /// <summary>Sends a message, or drops it where the other side is away; false where there is no room for it now, or the association is over.</summary>
+    /// <summary>
+    /// Sends a message, or drops it if the peer is unreachable. Returns false if the send window is full or the association has
+    /// ended.
+    /// </summary>
     public bool Write(ByteString payload)
     {
         bool isUrgent = AkkaMessage.IsUrgent(payload.Span);
@@ -64,7 +68,7 @@ internal sealed class Association(ulong id, MemberName peer, AssociationTable po
 
             if (lane.Keep(payload.Memory) is not { } number)
             {
-                // Akka keeps what has to wait, without a bound: for a member that is away, the user's messages are lost instead.
+                // Akka buffers rejected writes without a limit, so user messages for an unreachable member are dropped instead.
                 return !isUrgent && port.Time.GetElapsedTime(_lastWord) > port.Options.WaitMax;
             }
 
@@ -103,7 +107,7 @@ internal sealed class Association(ulong id, MemberName peer, AssociationTable po
         port.Wake();
     }
 
-    /// <summary>The way to the other side is another one now: whatever was under way may be lost.</summary>
+    /// <summary>Retransmits all unacknowledged messages, which may have been lost when the route to the peer changed.</summary>
     public void Replay()
     {
         lock (_lock)
@@ -113,7 +117,7 @@ internal sealed class Association(ulong id, MemberName peer, AssociationTable po
         }
     }
 
-    /// <summary>Does what is due; returns whether there will be more.</summary>
+    /// <summary>Sends due acknowledgements and retransmissions. Returns true if another tick is needed.</summary>
     public bool Tick(out bool isLost)
     {
         lock (_lock)
@@ -138,8 +142,10 @@ internal sealed class Association(ulong id, MemberName peer, AssociationTable po
         }
     }
 
-    /// <summary>Tells Akka that the association is over; returns false where it was already.</summary>
-    /// <param name="isSystemOver">Whether an actor system has ended with it: Akka takes that as usual, and anything else for a failure to warn of.</param>
+    /// <summary>Notifies Akka that the association has ended. Returns false if it had already ended.</summary>
+    /// <param name="isSystemOver">
+    /// Whether an actor system has shut down. Akka treats that as normal and logs a warning for any other cause.
+    /// </param>
     public bool End(bool isSystemOver)
     {
         lock (_lock)

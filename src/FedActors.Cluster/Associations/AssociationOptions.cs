@@ -1,23 +1,28 @@
 namespace FedActors.Cluster.Associations;
 
-/// <summary>Bounds of a member's associations.</summary>
+/// <summary>Limits and timeouts for a member's associations.</summary>
 internal sealed record AssociationOptions
 {
-    /// <summary>The most bytes of Akka's own messages, and as many of the user's, that one association keeps until the other side has them.</summary>
+    /// <summary>
+    /// The maximum number of unacknowledged bytes per association. It applies separately to Akka's own messages and to user
+    /// messages.
+    /// </summary>
     public int WindowBytes { get; init; } = 1 << 20;
 
-    /// <summary>How long an association outlives the way to its other side.</summary>
+    /// <summary>How long an association survives without a route to its peer.</summary>
     public TimeSpan Hold { get; init; } = TimeSpan.FromSeconds(90);
 
-    /// <summary>How long a user's message waits for room while nothing is confirmed; after that it is dropped.</summary>
+    /// <summary>How long a user message waits for space in the window without any acknowledgement before it is dropped.</summary>
     public TimeSpan WaitMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long the word that something has come waits for a message to travel with.</summary>
+    /// <summary>How long an acknowledgement is delayed so that it can be piggybacked on a message.</summary>
     public TimeSpan WordDelay { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>After how long without word everything that is not confirmed is sent again.</summary>
+    /// <summary>The retransmission timeout for unacknowledged messages.</summary>
     public TimeSpan RepeatAfter { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How many associations one other member may have with this one at a time; Akka needs one, and a second while it changes.</summary>
+    /// <summary>
+    /// The maximum number of concurrent associations with one peer. Akka needs one, and a second while it replaces the first.
+    /// </summary>
     public int AssociationsPerMemberMax { get; init; } = 8;
 }

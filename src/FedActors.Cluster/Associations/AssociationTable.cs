@@ -1,12 +1,12 @@
 namespace FedActors.Cluster.Associations;
 
 /// <summary>
-/// Where a member's actor system meets the cluster's channel: all its associations, whichever connection carries them. It outlives connections and actor
-/// systems. Safe for many threads.
+/// All associations of a member, which connect its actor system to the cluster channel. The table outlives connections and
+/// actor systems. Thread-safe.
 /// </summary>
 internal sealed class AssociationTable : IDisposable
 {
-    // Frames of an association that ended a moment ago may still be on their way; the first one must not open it anew.
+    // The number of ended associations to remember, so that a delayed first frame does not reopen one.
     private const int EndedMax = 1024;
 
     private readonly ConcurrentDictionary<ulong, Association> _associations = new();
@@ -24,20 +24,20 @@ internal sealed class AssociationTable : IDisposable
 
     public MemberName Self { get; }
 
-    /// <summary>Told in a sentence why an association has ended that this side did not end.</summary>
+    /// <summary>Called with the reason when an association ends without this side having closed it.</summary>
     public Action<MemberName, string>? Ended { get; set; }
 
-    /// <summary>Told which member has refused something that this one sent, and in a sentence what and why.</summary>
+    /// <summary>Called with the member that refused a message from this one, and the reason.</summary>
     public Action<MemberName, string>? Refused { get; set; }
 
-    /// <summary>Whether this member's actor system is about to end.</summary>
+    /// <summary>Whether this member's actor system is shutting down.</summary>
     internal bool IsEnding { get; set; }
 
     internal AssociationOptions Options { get; }
 
     internal TimeProvider Time { get; }
 
-    /// <summary>Who takes associations that others open; null while no actor system listens.</summary>
+    /// <summary>Handles associations that peers open; null while no actor system is listening.</summary>
     internal Action<Association>? Opened { get; set; }
 
     internal bool IsConnected => Volatile.Read(ref _routes).Length > 0;
@@ -46,11 +46,11 @@ internal sealed class AssociationTable : IDisposable
 
     public void Dispose()
     {
-        CloseAll("the process ends");
+        CloseAll("the process is exiting");
         _timer.Dispose();
     }
 
-    /// <summary>Opens an association to another member; nothing is sent before the first message.</summary>
+    /// <summary>Opens an association to another member. Nothing is sent until the first message.</summary>
     internal Association Open(MemberName peer)
     {
         var association = new Association(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), peer, this);
@@ -58,7 +58,7 @@ internal sealed class AssociationTable : IDisposable
         return association;
     }
 
-    /// <summary>This side ends an association.</summary>
+    /// <summary>Closes an association from this side.</summary>
     internal void Close(Association association, string reason)
     {
         if (Forget(association, IsEnding))
@@ -67,7 +67,7 @@ internal sealed class AssociationTable : IDisposable
         }
     }
 
-    /// <summary>This side ends all associations: its actor system is gone.</summary>
+    /// <summary>Closes all associations because this member's actor system has terminated.</summary>
     internal void CloseAll(string reason)
     {
         foreach (Association association in _associations.Values)
@@ -76,7 +76,7 @@ internal sealed class AssociationTable : IDisposable
         }
     }
 
-    /// <summary>Frames go that way from now on, and what may have been lost on the way before is sent again.</summary>
+    /// <summary>Makes the route the current one and retransmits messages that may have been lost on the previous route.</summary>
     internal void Connect(IFrameRoute route)
     {
         lock (_opening)
@@ -87,7 +87,7 @@ internal sealed class AssociationTable : IDisposable
         Replay(null);
     }
 
-    /// <summary>That way is over. Where frames went that way, they go the newest one that is left, or wait for the next.</summary>
+    /// <summary>Removes a route. If it was the current one, frames use the newest remaining route or wait for the next.</summary>
     internal void Disconnect(IFrameRoute route)
     {
         bool hasCarried;
@@ -103,8 +103,8 @@ internal sealed class AssociationTable : IDisposable
         }
     }
 
-    /// <summary>Sends everything again that is not confirmed.</summary>
-    /// <param name="peer">The member that is to be reached another way now; null for all.</param>
+    /// <summary>Retransmits all unacknowledged messages.</summary>
+    /// <param name="peer">The member whose route has changed; null for all members.</param>
     internal void Replay(MemberName? peer)
     {
         foreach (Association association in _associations.Values)
@@ -124,7 +124,7 @@ internal sealed class AssociationTable : IDisposable
         }
     }
 
-    /// <summary>A frame for this member has come, whose sender is who it says.</summary>
+    /// <summary>Handles a frame addressed to this member. The caller has authenticated its sender.</summary>
     internal void Receive(in Frame frame)
     {
         if (frame.Kind == FrameKind.Refused)
@@ -147,11 +147,15 @@ internal sealed class AssociationTable : IDisposable
         }
         else if (frame.Kind is not FrameKind.Closed)
         {
-            Refuse(frame.Association, frame.Sender, $"{Self} does not know the association; its process or its actor system has begun anew", IsOfAnother(frame.Association));
+            Refuse(frame.Association, frame.Sender, $"{Self} does not know the association; its process or its actor system has "
+                + "restarted", IsOfAnother(frame.Association));
         }
     }
 
-    /// <summary>A frame for this member has come that it does not take, and the sender hears why. It costs that message, or the association where it is none.</summary>
+    /// <summary>
+    /// Rejects an incoming frame and reports the reason to its sender. An actor message is dropped; any other frame ends the
+    /// association.
+    /// </summary>
     internal void Refuse(in Frame frame, string reason)
     {
         if (RefusedMessage.Of(frame) is { } left)
@@ -168,7 +172,7 @@ internal sealed class AssociationTable : IDisposable
         }
     }
 
-    /// <summary>Something will be due.</summary>
+    /// <summary>Schedules a tick unless one is already pending.</summary>
     internal void Wake()
     {
         if (Interlocked.Exchange(ref _isAwake, 1) == 0)
@@ -190,7 +194,8 @@ internal sealed class AssociationTable : IDisposable
 
             if (_associations.Values.Count(other => other.Peer == sender) >= Options.AssociationsPerMemberMax)
             {
-                Refuse(frame.Association, sender, $"{sender} has {Options.AssociationsPerMemberMax} associations to {Self} already");
+                Refuse(frame.Association, sender, $"{sender} already has {Options.AssociationsPerMemberMax} associations with "
+                    + $"{Self}");
                 return;
             }
 
@@ -210,7 +215,7 @@ internal sealed class AssociationTable : IDisposable
             hasMore |= association.Tick(out bool isLost);
             if (isLost)
             {
-                Lose(association, $"it has not answered for {Options.Hold.TotalSeconds:0} s");
+                Lose(association, $"it has not responded for {Options.Hold.TotalSeconds:0} s");
             }
         }
 
@@ -243,7 +248,7 @@ internal sealed class AssociationTable : IDisposable
         return association.End(isSystemOver);
     }
 
-    /// <summary>Whether an association that is not there was that of an actor system before this one.</summary>
+    /// <summary>Whether an unknown association belonged to a previous actor system.</summary>
     private bool IsOfAnother(ulong association)
     {
         lock (_opening)
@@ -256,9 +261,11 @@ internal sealed class AssociationTable : IDisposable
         Send(new Frame { Kind = FrameKind.Closed, Number = isSystemOver ? 1 : 0, Association = association, Sender = Self, Receiver = peer, Payload = Encoding.UTF8.GetBytes(reason) });
 }
 
-/// <summary>The way that a member's frames take: a seed's relay, or a centre's connection to a seed.</summary>
+/// <summary>A route for a member's frames: a seed node's relay, or a node's connection to a seed node.</summary>
 internal interface IFrameRoute
 {
-    /// <summary>Sends a frame on, or drops it where that cannot be now; its association sends it again. Must return soon and call nothing back.</summary>
+    /// <summary>
+    /// Sends a frame, or drops it if that is not possible now; its association retransmits it. Must not block or call back.
+    /// </summary>
     void Send(in Frame frame);
 }

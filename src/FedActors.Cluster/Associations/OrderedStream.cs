@@ -1,10 +1,10 @@
 namespace FedActors.Cluster.Associations;
 
 /// <summary>
-/// One of the two ordered streams of an association: what was sent is kept until the other side has it, and what comes is taken once and in order. Its owner
-/// holds a lock.
+/// One of an association's two ordered streams. Sent payloads are buffered until acknowledged, and received payloads are
+/// accepted once and in order. The owner must hold a lock.
 /// </summary>
-/// <param name="bytesMax">The most bytes that are kept; beyond it whoever writes has to wait.</param>
+/// <param name="bytesMax">The maximum number of buffered bytes. Beyond it, writers must wait.</param>
 internal sealed class OrderedStream(int bytesMax)
 {
     private readonly Queue<(long Number, ReadOnlyMemory<byte> Payload)> _kept = new();
@@ -12,20 +12,23 @@ internal sealed class OrderedStream(int bytesMax)
     private int _bytes;
     private long _missed;
 
-    /// <summary>The last number that came without a gap.</summary>
+    /// <summary>The highest sequence number received without a gap.</summary>
     public long Taken { get; private set; }
 
-    /// <summary>Whether the other side has not been told yet of all that came.</summary>
+    /// <summary>Whether an acknowledgement is owed to the peer.</summary>
     public bool OwesWord { get; private set; }
 
-    /// <summary>What the other side has not confirmed, in order.</summary>
+    /// <summary>The unacknowledged payloads, in order.</summary>
     public IEnumerable<(long Number, ReadOnlyMemory<byte> Payload)> Kept => _kept;
 
     public int KeptBytes => _bytes;
 
     public bool HasKept => _kept.Count > 0;
 
-    /// <summary>Keeps a payload that is about to be sent, and gives its number; null where there is no room. One that is longer than the bound goes alone.</summary>
+    /// <summary>
+    /// Buffers a payload for sending and returns its sequence number, or null if the buffer is full. An oversized payload is
+    /// accepted if the buffer is empty.
+    /// </summary>
     public long? Keep(ReadOnlyMemory<byte> payload)
     {
         if (_kept.Count > 0 && _bytes + payload.Length > bytesMax)
@@ -38,7 +41,7 @@ internal sealed class OrderedStream(int bytesMax)
         return _sent;
     }
 
-    /// <summary>The other side has all up to that number; returns whether that is news.</summary>
+    /// <summary>Processes a cumulative acknowledgement. Returns true if it acknowledged any new payload.</summary>
     public bool Confirm(long number)
     {
         bool isNews = false;
@@ -52,8 +55,8 @@ internal sealed class OrderedStream(int bytesMax)
         return isNews;
     }
 
-    /// <summary>Whether a payload with that number is the next one.</summary>
-    /// <param name="isGap">Whether one before it is missing, for the first time.</param>
+    /// <summary>Accepts the sequence number if it is the next one expected, and returns whether it was.</summary>
+    /// <param name="isGap">Whether this call has detected a new gap in the sequence.</param>
     public bool Take(long number, out bool isGap)
     {
         OwesWord = true;

@@ -3,30 +3,30 @@ using System.Buffers.Binary;
 namespace FedActors.Cluster.Frames;
 
 /// <summary>
-/// One frame of the cluster's channel: kind, lane, association, number, acknowledgement, sender, receiver, and then the payload. Whole numbers are
-/// little-endian; names are ASCII behind their length.
+/// One frame of the cluster channel: kind, lane, association, sequence number, acknowledgement, sender, receiver and payload.
+/// Integers are little-endian, and names are length-prefixed ASCII.
 /// </summary>
 internal readonly record struct Frame
 {
-    /// <summary>The longest payload: Akka.Remote's usual limit for a message.</summary>
+    /// <summary>The maximum payload size, which is Akka.Remote's default message limit.</summary>
     public const int PayloadBytesMax = 128_000;
     public const int BytesMax = PayloadBytesMax + HeadBytes + (2 * HostBytesMax);
 
-    // Kind, lane, association, number, acknowledged, and two lengths of names.
+    // The header holds the kind, lane, association, sequence number, acknowledgement and the lengths of both names.
     private const int HeadBytes = 2 + (3 * sizeof(long)) + 2, HostBytesMax = 80;
 
     public required FrameKind Kind { get; init; }
 
-    /// <summary>Whether it is in the lane of Akka's own messages, which go before those of the user's actors.</summary>
+    /// <summary>Whether the frame is in the lane for Akka's own messages, which take priority over user messages.</summary>
     public bool IsUrgent { get; init; }
 
-    /// <summary>The association it belongs to; drawn by whoever opened it.</summary>
+    /// <summary>The association's id, chosen at random by the side that opened it.</summary>
     public ulong Association { get; init; }
 
-    /// <summary>Its place in its lane, from 1; 0 where it has none.</summary>
+    /// <summary>The sequence number within the lane, starting at 1; 0 if the frame has none.</summary>
     public long Number { get; init; }
 
-    /// <summary>The last number of the lane's other direction that has come without a gap.</summary>
+    /// <summary>The highest sequence number received without a gap in the opposite direction of the lane.</summary>
     public long Acknowledged { get; init; }
 
     public required MemberName Sender { get; init; }
@@ -35,16 +35,19 @@ internal readonly record struct Frame
 
     public ReadOnlyMemory<byte> Payload { get; init; }
 
-    /// <summary>The payload as the sentence that it is in <see cref="FrameKind.Closed"/> and <see cref="FrameKind.Refused"/>.</summary>
+    /// <summary>The payload as text, for <see cref="FrameKind.Closed"/> and <see cref="FrameKind.Refused"/> frames.</summary>
     public string Reason => Encoding.UTF8.GetString(Payload.Span);
 
-    /// <summary>Whether a frame of the kind <see cref="FrameKind.Closed"/> says that the sender's whole actor system has ended.</summary>
+    /// <summary>For a <see cref="FrameKind.Closed"/> frame, whether the sender's whole actor system has terminated.</summary>
     public bool IsSystemOver => Number == 1;
 
-    /// <summary>Whether the bytes of a frame say that it goes before others; nothing else of them is looked at.</summary>
+    /// <summary>Reads only the priority flag of a serialised frame.</summary>
     public static bool IsUrgentIn(ReadOnlySpan<byte> bytes) => bytes.Length > 1 && bytes[1] == 1;
 
-    /// <summary>The payload as the number that it is in <see cref="FrameKind.Greeting"/> and <see cref="FrameKind.PutOut"/>; null where that has none.</summary>
+    /// <summary>
+    /// The actor system UID in the payload of a <see cref="FrameKind.Greeting"/> or <see cref="FrameKind.PutOut"/> frame; null
+    /// if it has none.
+    /// </summary>
     public int? Process => Payload.Length == sizeof(int) ? BitConverter.ToInt32(Payload.Span) : null;
 
     public byte[] ToBytes()
@@ -62,27 +65,28 @@ internal readonly record struct Frame
         return bytes;
     }
 
-    /// <summary>Reads a frame; its payload stays in the given bytes.</summary>
-    /// <returns>Null, or what is wrong as the end of a sentence that begins with "a frame".</returns>
+    /// <summary>Parses a frame without copying its payload.</summary>
+    /// <returns>Null on success; otherwise the error, as the rest of a sentence that begins with "a frame".</returns>
     public static string? Read(ReadOnlyMemory<byte> bytes, out Frame frame)
     {
         frame = default;
         ReadOnlySpan<byte> span = bytes.Span;
         if (span.Length is < HeadBytes or > BytesMax)
         {
-            return $"has {span.Length} bytes; allowed are {HeadBytes} to {BytesMax}";
+            return $"has {span.Length} bytes; the allowed size is {HeadBytes} to {BytesMax}";
         }
 
         if (span[0] is < (byte)FrameKind.Greeting or > (byte)FrameKind.PutOut || span[1] > 1)
         {
-            return $"is of kind {span[0]} in lane {span[1]}; there are kinds 1 to {(byte)FrameKind.PutOut} in lanes 0 and 1";
+            return $"has kind {span[0]} and lane {span[1]}; the valid kinds are 1 to {(byte)FrameKind.PutOut} and the valid "
+                + "lanes are 0 and 1";
         }
 
         (long number, long acknowledged) = (BinaryPrimitives.ReadInt64LittleEndian(span[10..]), BinaryPrimitives.ReadInt64LittleEndian(span[18..]));
         int end = HeadBytes - 2;
         if (number < 0 || acknowledged < 0 || ReadName(span, ref end) is not { } sender || ReadName(span, ref end) is not { } receiver)
         {
-            return "has a negative number, or names a sender or a receiver that is no seed.NAME or site.NAME";
+            return "has a negative sequence number, or a sender or receiver that is not of the form seed.NAME or site.NAME";
         }
 
         frame = new Frame
@@ -118,33 +122,43 @@ internal readonly record struct Frame
     }
 }
 
-/// <summary>What a frame of the cluster's channel says. The numbers travel.</summary>
+/// <summary>The kind of a cluster channel frame. The numeric values are part of the wire format.</summary>
 internal enum FrameKind : byte
 {
-    /// <summary>The first frame of a seed on a connection: who it is, and by which process the cluster knows the receiver. Said again when the seed becomes a member.</summary>
+    /// <summary>
+    /// A seed node's first frame on a connection. It identifies the seed node and gives the UID by which the cluster knows the
+    /// receiver. It is sent again when the seed node joins the cluster.
+    /// </summary>
     Greeting = 1,
 
-    /// <summary>A message of Akka.Remote.</summary>
+    /// <summary>An Akka.Remote message.</summary>
     Data = 2,
 
-    /// <summary>All messages up to a number have come.</summary>
+    /// <summary>Acknowledges all messages up to a sequence number.</summary>
     Acknowledged = 3,
 
-    /// <summary>The same, and the next one is missing: it and all after it are to be sent again.</summary>
+    /// <summary>Acknowledges messages up to a sequence number and requests retransmission of all later ones.</summary>
     Missing = 4,
 
-    /// <summary>The association is over; the payload says why. The number is 1 where the sender's actor system is over too.</summary>
+    /// <summary>
+    /// The association has ended; the payload is the reason. The number is 1 if the sender's actor system has terminated too.
+    /// </summary>
     Closed = 5,
 
-    /// <summary>The sender is connected to the seed that says so. Among seeds only.</summary>
+    /// <summary>The member named as sender is connected to the announcing seed node. Sent only between seed nodes.</summary>
     Here = 6,
 
-    /// <summary>The sender is not connected to that seed any more. Among seeds only.</summary>
+    /// <summary>
+    /// The member named as sender has disconnected from the announcing seed node. Sent only between seed nodes.
+    /// </summary>
     Gone = 7,
 
-    /// <summary>Something that the receiver has sent was refused; the payload says what and why. Nothing else ends by it.</summary>
+    /// <summary>A message from the receiver was refused; the payload is the reason. The association stays open.</summary>
     Refused = 8,
 
-    /// <summary>The cluster has put out the receiver's actor system with the number in the payload. From a seed to a data centre only.</summary>
+    /// <summary>
+    /// The cluster has evicted the receiver's actor system whose UID is in the payload. Sent only from a seed node to a site's
+    /// node.
+    /// </summary>
     PutOut = 9,
 }

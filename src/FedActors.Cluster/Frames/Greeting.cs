@@ -1,9 +1,12 @@
 namespace FedActors.Cluster.Frames;
 
-/// <summary>What a seed says first on a connection, and again when it becomes a member.</summary>
-/// <param name="Seed">Who greets.</param>
-/// <param name="Known">The number of the process by which the cluster knows the receiver: 0 where it does not, null where the seed is no member yet.</param>
-/// <param name="SeedProcess">The number of the seed's own process; null where it names none.</param>
+/// <summary>The first frame that a seed node sends on a connection, repeated when it joins the cluster.</summary>
+/// <param name="Seed">The sending seed node.</param>
+/// <param name="Known">
+/// The actor system UID by which the cluster knows the receiver; 0 if the receiver is unknown, or null if the seed node is not
+/// a cluster member yet.
+/// </param>
+/// <param name="SeedProcess">The UID of the seed node's own actor system; null if it sends none.</param>
 internal readonly record struct Greeting(MemberName Seed, int? Known, int? SeedProcess)
 {
     public static Greeting Of(in Frame frame) => new(frame.Sender, frame.Process, frame.Number == 0 ? null : unchecked((int)frame.Number));

@@ -2,27 +2,27 @@ using Akka.Actor;
 
 namespace FedActors.Cluster.Members;
 
-/// <summary>Who a member of the cluster is: the role and the name in its certificate, which are also its address.</summary>
-/// <param name="Role">Seed or node.</param>
+/// <summary>The identity of a cluster member: the role and name from its certificate, which also form its address.</summary>
+/// <param name="Role">Seed node or site node.</param>
 /// <param name="Name">1 to 63 characters of a-z, 0-9 and hyphen.</param>
 internal readonly record struct MemberName(PeerRole Role, string Name)
 {
-    /// <summary>The name of every member's actor system; Akka.Cluster wants them alike.</summary>
+    /// <summary>The name of every member's actor system. Akka.Cluster requires all members to use the same name.</summary>
     public const string System = "fedactors";
 
-    /// <summary>What Akka.Remote calls the transport; addresses begin with <c>akka.fed://</c>.</summary>
+    /// <summary>The transport's name in Akka.Remote. Addresses begin with <c>akka.fed://</c>.</summary>
     public const string Scheme = "fed";
 
-    /// <summary>There are no ports; Akka wants a number.</summary>
+    /// <summary>A placeholder: the transport has no ports, but Akka requires one.</summary>
     public const int Port = 1;
 
-    /// <summary>The role of seeds in the cluster.</summary>
+    /// <summary>The cluster role of seed nodes.</summary>
     public const string SeedRole = "seed";
 
-    /// <summary>The role of data centres in the cluster.</summary>
+    /// <summary>The cluster role of the sites' nodes.</summary>
     public const string CentreRole = "centre";
 
-    // The member with the lowest address leads an Akka cluster, and that has to be a seed whatever it is called.
+    // Akka makes the member with the lowest address its leader. These prefixes ensure that it is always a seed node.
     private const string SeedPrefix = "seed.", CentrePrefix = "site.";
 
     public bool IsSeed => Role == PeerRole.Seed;
@@ -31,20 +31,20 @@ internal readonly record struct MemberName(PeerRole Role, string Name)
 
     public string Host => (IsSeed ? SeedPrefix : CentrePrefix) + Name;
 
-    /// <summary>Its address as other members write it.</summary>
+    /// <summary>The address in the form that other members use.</summary>
     public Address Address => new("akka." + Scheme, System, Host, Port);
 
-    /// <summary>Its address as the transport writes it.</summary>
+    /// <summary>The address in the form that the transport uses.</summary>
     internal Address TransportAddress => new(Scheme, System, Host, Port);
 
-    /// <summary>The member that a certificate names; null for an operator, who is none.</summary>
+    /// <summary>Returns the member that a certificate identifies, or null for an operator's certificate.</summary>
     public static MemberName? Of(PeerIdentity identity) => identity.Role == PeerRole.Operator ? null : new MemberName(identity.Role, identity.Name);
 
-    /// <summary>The member of an address; null where it is none of this cluster.</summary>
+    /// <summary>Returns the member with the given address, or null if the address does not belong to this cluster.</summary>
     public static MemberName? Of(Address address) =>
         address.Host is { } host && address.System == System && address.Port == Port && address.Protocol.EndsWith(Scheme, StringComparison.Ordinal) ? Parse(host) : null;
 
-    /// <summary>The member whose address has that host; null where it is none.</summary>
+    /// <summary>Parses the host part of a member's address. Returns null if it is invalid.</summary>
     public static MemberName? Parse(string host) =>
         host.StartsWith(SeedPrefix, StringComparison.Ordinal) ? Of(PeerRole.Seed, host[SeedPrefix.Length..])
         : host.StartsWith(CentrePrefix, StringComparison.Ordinal) ? Of(PeerRole.Node, host[CentrePrefix.Length..])

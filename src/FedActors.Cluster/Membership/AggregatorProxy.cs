@@ -4,14 +4,14 @@ using Akka.Event;
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// <c>/user/aggregator</c> in every member. On the seed that holds the lease it is the singleton, and supervises one
-/// <c>AggregatorActor</c> per run. Elsewhere it stands in for that singleton. It takes <see cref="GetRunState"/>,
-/// <see cref="ListRuns"/>, <see cref="SubscribeToRuns"/> and <see cref="UnsubscribeFromRuns"/>. A question is repeated while the
-/// leader changes, and fails after half a minute without an answer.
+/// The <c>/user/aggregator</c> actor of every cluster member. On the leader it is the singleton that supervises one
+/// <c>AggregatorActor</c> per run; on other members it is a proxy for that singleton. It handles <see cref="GetRunState"/>,
+/// <see cref="ListRuns"/>, <see cref="SubscribeToRuns"/> and <see cref="UnsubscribeFromRuns"/>. Requests are retried during a
+/// failover and fail after 30 seconds without a reply.
 /// </summary>
 public sealed class AggregatorProxy : ReceiveActor, IWithTimers
 {
-    /// <summary>Where it is in each actor system.</summary>
+    /// <summary>The actor's path in each actor system.</summary>
     public const string Path = "/user/aggregator";
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
@@ -22,15 +22,15 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
     private readonly Subscribers _subscribers;
     private readonly PendingQuestion _state, _list;
 
-    /// <summary>A proxy that supervises no runs.</summary>
-    /// <param name="seed">The address of the leading seed; null if it is not known.</param>
-    /// <param name="aggregator">The state of the run that this member leads; null if it leads none.</param>
+    /// <summary>Creates a proxy that supervises no runs.</summary>
+    /// <param name="seed">Returns the address of the leading seed node, or null if it is unknown.</param>
+    /// <param name="aggregator">Returns the state of the run that this member leads, or null if it leads none.</param>
     public AggregatorProxy(Func<Address?> seed, Func<RunState?> aggregator)
         : this(seed, aggregator, new ActorTree().Aggregators, history: null)
     {
     }
 
-    /// <param name="history">Null on a node.</param>
+    /// <param name="history">The source of past runs and commits; null on a site's node.</param>
     internal AggregatorProxy(Func<Address?> seed, Func<RunState?> aggregator, SupervisedRuns runs, IRunHistory? history)
     {
         (_seed, _runs) = (seed, runs);
@@ -58,7 +58,7 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>An idle member has no timer running.</summary>
+    /// <summary>Whether any work needs the timer. An idle member runs no timer.</summary>
     private bool NeedsTicks => _state.IsOpen || _list.IsOpen || _subscribers.Any || _feed?.IsActive == true;
 
     /// <inheritdoc/>
@@ -111,7 +111,7 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
             ? Context.ActorSelection($"{seed}{Path}")
             : null;
 
-    /// <summary>The relay holds a node to its own name as the sender, but lets it leave the sender out.</summary>
+    /// <summary>The relay prevents a node from impersonating another sender, but allows it to omit the sender.</summary>
     private bool HasSender() => !Sender.Equals(Context.System.DeadLetters);
 
     private bool IsFromSeed() => HasSender() && MemberName.Of(Sender.Path.Address) is not { IsSeed: false };
@@ -119,9 +119,9 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
     private TimeoutException NoAnswer()
     {
         string seed =
-            _seed() is { } known ? $"the last one that did was {known.Host}" : "this member has not been connected with any";
+            _seed() is { } known ? $"the last known leader was {known.Host}" : "this member has never been connected to one";
         double seconds = (PendingQuestion.AttemptsMax * TickInterval).TotalSeconds;
-        return new TimeoutException($"No seed that leads a run has answered for {seconds:0} s; {seed}.");
+        return new TimeoutException($"No leading seed node has responded for {seconds:0} s; {seed}.");
     }
 
     private sealed class Tick : INoSerializationVerificationNeeded, IDeadLetterSuppression

@@ -5,8 +5,8 @@ using Akka.Cluster;
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// The parts of Akka.NET that FedActors uses beyond its public API. A program may bring another version of Akka.NET, so a member
-/// checks them at its start. A missing one would otherwise show much later, for example when a member is first removed.
+/// The non-public parts of Akka.NET that FedActors depends on. A host program may use another Akka.NET version, so each member
+/// checks them at startup. A missing part would otherwise fail much later, for example when a member is first removed.
 /// </summary>
 internal static class AkkaInternals
 {
@@ -14,9 +14,7 @@ internal static class AkkaInternals
 
     private const string Actions = "Akka.Cluster.InternalClusterAction";
 
-    /// <summary>
-    /// What this project binds to. The messages that the relay lets through by their type names are among them.
-    /// </summary>
+    /// <summary>The internals that this project binds to, including the message types that the relay allows by name.</summary>
     public static IEnumerable<AkkaBinding> OfCluster =>
     [
         new("Akka.Actor.Internal.ActorSystemImpl, Akka", "Start"),
@@ -29,14 +27,17 @@ internal static class AkkaInternals
             .Where(name => name.Contains(", Akka", StringComparison.Ordinal)).Select(name => new AkkaBinding(name)),
     ];
 
-    /// <exception cref="MalformedInputException">The message names what is missing and the supported versions.</exception>
+    /// <exception cref="MalformedInputException">
+    /// A binding is missing. The message names it and the supported versions.
+    /// </exception>
     public static void Require(params IEnumerable<AkkaBinding> bindings) =>
         RefuseIfAny([.. bindings.Where(binding => !binding.Exists()).Select(binding => $"{binding}")]);
 
     /// <summary>
-    /// Checks that Akka.NET has heeded the settings on which the trust between members rests; it ignores unknown names.
+    /// Verifies that Akka.NET applied the settings that the trust between members depends on. Akka silently ignores unknown
+    /// settings.
     /// </summary>
-    /// <exception cref="MalformedInputException">It has not.</exception>
+    /// <exception cref="MalformedInputException">A setting was not applied.</exception>
     public static void RequireSettings(ExtendedActorSystem system)
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
@@ -56,14 +57,14 @@ internal static class AkkaInternals
         {
             throw new MalformedInputException(
                 $"Akka.NET {typeof(ActorSystem).Assembly.GetName().Version?.ToString(3)}",
-                $"FedActors needs {string.Join(", ", missing)}, which this version does not have. "
-                + $"Supported versions of Akka.NET: {SupportedVersions}. Use that for all Akka packages of the program.");
+                $"FedActors needs {string.Join(", ", missing)}, which this version does not have. Supported versions of "
+                + $"Akka.NET: {SupportedVersions}. Use a supported version for all of the program's Akka packages.");
         }
     }
 }
 
 /// <summary>A type of Akka.NET, or one of its instance methods or constructors.</summary>
-/// <param name="TypeName">With its assembly.</param>
+/// <param name="TypeName">The assembly-qualified type name.</param>
 internal sealed record AkkaBinding(string TypeName, string? Member = null, params Type[] Parameters)
 {
     private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;

@@ -3,7 +3,9 @@ using Akka.Event;
 
 namespace FedActors.Cluster.Membership;
 
-/// <summary>What Akka logs, in the program's log. For operators who set <c>akka.loglevel</c>; without it, a member's log has only what the programs say themselves.</summary>
+/// <summary>
+/// Forwards Akka's log events to the program's log. It is active only if the operator sets <c>akka.loglevel</c>.
+/// </summary>
 internal sealed class AkkaLog : ReceiveActor
 {
     public AkkaLog(LogLevel least, Action<string> say) => Receive<LogEvent>(logged =>
@@ -15,11 +17,14 @@ internal sealed class AkkaLog : ReceiveActor
     });
 }
 
-/// <summary>Writes nothing. Akka writes by such a logger to the standard output while an actor system has no other yet, or none any more, whatever level is set. Made by its name.</summary>
+/// <summary>
+/// A logger that discards everything. It replaces Akka's standard output logger, which writes during startup and shutdown
+/// regardless of the log level. Akka instantiates it by reflection.
+/// </summary>
 internal sealed class NoLogger : MinimalLogger
 {
     protected override void Log(object message)
     {
-        // The programs have logs of their own.
+        // The host programs have their own logs.
     }
 }

@@ -1,9 +1,12 @@
 namespace FedActors.Cluster.Membership;
 
-/// <summary>A node in the cluster. Its actor system starts at once, and joins when a seed has greeted it.</summary>
+/// <summary>
+/// The cluster membership of a site's node. Its actor system starts immediately and joins when a seed node's greeting frame
+/// arrives.
+/// </summary>
 internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
 {
-    // Leaving takes several exchanges with the seed, which may wait four seconds for another data centre that is silent.
+    // Leaving takes several round trips, and the seed node may wait four seconds for another node that is unresponsive.
     private static readonly TimeSpan LeaveConnectedMax = TimeSpan.FromSeconds(5);
 
     private readonly Uplink _uplink;
@@ -13,7 +16,7 @@ internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
         AkkaInternals.Require(AkkaInternals.OfCluster);
         var port = new AssociationTable(MemberName.Of(identity)!.Value, new AssociationOptions(), TimeProvider.System)
         {
-            Ended = (peer, reason) => say($"the connection with {peer} in the cluster has ended: {reason}"),
+            Ended = (peer, reason) => say($"the cluster connection with {peer} has ended: {reason}"),
             Refused = (by, reason) => say($"refused by {by} in the cluster: {reason}"),
         };
         Member = new ClusterMember(port, seed: null, say, options);

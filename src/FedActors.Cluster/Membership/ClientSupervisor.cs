@@ -8,7 +8,7 @@ namespace FedActors.Cluster.Membership;
 /// </summary>
 public sealed class ClientSupervisor : ReceiveActor
 {
-    /// <summary>Where it is in a node's actor system.</summary>
+    /// <summary>The actor's path in a node's actor system.</summary>
     public const string Path = "/user/client";
 
     private readonly HashSet<SubscribeToRuns> _subscriptions = [];
@@ -33,7 +33,7 @@ public sealed class ClientSupervisor : ReceiveActor
         ClientEffect.Train train => new TrainingStarted(run, train.Key.Round.Value),
         ClientEffect.TaskEnded ended => new TaskEnded(
             run, ended.Key.Round.Value, ended.Answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate, ended.Detail),
-        _ => throw new InvariantBrokenException($"The supervisor did not ask for {effect.GetType().Name}."),
+        _ => throw new InvariantBrokenException($"The supervisor received an unexpected {effect.GetType().Name}."),
     };
 
     private void Subscribe(SubscribeToRuns wanted)
@@ -41,7 +41,7 @@ public sealed class ClientSupervisor : ReceiveActor
         if (wanted.AfterRound is not null)
         {
             Sender.Tell(new Status.Failure(new ArgumentException(
-                "A client keeps no past events. Leave AfterRound out, or subscribe at the AggregatorProxy.")));
+                "A client keeps no past events. Omit AfterRound, or subscribe to the AggregatorProxy.")));
             return;
         }
 

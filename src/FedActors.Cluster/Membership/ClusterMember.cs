@@ -8,12 +8,12 @@ using Akka.Event;
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// A process's membership and its one actor system, which restarts if the cluster removes the member. Safe for many threads.
+/// A process's cluster membership and its actor system, which is restarted if the cluster removes the member. Thread-safe.
 /// </summary>
-/// <param name="port">The member's port; disposed with this.</param>
-/// <param name="seed">What a seed judges others by; null for a data centre.</param>
-/// <param name="say">Told in a sentence what becomes of the membership.</param>
-/// <param name="options">What an operator or a program adds to the actor system.</param>
+/// <param name="port">The member's associations; disposed with this instance.</param>
+/// <param name="seed">The state from which a seed node detects failed members; null on a site's node.</param>
+/// <param name="say">Receives log messages about membership changes.</param>
+/// <param name="options">The operator's or host program's additions to the actor system.</param>
 internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Action<string> say, MemberOptions? options = null) : IAsyncDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);
@@ -22,22 +22,25 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     private volatile Address? _contact;
     private bool _isOver;
 
-    /// <summary>Everybody, as this member sees it; nobody before it is one.</summary>
+    /// <summary>All members as this member sees them; empty until it has joined.</summary>
     public IReadOnlyList<MemberView> Members => _system is { } system ? MemberView.Of(Akka.Cluster.Cluster.Get(system).State) : [];
 
-    /// <summary>Told each time that this is a member that the others know.</summary>
+    /// <summary>Called each time this member reaches the Up state.</summary>
     internal Action? IsUp { get; init; }
 
-    /// <summary>The actor system; null where it has not started.</summary>
+    /// <summary>The actor system; null if it has not started.</summary>
     public ActorSystem? System => _system;
 
-    /// <summary>How the run stands that this seed leads; null where it leads none. <see cref="AggregatorProxy"/> answers with it.</summary>
+    /// <summary>
+    /// Returns the state of the run that this seed node leads, or null if it leads none. <see cref="AggregatorProxy"/> replies
+    /// with it.
+    /// </summary>
     public Func<RunState?> Run { get; set; } = () => null;
 
-    /// <summary>The runs of this process. Each actor system of this member hosts their actors.</summary>
+    /// <summary>The runs of this process. Their actors move to each new actor system of this member.</summary>
     public ActorTree Tree { get; } = new();
 
-    /// <summary>Starts the actor system before there is anybody to join. Runs do not wait for it.</summary>
+    /// <summary>Starts the actor system before there is a cluster to join. Runs do not wait for it.</summary>
     public Task BeginAsync() => InTurnAsync(async () =>
     {
         if (!_isOver)
@@ -46,12 +49,17 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         }
     });
 
-    /// <summary>Joins the cluster of that seed, unless this is a member already; a seed that names itself begins one.</summary>
-    /// <param name="known">By which process the cluster knows this member, as the seed says; another one than this has been put out. Null where it cannot say.</param>
-    /// <param name="contactProcess">The seed's own process; null where it has not said it.</param>
+    /// <summary>
+    /// Joins the given seed node's cluster unless already a member. A seed node that passes itself forms a new cluster.
+    /// </summary>
+    /// <param name="known">
+    /// The UID by which the seed node's cluster knows this member. A different UID means that this actor system was evicted.
+    /// Null if the seed node does not know.
+    /// </param>
+    /// <param name="contactProcess">The UID of the seed node's own actor system; null if it did not send one.</param>
     public Task JoinAsync(MemberName contact, int? known = null, int? contactProcess = null)
     {
-        // What the seed says is of this moment: by the time that it is this call's turn, the seed may have let this member in.
+        // Compare the UID now: by the time this call gets the lock, the seed node may already have admitted this member.
         ActorSystem? forgotten = known is not null && _system is { } present && IsMember(present) && Akka.Cluster.Cluster.Get(present).SelfUniqueAddress.Uid != known ? present : null;
         return InTurnAsync(async () =>
         {
@@ -72,8 +80,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     }
 
     /// <summary>
-    /// The number of the process by which the cluster knows a member: 0 where it does not, null where this one is no member yet. A seed that has begun anew
-    /// knows nobody, and who was a member with the one before must join again.
+    /// Returns the UID by which the cluster knows a member: 0 if it is unknown, or null if this process is not a member yet. A
+    /// restarted seed node knows no members, so they must all join again.
     /// </summary>
     internal int? ProcessOf(MemberName name) => _system is { } system && Akka.Cluster.Cluster.Get(system) is var cluster && cluster.SelfMember.Status == MemberStatus.Up
         ? cluster.State.Members.FirstOrDefault(member => member.Address == name.Address && member.Status != MemberStatus.Down)?.UniqueAddress.Uid ?? 0
@@ -81,7 +89,9 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
     internal void OnGreeting(Greeting greeting) => _ = JoinAsync(greeting.Seed, greeting.Known, greeting.SeedProcess);
 
-    /// <summary>Starts anew if the actor system with that number is the present one; news of an earlier one changes nothing.</summary>
+    /// <summary>
+    /// Restarts the actor system if the evicted UID is the current one. Notices about earlier actor systems are ignored.
+    /// </summary>
     internal void OnPutOut(int? process)
     {
         if (_system is { } system && Akka.Cluster.Cluster.Get(system).SelfUniqueAddress.Uid == process)
@@ -90,8 +100,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         }
     }
 
-    /// <summary>Leaves in order; the others find out by themselves where that takes too long.</summary>
-    /// <param name="connectedMax">How long it may take instead while there is a connection.</param>
+    /// <summary>Leaves the cluster gracefully. If that times out, the other members detect the departure themselves.</summary>
+    /// <param name="connectedMax">The longer timeout that applies while a connection is open.</param>
     public Task LeaveAsync(TimeSpan timeMax, TimeSpan connectedMax = default) => InTurnAsync(async () =>
     {
         _isOver = port.IsEnding = true;
@@ -105,7 +115,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
             }
             while (!leaving.IsCompleted && port.IsConnected && port.Time.GetElapsedTime(began) < connectedMax);
 
-            // While there still is a connection, so that the others hear of it and do not take it for a failure.
+            // Shut down while still connected, so that the other members are notified and do not treat it as a failure.
             await EndAsync();
         }
     });
@@ -122,7 +132,10 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
     private static bool IsMember(ActorSystem system) => Akka.Cluster.Cluster.Get(system).SelfMember.Status is not (MemberStatus.Removed or MemberStatus.Down);
 
-    /// <summary>Whether this is in a cluster in which it does not see that seed. Akka takes no news from a stranger, not even that it has joined.</summary>
+    /// <summary>
+    /// Whether this member's cluster does not contain the given seed node. Akka ignores gossip from unknown members, even news
+    /// that they have joined.
+    /// </summary>
     private bool IsStranger(MemberName contact, int? process) => _system is { } system && IsMember(system) && !Akka.Cluster.Cluster.Get(system).State.Members.Any(
         member => member.Address == contact.Address && member.Status != MemberStatus.Down && (process is null || member.UniqueAddress.Uid == process));
 
@@ -138,7 +151,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         }
         catch (Exception error)
         {
-            say($"{port.Self} is no member of the cluster, because its actor system does not start: {error.Message}");
+            say($"{port.Self} is not a cluster member, because its actor system failed to start: {error.Message}");
             await (system?.Terminate() ?? Task.CompletedTask);
             throw;
         }
@@ -179,18 +192,22 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         return system;
     }
 
-    /// <summary>As ActorSystem.Create, which with setups also looks for an app.config, and for that loads what reads XML: 5 MB in each data centre's process.</summary>
+    /// <summary>
+    /// Equivalent to ActorSystem.Create, but skips the app.config lookup, which loads 5 MB of XML libraries into each node.
+    /// </summary>
     private static ActorSystemImpl Start(Config settings, Setup[] setups)
     {
         var system = new ActorSystemImpl(MemberName.System, settings, ActorSystemSetup.Create(setups));
 
-        // Akka leaves that to its loggers; there are none, and everything would be logged to nobody.
+        // Akka normally sets the level when it starts its loggers. Without loggers, it would generate events at every level.
         system.EventStream.SetLogLevel(Logging.LogLevelFor(system.Settings.LogLevel));
         system.Start();
         return system;
     }
 
-    /// <summary>This is a member. Akka's state of the cluster, by which <see cref="ProcessOf"/> answers, says so a moment later than its event.</summary>
+    /// <summary>
+    /// Handles the Up event. Akka's cluster state, which <see cref="ProcessOf"/> reads, lags slightly behind the event.
+    /// </summary>
     private async Task UpAsync(Akka.Cluster.Cluster cluster)
     {
         while (!cluster.IsTerminated && cluster.SelfMember.Status is (MemberStatus.Removed or MemberStatus.Joining or MemberStatus.WeaklyUp))
@@ -200,7 +217,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
         if (_contact is { } contact && MemberName.Of(contact) is { } seed && ProcessOf(seed) == 0)
         {
-            // Another seed has taken the lead meanwhile, and has a cluster of its own.
+            // Another seed node has become leader meanwhile and has its own cluster.
             await JoinAsync(seed, known: 0);
             return;
         }
@@ -209,7 +226,9 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         IsUp?.Invoke();
     }
 
-    /// <summary>The others do not talk with this actor system any more, and never will.</summary>
+    /// <summary>
+    /// Restarts and rejoins after an eviction, because the other members will never communicate with this actor system again.
+    /// </summary>
     private Task PutOutAsync(ActorSystem old) => InTurnAsync(async () =>
     {
         if (!_isOver && _system == old)
@@ -221,7 +240,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
     private async Task StartAnewAsync()
     {
-        say($"the cluster does not know {port.Self} any more: it was away for too long, or the seeds have begun anew; it joins again");
+        say($"the cluster does not know {port.Self} any more: it was unreachable for too long, or the seed nodes have "
+            + "restarted; rejoining");
         await EndAsync();
         _system = await StartAsync();
     }
@@ -237,7 +257,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
     private async Task InTurnAsync(Func<Task> action)
     {
-        // Never on the thread of whoever asks: an actor system takes a second to start.
+        // Leave the caller's thread, because starting an actor system takes about a second.
         await Task.Yield();
         await _turn.WaitAsync();
         try

@@ -4,7 +4,7 @@ using Akka.Remote;
 
 namespace FedActors.Cluster.Membership;
 
-/// <summary>Tells Akka.Cluster's own actor what there is no public method for.</summary>
+/// <summary>Sends Akka.Cluster's core daemon the commands that have no public API.</summary>
 /// <param name="system">A member's actor system.</param>
 internal sealed class CoreDaemon(ActorSystem system)
 {
@@ -13,18 +13,18 @@ internal sealed class CoreDaemon(ActorSystem system)
     private readonly ActorSelection _daemon = system.ActorSelection("/system/cluster/core/daemon");
 
     /// <summary>
-    /// Joining, leaving and removal wait no longer until that member has seen them too. Akka does without those that have confirmed their exit, and keeps them
-    /// as they are unless they are leaving. It never asks for a member again that was named here.
+    /// Excludes a member from gossip convergence, so that joins, leaves and removals no longer wait for it. Akka skips members
+    /// that have confirmed their exit, and does not change their status unless they are leaving. The exclusion is permanent.
     /// </summary>
     public void GoOnWithout(UniqueAddress member) => _daemon.Tell(ExitingConfirmed(member));
 
     /// <summary>
-    /// That actor system counts as away for good, whoever answers at its address. A quarantine by Akka.Remote has this effect only while nothing has been
-    /// written to a successor.
+    /// Marks an actor system as permanently unreachable, even if a successor responds at its address. An Akka.Remote quarantine
+    /// has this effect only until a message is sent to the successor.
     /// </summary>
     public void MarkEnded(UniqueAddress member) => _daemon.Tell(new QuarantinedEvent(member.Address, member.Uid));
 
-    /// <summary>Sends a member the newest state of the cluster at once.</summary>
+    /// <summary>Immediately gossips the latest cluster state to a member.</summary>
     public void Inform(Address member) => _daemon.Tell(SendGossipTo(member));
 
     [UnsafeAccessor(UnsafeAccessorKind.Constructor)]
@@ -36,7 +36,10 @@ internal sealed class CoreDaemon(ActorSystem system)
     private static extern object SendGossipTo(Address address);
 }
 
-/// <summary>Tells the seeds that this data centre leaves. Akka has a member that it draws by lot told, and a data centre reaches only seeds.</summary>
+/// <summary>
+/// Notifies the seed nodes that this node is leaving. Akka gossips to a random member, but a site's node can reach only seed
+/// nodes.
+/// </summary>
 internal sealed class Farewell : ReceiveActor
 {
     public Farewell()

@@ -4,31 +4,37 @@ using Akka.Configuration;
 
 namespace FedActors.Cluster.Membership;
 
-/// <summary>What an operator or a program adds to a member's actor system.</summary>
+/// <summary>The operator's or host program's additions to a member's actor system.</summary>
 internal sealed record MemberOptions
 {
-    /// <summary>The section <c>akka</c> of the member's configuration file, as HOCON or JSON.</summary>
+    /// <summary>The <c>akka</c> section of the member's configuration file, as HOCON or JSON.</summary>
     public string Akka { get; init; } = "{}";
 
-    /// <summary>Actors of the program's own; null for a member that is one only to be seen.</summary>
+    /// <summary>The host program's actors; null if it has none.</summary>
     public IOwnActors? Actors { get; init; }
 
-    /// <summary>Whether a seed also has <c>/user/client</c>: a region's seed is a client of its parent run. A node always has it.</summary>
+    /// <summary>
+    /// Whether a seed node also hosts <c>/user/client</c>, as a region's seed node does for its parent run. A site's node
+    /// always hosts it.
+    /// </summary>
     public bool HasClient { get; init; }
 
-    /// <summary>From where a seed answers lists of runs and subscriptions; null on a node.</summary>
+    /// <summary>The source from which a seed node serves run lists and subscriptions; null on a site's node.</summary>
     public IRunHistory? History { get; init; }
 }
 
-/// <summary>A program that has actors of its own in a member's actor system. Both methods are called again where the member has to start anew.</summary>
+/// <summary>
+/// A host program that runs its own actors in a member's actor system. Both methods are called again whenever the actor system
+/// restarts.
+/// </summary>
 internal interface IOwnActors
 {
-    /// <summary>Akka's settings that this program wants; the operator's go before them.</summary>
+    /// <summary>The program's Akka settings. The operator's settings take precedence.</summary>
     string Settings { get; }
 
-    /// <summary>Makes the actor system.</summary>
-    /// <param name="settings">Akka's settings; those of <see cref="MemberSettings.Fixed"/> have to hold.</param>
-    /// <param name="setups">What the actor system needs beside them.</param>
+    /// <summary>Creates the actor system.</summary>
+    /// <param name="settings">The Akka settings. Those from <see cref="MemberSettings.Fixed"/> must not be overridden.</param>
+    /// <param name="setups">The setup objects that the actor system requires.</param>
     ActorSystem Create(Config settings, IReadOnlyList<Setup> setups);
 
     /// <summary>Starts the actors.</summary>

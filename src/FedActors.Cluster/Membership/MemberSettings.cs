@@ -2,10 +2,10 @@ using Akka.Configuration;
 
 namespace FedActors.Cluster.Membership;
 
-/// <summary>The settings of Akka that a member's actor system has.</summary>
+/// <summary>The Akka settings of a member's actor system.</summary>
 internal static class MemberSettings
 {
-    /// <summary>What the trust between members rests on, and what joins them: nobody changes it.</summary>
+    /// <summary>Settings that security and connectivity depend on. They cannot be overridden.</summary>
     private const string OfAll = """
         akka {
           actor {
@@ -20,36 +20,36 @@ internal static class MemberSettings
             enabled-transports = ["akka.remote.fed"]
             fed.transport-class = "FedActors.Cluster.Transport.MemberTransport, FedActors.Cluster"
             fed.applied-adapters = []
-            # Each side writes on an association that it has opened. Where both open one at once, Akka otherwise may stop reading the one that the other side writes on.
+            # Each side writes on its own association. Otherwise Akka may stop reading one if both sides connect at once.
             use-passive-connections = off
           }
           cluster {
             seed-nodes = []
             run-coordinated-shutdown-when-down = off
-            # Akka's own lets data centres judge, too.
+            # Akka's default provider would also let the sites' nodes down members.
             downing-provider-class = "FedActors.Cluster.Membership.PatientDowning, FedActors.Cluster"
             failure-detector.implementation-class = "FedActors.Cluster.Membership.ConnectionDetector, FedActors.Cluster"
           }
         }
         """;
 
-    /// <summary>The same of seeds, which judge others.</summary>
+    /// <summary>Additional fixed settings for seed nodes.</summary>
     private const string OfJudges = """
         akka.actor.serializers.akka-cluster = "FedActors.Cluster.Trust.SeedSerializer, FedActors.Cluster"
         """;
 
-    /// <summary>What a user may change.</summary>
+    /// <summary>Defaults that users may override.</summary>
     private const string Usual = """
         akka {
-          # The programs have logs of their own; what of Akka's belongs there is taken from its events.
+          # The host programs have their own logs, which take relevant entries from Akka's event stream.
           loggers = []
           loglevel = WARNING
           stdout-logger-class = "FedActors.Cluster.Membership.NoLogger, FedActors.Cluster"
           scheduler.implementation = "FedActors.Cluster.Membership.TimerScheduler, FedActors.Cluster"
-          # Whether a connection stands is known from the connection itself.
+          # The underlying connection detects failures, so Akka's heartbeats can be infrequent.
           remote {
             transport-failure-detector { heartbeat-interval = 30s, acceptable-heartbeat-pause = 300s }
-            # Associations lose nothing, so that Akka's own repeated delivery can take its time: its timers woke each member ten times a second for every association.
+            # Associations are reliable, so Akka's redelivery timers can be slow. By default they fire ten times a second.
             system-message-ack-piggyback-timeout = 4s
             resend-interval = 10s
             watch-failure-detector { heartbeat-interval = 10s, unreachable-nodes-reaper-interval = 10s, acceptable-heartbeat-pause = 60s }
@@ -63,18 +63,18 @@ internal static class MemberSettings
 
     private const string OfSeeds = """
         akka.cluster {
-          # News travels at once (PromptGossip).
+          # PromptGossip pushes changes immediately, so periodic gossip can be slow.
           gossip-interval = 5s
           leader-actions-interval = 200ms
           unreachable-nodes-reaper-interval = 500ms
-          # Nobody but seeds judges, so each of them looks at everybody.
+          # Only seed nodes detect failures, so each of them monitors every member.
           failure-detector { monitored-by-nr-of-members = 100000, heartbeat-interval = 5s, acceptable-heartbeat-pause = 60s, expected-response-after = 1s }
         }
         """;
 
     private const string OfCentres = """
         akka.cluster {
-          # Akka would draw other data centres by lot, which cannot be reached. What a data centre has to say, it answers its seed.
+          # Akka would gossip to random nodes, which are unreachable. A node only replies to its seed node's gossip.
           gossip-interval = 1d
           leader-actions-interval = 5s
           unreachable-nodes-reaper-interval = 5s
@@ -89,7 +89,7 @@ internal static class MemberSettings
             .WithFallback(ConfigurationFactory.ParseString(self.IsSeed ? OfSeeds : OfCentres))
             .WithFallback(ConfigurationFactory.ParseString(Usual));
 
-    /// <summary>The settings that hold whatever others say.</summary>
+    /// <summary>Returns the settings that cannot be overridden.</summary>
     public static Config Fixed(MemberName self) =>
         ConfigurationFactory.ParseString($"akka.cluster.roles = [{self.ClusterRole}]")
             .WithFallback(ConfigurationFactory.ParseString(self.IsSeed ? OfJudges : ""))

@@ -2,12 +2,12 @@ using Akka.Cluster;
 
 namespace FedActors.Cluster.Membership;
 
-/// <summary>A member as another one sees it.</summary>
-/// <param name="Name">Who it is.</param>
-/// <param name="Status">joining, up, away, leaving or down.</param>
+/// <summary>A cluster member as seen by another member.</summary>
+/// <param name="Name">The member's identity.</param>
+/// <param name="Status">One of joining, up, away, leaving or down.</param>
 internal sealed record MemberView(MemberName Name, string Status)
 {
-    /// <summary>All members of a cluster, seeds first.</summary>
+    /// <summary>Returns all members of a cluster, seed nodes first.</summary>
     internal static IReadOnlyList<MemberView> Of(ClusterEvent.CurrentClusterState state) =>
     [
         .. from member in state.Members

@@ -4,8 +4,9 @@ using Akka.Cluster;
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// A member that is away stays one for long and holds up nobody: the others join and leave without it. Only the side of a divided cluster that has the seed
-/// with the lease changes anything. Akka makes it by its name, with these parameters.
+/// A downing provider that keeps an unreachable member for a long time without letting it block other members from joining or
+/// leaving. In a network partition, only the side with the lease holder changes the membership. Akka instantiates it by
+/// reflection with these parameters.
 /// </summary>
 internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cluster) : IDowningProvider
 {
@@ -15,7 +16,7 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
 
     private sealed class Judge : ReceiveActor, IWithTimers
     {
-        // Gossip reaches whoever is there within this time; who has not seen it by then is silent, busy or away.
+        // Gossip reaches every healthy member within this time. A member that has not seen it by then is busy or unreachable.
         private static readonly TimeSpan UnseenMax = TimeSpan.FromSeconds(3);
 
         private readonly Dictionary<UniqueAddress, long> _here = [], _seen = [];
@@ -28,7 +29,8 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
             (_cluster, _setup) = (cluster, setup);
             Receive<Look>(_ => OnLook(cluster.State));
 
-            // One that the cluster has once gone on without is removed at once when it leaves, and would never hear that it has left.
+            // A member excluded from convergence is removed as soon as it leaves, so it must be sent the final state
+            // explicitly.
             Receive<ClusterEvent.MemberExited>(exited => _daemon.Inform(exited.Member.Address));
         }
 
@@ -49,7 +51,8 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
                 _ = _here.Remove(gone) && _seen.Remove(gone);
             }
 
-            // Akka has made a data centre its leader, whom no seed believes: nobody would let this seed in. It starts anew, and begins a cluster.
+            // Akka has elected a site's node as cluster leader. Seed nodes ignore its gossip, so this seed node would never be
+            // admitted. Down it so that it restarts and forms a new cluster.
             if (_setup.Leads && _cluster.SelfMember.Status is MemberStatus.Joining or MemberStatus.WeaklyUp && state.Leader is { } first && MemberName.Of(first) is { IsSeed: false })
             {
                 _cluster.Down(_cluster.SelfAddress);
@@ -65,13 +68,14 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
                     _daemon.GoOnWithout(member.UniqueAddress);
                 }
 
-                // Akka removes a member that was put out only once it is away, and lets no successor join before. Its connection may stand all the while.
+                // Akka removes a downed member, and admits its successor, only once it is unreachable. Its connection may still
+                // be open, so mark it explicitly.
                 if (member.Status == MemberStatus.Down && !isAway)
                 {
                     _daemon.MarkEnded(member.UniqueAddress);
                 }
 
-                // One that was leaving when its connection ended has left.
+                // A member that was already leaving when it became unreachable is downed immediately.
                 bool isOut = away > _setup.AwayMax || member.Status is MemberStatus.Leaving or MemberStatus.Exiting
                     || (MemberName.Of(member.Address) is { } name && _setup.Relay.ConnectedMembers.IsExpelled(name));
                 if (_setup.Leads && isAway && isOut)
@@ -81,7 +85,7 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
             }
         }
 
-        /// <summary>For how long something has not been so of a member.</summary>
+        /// <summary>Returns the time since a condition was last true for a member.</summary>
         private static TimeSpan Since(Dictionary<UniqueAddress, long> last, Member member, bool isNow)
         {
             long now = Environment.TickCount64;

@@ -4,15 +4,16 @@ using Akka.Cluster;
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// Tells members at once what is new. Akka tells one member at a time, drawn by lot, and nobody joins or leaves before all have heard: with hundreds of data
-/// centres, which hear from seeds only, that takes minutes, or a message every few milliseconds for ever.
+/// Pushes membership changes to members immediately. Akka gossips to one random member at a time, and joins and leaves wait
+/// until all have converged. With hundreds of nodes that can gossip only with seed nodes, that would take minutes or need a
+/// permanently high gossip rate.
 /// </summary>
 internal sealed class PromptGossip : ReceiveActor, IWithTimers
 {
-    // Each message holds the whole state, and costs its receiver as much again: of many members, fewer are told at a time.
+    // Each message carries the whole state, so the larger the cluster, the fewer members are notified at once.
     private const int RowsAtOnceMax = 1000;
 
-    // While many join, a state is old before it has come; news waits until nobody has joined for a moment, but not for long.
+    // During a burst of joins, gossip is stale on arrival. Wait for a short quiet period, up to a limit.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100), CalmMax = TimeSpan.FromSeconds(1), Patience = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<Address, (int Change, long At)> _told = [];
@@ -23,14 +24,13 @@ internal sealed class PromptGossip : ReceiveActor, IWithTimers
     private int _change;
     private long _changedAt, _calledAt;
 
-    /// <summary>Begins when it starts.</summary>
-    /// <param name="relay">Knows who is connected: others hear when they are back.</param>
+    /// <param name="relay">Tracks the connected members. Others are updated when they reconnect.</param>
     public PromptGossip(MemberName self, Relay relay)
     {
         (_self, _relay) = (self, relay);
         Receive<Look>(_ => LookRound());
 
-        // Its connections may end soon.
+        // Notify the other seed nodes immediately, because the leaving member's connections may close soon.
         Receive<ClusterEvent.MemberLeft>(_ =>
         {
             _change++;
@@ -48,7 +48,7 @@ internal sealed class PromptGossip : ReceiveActor, IWithTimers
             LookSoon();
         });
 
-        // Others say who has heard; Akka keeps the type to itself. Nothing wakes a cluster in which all have.
+        // Reacts to SeenChanged, an internal Akka type. A converged cluster raises no events, so the timer stays off.
         Receive<ClusterEvent.IClusterDomainEvent>(_ => LookSoon());
         _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IClusterDomainEvent));
     }
@@ -82,7 +82,7 @@ internal sealed class PromptGossip : ReceiveActor, IWithTimers
             return;
         }
 
-        // Who is Up first: the others are let in when these have heard.
+        // Notify Up members first, because joining members are admitted only after these have converged.
         foreach (Member member in behind.Where(member => IsDue(member.Address, now)).OrderByDescending(member => member.Status == MemberStatus.Up).Take(1 + (RowsAtOnceMax / state.Members.Count)))
         {
             _told[member.Address] = (_change, now);

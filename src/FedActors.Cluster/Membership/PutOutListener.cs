@@ -4,15 +4,14 @@ using Akka.Remote;
 
 namespace FedActors.Cluster.Membership;
 
-/// <summary>Hears that the cluster has put this member out, and tells others that it has put them out.</summary>
+/// <summary>Detects this member's eviction from the cluster, and notifies other members of theirs.</summary>
 internal sealed class PutOutListener : ReceiveActor
 {
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
     private readonly SeedSetup? _seed;
 
-    /// <summary>Listens from its start.</summary>
-    /// <param name="putOut">Told when this member is out.</param>
-    /// <param name="seed">Null for a data centre.</param>
+    /// <param name="putOut">Called when this member has been evicted.</param>
+    /// <param name="seed">Null on a site's node.</param>
     public PutOutListener(Action putOut, SeedSetup? seed)
     {
         _seed = seed;
@@ -20,7 +19,7 @@ internal sealed class PutOutListener : ReceiveActor
         Receive<ClusterEvent.CurrentClusterState>(_ => { });
         Receive<ClusterEvent.MemberDowned>(downed => OnDowned(downed.Member));
 
-        // A seed that follows may hear of the removal alone.
+        // A standby may receive only the removal event, without the preceding down event.
         Receive<ClusterEvent.MemberRemoved>(removed => TellCentre(removed.Member));
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
         _cluster.Subscribe(Self, typeof(ClusterEvent.MemberDowned), typeof(ClusterEvent.MemberRemoved));
@@ -34,14 +33,14 @@ internal sealed class PutOutListener : ReceiveActor
         }
         else if (member.Address != _cluster.SelfAddress)
         {
-            // A seed writes by itself, and hears of the quarantine when it does.
+            // A seed node sends messages on its own initiative, and learns of the quarantine when it does.
             ((IRemoteActorRefProvider)((ExtendedActorSystem)Context.System).Provider).Quarantine(member.Address, member.UniqueAddress.Uid);
         }
     }
 
     private void TellCentre(Member member)
     {
-        // When a seed's own membership ends, Akka reports every member as removed.
+        // When a seed node's own membership ends, Akka reports every member as removed.
         if (!_cluster.IsTerminated && MemberName.Of(member.Address) is { IsSeed: false } centre)
         {
             _seed?.Relay.TellPutOut(centre, member.UniqueAddress.Uid);

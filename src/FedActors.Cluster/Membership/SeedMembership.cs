@@ -1,8 +1,8 @@
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// A seed in the cluster. Its relay and its actor system start at once; the seeds form a cluster when the first member node connects.
-/// The others join the seed that holds the lease. Safe for many threads.
+/// The cluster membership of a seed node. Its relay and actor system start immediately. The seed nodes form a cluster when the
+/// first member node connects, by joining the lease holder. Thread-safe.
 /// </summary>
 internal sealed class SeedMembership : IAsyncDisposable
 {
@@ -14,9 +14,11 @@ internal sealed class SeedMembership : IAsyncDisposable
     private MemberName? _leader;
     private bool _hasCentres;
 
-    /// <summary>A seed that neither leads nor follows.</summary>
-    /// <param name="awayMax">How long a member may be away before it is put out.</param>
-    /// <param name="options">What an operator or a program adds to the actor system; a program's own actors do not wait for data centres.</param>
+    /// <summary>Creates the membership of a seed node that is neither leader nor standby yet.</summary>
+    /// <param name="awayMax">How long a member may be unreachable before it is evicted.</param>
+    /// <param name="options">
+    /// Additions to the actor system. If they include a host program's actors, the cluster forms without waiting for nodes.
+    /// </param>
     public SeedMembership(PeerIdentity identity, PeerTransport transport, Action<string> say, RefusalHandler refused, TimeSpan? awayMax = null, MemberOptions? options = null)
     {
         AkkaInternals.Require(AkkaInternals.OfCluster);
@@ -39,25 +41,25 @@ internal sealed class SeedMembership : IAsyncDisposable
         }
     }
 
-    /// <summary>Everybody, as this seed sees it; nobody in a federation of guests.</summary>
+    /// <summary>All members as this seed node sees them; empty if all nodes are non-member nodes.</summary>
     public IReadOnlyList<MemberView> Members => _member.Members;
 
-    /// <summary>Who is connected with this seed or another one, members or not yet.</summary>
+    /// <summary>The peers connected to any seed node, including those that have not joined yet.</summary>
     public IEnumerable<MemberName> Connected => _relay.ConnectedMembers.All;
 
-    /// <summary>The membership, and the actor system.</summary>
+    /// <summary>The cluster member and its actor system.</summary>
     public ClusterMember Member => _member;
 
-    /// <summary>A node or another seed is connected.</summary>
+    /// <summary>Attaches the connection of a node or another seed node.</summary>
     public IChannelEnd Attach(PeerIdentity who, ChannelQueue outgoing) => _relay.Attach(MemberName.Of(who)!.Value, outgoing);
 
-    /// <summary>A member's certificate was revoked: it is put out without waiting whether it comes back.</summary>
+    /// <summary>Evicts a member whose certificate was revoked, without waiting for it to reconnect.</summary>
     public void Expel(PeerIdentity who) => _relay.ConnectedMembers.Expel(MemberName.Of(who)!.Value);
 
-    /// <summary>This seed has the lease.</summary>
+    /// <summary>Records that this seed node holds the lease.</summary>
     public void Lead() => Settle(_port.Self, null);
 
-    /// <summary>Another seed has the lease.</summary>
+    /// <summary>Records that another seed node holds the lease.</summary>
     public void Follow(string name, Uri address) => Settle(new MemberName(PeerRole.Seed, name), address);
 
     public async ValueTask DisposeAsync()
@@ -98,8 +100,8 @@ internal sealed class SeedMembership : IAsyncDisposable
     }
 
     /// <summary>
-    /// Two seeds may each have begun a cluster when the lead has changed while the first members joined. The one of the seed that leads stays: its followers, and
-    /// their data centres, hear that it does not know them, and join it anew.
+    /// If leadership changes while the first members join, two seed nodes may each have formed a cluster. The leader's cluster
+    /// survives: the standbys and their nodes learn that it does not know them, and rejoin.
     /// </summary>
     private void OnGreeting(Greeting greeting)
     {

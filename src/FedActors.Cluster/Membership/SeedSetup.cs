@@ -6,12 +6,12 @@ using Akka.Remote;
 
 namespace FedActors.Cluster.Membership;
 
-/// <summary>What a seed's actor system judges others by.</summary>
-/// <param name="leader">Who holds the lease of the run, as far as is known: one seed at a time decides who is out.</param>
-/// <param name="awayMax">How long a member may be away before it is put out.</param>
+/// <summary>The state that a seed node's actor system needs for failure detection and downing.</summary>
+/// <param name="leader">Returns the last known lease holder, which is the only seed node that may evict members.</param>
+/// <param name="awayMax">How long a member may be unreachable before it is evicted.</param>
 internal sealed class SeedSetup(Relay relay, MemberName self, Func<MemberName?> leader, TimeSpan awayMax) : Setup
 {
-    /// <summary>How long a member may be away unless a test says otherwise.</summary>
+    /// <summary>The default time for which a member may be unreachable.</summary>
     public static readonly TimeSpan AwayUsual = TimeSpan.FromMinutes(2);
 
     internal Relay Relay => relay;
@@ -22,7 +22,7 @@ internal sealed class SeedSetup(Relay relay, MemberName self, Func<MemberName?> 
 
     internal TimeSpan AwayMax => awayMax;
 
-    /// <summary>A seed's actor system has started: it judges others by the relay's connections, and tells them at once what is new.</summary>
+    /// <summary>Starts failure detection and prompt gossip for a seed node's new actor system.</summary>
     internal static void Begin(ActorSystem system, Relay relay)
     {
         ConnectionDetector.Follow(system, relay);
@@ -32,12 +32,13 @@ internal sealed class SeedSetup(Relay relay, MemberName self, Func<MemberName?> 
 }
 
 /// <summary>
-/// Whether another member is there. A seed goes by connections: a data centre that is busy, or whose messages wait behind others, is not away. Data
-/// centres judge nobody, because they reach only seeds. Akka makes it by its name, with these parameters.
+/// A failure detector based on connection state, so that a busy node or one with queued messages is not marked unreachable.
+/// Sites' nodes never mark a member unreachable, because they can reach only seed nodes. Akka instantiates it by reflection
+/// with these parameters.
 /// </summary>
 internal sealed class ConnectionDetector : PhiAccrualFailureDetector
 {
-    // A change of relay takes less; who is away for longer is shown as away.
+    // Switching to another relay takes less than this. A member that is disconnected for longer is marked unreachable.
     private static readonly TimeSpan ChangeMax = TimeSpan.FromSeconds(3);
     private static readonly ConditionalWeakTable<EventStream, Relay> s_relays = [];
 
@@ -50,6 +51,8 @@ internal sealed class ConnectionDetector : PhiAccrualFailureDetector
 
     private MemberName? Member => Akka.Actor.Address.Parse(Address) is { } address ? MemberName.Of(address) : null;
 
-    /// <summary>Names the relay by which an actor system judges; one without any judges nobody.</summary>
+    /// <summary>
+    /// Registers the relay that an actor system's failure detection uses. Without one, all members count as available.
+    /// </summary>
     public static void Follow(ActorSystem system, Relay relay) => s_relays.AddOrUpdate(system.EventStream, relay);
 }

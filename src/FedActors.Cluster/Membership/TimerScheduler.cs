@@ -6,8 +6,8 @@ using Akka.Event;
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// Akka's timers as timers of .NET. Akka's own scheduler wakes up for every tick, whether anything is due or not; an actor system that only waits sleeps
-/// with this one, and what is due comes on time whatever the tick. Akka makes it by its name, with these parameters.
+/// An Akka scheduler built on .NET timers. Akka's default scheduler wakes on every tick; with this one an idle actor system
+/// sleeps, and timing does not depend on the tick length. Akka instantiates it by reflection with these parameters.
 /// </summary>
 internal sealed class TimerScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log), IDateTimeOffsetNowTimeProvider, IDisposable
 {
@@ -50,7 +50,7 @@ internal sealed class TimerScheduler(Config config, ILoggingAdapter log) : Sched
     {
         if (_isOver)
         {
-            throw new SchedulerException("The actor system has ended; nothing can be scheduled any more.");
+            throw new SchedulerException("Cannot schedule work, because the actor system has terminated.");
         }
 
         if (cancelable?.IsCancellationRequested != true)
@@ -59,7 +59,7 @@ internal sealed class TimerScheduler(Config config, ILoggingAdapter log) : Sched
         }
     }
 
-    /// <summary>Something that comes once, or again and again.</summary>
+    /// <summary>A one-off or repeating scheduled action.</summary>
     private sealed class Due
     {
         private readonly TimerScheduler _scheduler;
@@ -78,7 +78,7 @@ internal sealed class TimerScheduler(Config config, ILoggingAdapter log) : Sched
 
         public void Wait(TimeSpan delay)
         {
-            // False where it has been cancelled, or the actor system has ended, meanwhile.
+            // Change returns false if the action was cancelled or the actor system terminated meanwhile.
             if (_scheduler._isOver || !_timer.Change(delay, Timeout.InfiniteTimeSpan))
             {
                 End();
@@ -100,7 +100,7 @@ internal sealed class TimerScheduler(Config config, ILoggingAdapter log) : Sched
             }
             catch (Exception error)
             {
-                // As with Akka's own: whatever a user's action does, other timers go on.
+                // As in Akka's scheduler, an exception in one action must not affect other timers.
                 _scheduler.Log.Error(error, "A scheduled action has failed.");
             }
 

@@ -7,12 +7,12 @@ using Akka.Util;
 namespace FedActors.Cluster.Messages;
 
 /// <summary>
-/// Writes messages as JSON with a name that both sides have for the type. Whoever reads makes objects of the registered types and of no other, whatever the
-/// sender says. Akka makes it by its name, with this parameter.
+/// Serialises messages as JSON under a type name that both sides have registered. Only registered types are ever instantiated,
+/// whatever the sender specifies. Akka instantiates it by reflection with this parameter.
 /// </summary>
 internal sealed class NamedMessages : SerializerWithStringManifest
 {
-    // Later messages have a prefix, so that they take no name that a program may use already.
+    // Newer messages have a prefix so that they cannot collide with a name that a host program already uses.
     private static readonly Dictionary<Type, string> Ours = new()
     {
         [typeof(GetRunState)] = "GetRunState",
@@ -27,8 +27,8 @@ internal sealed class NamedMessages : SerializerWithStringManifest
 
     private readonly Dictionary<string, Type> _types = [];
 
-    /// <summary>The serializer of an actor system that was made with any <see cref="MessageTypes"/>.</summary>
-    /// <exception cref="ArgumentException">Two types have one name.</exception>
+    /// <summary>Creates the serializer, including the <see cref="MessageTypes"/> that the actor system was set up with.</summary>
+    /// <exception cref="ArgumentException">Two types have the same name.</exception>
     public NamedMessages(ExtendedActorSystem system)
         : base(system)
     {
@@ -37,18 +37,20 @@ internal sealed class NamedMessages : SerializerWithStringManifest
         {
             if (!_types.TryAdd(NameOf(type), type))
             {
-                throw new ArgumentException($"Two messages are called {type.Name}: {_types[type.Name]} and {type}. Between members a message is known by its name without the namespace; rename one.");
+                throw new ArgumentException($"Two messages are called {type.Name}: {_types[type.Name]} and {type}. Cluster "
+                    + "members identify a message by its type name without the namespace; rename one.");
             }
         }
     }
 
-    /// <summary>Akka keeps the numbers up to 40 for itself.</summary>
+    /// <summary>Akka reserves the identifiers up to 40.</summary>
     public override int Identifier => 1500;
 
     public override string Manifest(object obj) => _types.GetValueOrDefault(NameOf(obj.GetType())) == obj.GetType()
         ? NameOf(obj.GetType())
         : throw new SerializationException(
-            $"A message of the type {obj.GetType()} does not travel between members. Register it on both sides, for example akka.WithMessages(typeof({obj.GetType().Name})), or send text, numbers or bytes.");
+            $"A message of the type {obj.GetType()} cannot be sent between cluster members. Register it on both sides, for "
+            + $"example akka.WithMessages(typeof({obj.GetType().Name})), or send text, numbers or bytes.");
 
     public override byte[] ToBinary(object obj) => JsonSerializer.SerializeToUtf8Bytes(obj, _types[Manifest(obj)], Strict);
 
@@ -56,25 +58,26 @@ internal sealed class NamedMessages : SerializerWithStringManifest
     {
         if (!_types.TryGetValue(manifest, out Type? type))
         {
-            throw new SerializationException($"No message is registered here as '{ShownText.Shorten(manifest, 100)}'; registered are {string.Join(", ", _types.Keys.Where(name => !name.Contains('.')))}.");
+            throw new SerializationException($"No message is registered here as '{ShownText.Shorten(manifest, 100)}'; the "
+                + $"registered messages are {string.Join(", ", _types.Keys.Where(name => !name.Contains('.')))}.");
         }
 
         try
         {
-            return JsonSerializer.Deserialize(bytes, type, Strict) ?? throw new JsonException("It is null.");
+            return JsonSerializer.Deserialize(bytes, type, Strict) ?? throw new JsonException("The message is null.");
         }
         catch (Exception error)
         {
-            // Also what the type's own constructor objects to.
-            throw new SerializationException($"The message {manifest} is not as it is registered here: {error.Message}");
+            // This includes exceptions thrown by the type's own constructor.
+            throw new SerializationException($"The message {manifest} does not match the type registered here: {error.Message}");
         }
     }
 
     private static string NameOf(Type type) => Ours.GetValueOrDefault(type) ?? type.Name;
 }
 
-/// <summary>The messages of a program's own that travel between members: the same on both sides.</summary>
-/// <param name="types">Records whose properties JSON can hold; each is known by its name without the namespace.</param>
+/// <summary>The host program's message types that can be sent between members. Both sides must register the same types.</summary>
+/// <param name="types">JSON-serialisable records, each identified by its type name without the namespace.</param>
 internal sealed class MessageTypes(params IEnumerable<Type> types) : Setup
 {
     public IReadOnlyList<Type> All { get; } = [.. types.Distinct()];

@@ -4,12 +4,12 @@ namespace FedActors.Cluster.Messages;
 public sealed record ListRuns;
 
 /// <summary>The cluster's runs.</summary>
-/// <param name="Runs">The oldest first. Of more than 500, the oldest ended ones are left out.</param>
+/// <param name="Runs">The runs, oldest first. If there are more than 500, the oldest finished runs are omitted.</param>
 public sealed record RunList(IReadOnlyList<ListedRun> Runs);
 
 /// <summary>One run of a <see cref="RunList"/>.</summary>
-/// <param name="Run">Its name.</param>
-/// <param name="Phase">queued, waiting, collecting, closing, paused, ended or failed.</param>
+/// <param name="Run">The run's name.</param>
+/// <param name="Phase">One of queued, waiting, collecting, closing, paused, ended or failed.</param>
 /// <param name="Committed">The last committed round; 0 before the first.</param>
 public sealed record ListedRun(string Run, string Phase, int Committed)
 {

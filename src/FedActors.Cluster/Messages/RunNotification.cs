@@ -14,14 +14,14 @@ public abstract record RunNotification(string Run);
 /// <param name="Round">The round, counted from 1.</param>
 public sealed record RoundStarted(string Run, int Round) : RunNotification(Run);
 
-/// <summary>A site was still at work when its round closed.</summary>
+/// <summary>A site was still working when its round closed.</summary>
 /// <param name="Round">The round, counted from 1.</param>
-/// <param name="Site">Its name. Null on another site's node, and in runs whose sampling is secret.</param>
+/// <param name="Site">The site's name. Null on another site's node, and in runs with secret sampling.</param>
 public sealed record SiteStraggled(string Run, int Round, string? Site) : RunNotification(Run);
 
-/// <summary>A site was lost, left or declined before it delivered its update.</summary>
+/// <summary>A site disconnected, left or declined before it delivered its update.</summary>
 /// <param name="Round">The round, counted from 1.</param>
-/// <param name="Site">Its name. Null on another site's node, and in runs whose sampling is secret.</param>
+/// <param name="Site">The site's name. Null on another site's node, and in runs with secret sampling.</param>
 public sealed record SiteDroppedOut(string Run, int Round, string? Site) : RunNotification(Run);
 
 /// <summary>An attempt at a round has failed, for example without a quorum. The aggregator tries again or ends the run.</summary>
@@ -29,23 +29,23 @@ public sealed record SiteDroppedOut(string Run, int Round, string? Site) : RunNo
 public sealed record RoundFailed(string Run, int Round) : RunNotification(Run);
 
 /// <summary>
-/// A round is in the journal. A subscription reports each round once and in order, also across a change of leader.
+/// A round was committed to the journal. A subscription reports each round once and in order, even across a failover.
 /// </summary>
 /// <param name="Round">The round, counted from 1.</param>
 /// <param name="Model">The SHA-256 of the new model, in hexadecimal.</param>
 public sealed record ModelCommitted(string Run, int Round, string Model) : RunNotification(Run);
 
-/// <summary>The run is over. It is reported after the run's last <see cref="ModelCommitted"/>.</summary>
+/// <summary>The run has ended. This event follows the run's last <see cref="ModelCommitted"/>.</summary>
 /// <param name="Committed">The last committed round.</param>
-/// <param name="HasFailed">Whether a failure has ended it; <c>fedactors status</c> gives the reason.</param>
+/// <param name="HasFailed">Whether the run failed. <c>fedactors status</c> shows the reason.</param>
 public sealed record RunEnded(string Run, int Committed, bool HasFailed) : RunNotification(Run);
 
 /// <summary>This node's client has begun to train for a round.</summary>
 /// <param name="Round">The round, counted from 1.</param>
 public sealed record TrainingStarted(string Run, int Round) : RunNotification(Run);
 
-/// <summary>This node's client is done with the task of a round.</summary>
+/// <summary>This node's client has finished the task of a round.</summary>
 /// <param name="Round">The round, counted from 1.</param>
-/// <param name="IsCounted">Whether the aggregator has counted its update.</param>
-/// <param name="Detail">What became of the task, for people to read.</param>
+/// <param name="IsCounted">Whether the aggregator counted the client's update.</param>
+/// <param name="Detail">A human-readable description of the outcome.</param>
 public sealed record TaskEnded(string Run, int Round, bool IsCounted, string Detail) : RunNotification(Run);

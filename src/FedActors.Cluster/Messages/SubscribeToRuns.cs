@@ -20,10 +20,10 @@ public sealed record SubscribeToRuns(IActorRef Subscriber, string? Run = null, i
         : throw new ArgumentOutOfRangeException(nameof(AfterRound), AfterRound, "Use 0 to replay all rounds, or null for none.");
 }
 
-/// <summary>The subscription is in effect. The aggregator confirms it once a leading seed has answered.</summary>
+/// <summary>Confirms that the subscription is active. The aggregator sends it once the leader has responded.</summary>
 /// <param name="Run">As in <see cref="SubscribeToRuns"/>.</param>
 public sealed record SubscribedToRuns(string? Run);
 
-/// <summary>Ends all subscriptions of that actor at the receiver.</summary>
+/// <summary>Ends all of an actor's subscriptions at the actor that receives this message.</summary>
 /// <param name="Subscriber">The actor that has subscribed.</param>
 public sealed record UnsubscribeFromRuns(IActorRef Subscriber) : INoSerializationVerificationNeeded;

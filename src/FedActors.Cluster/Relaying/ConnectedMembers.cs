@@ -1,8 +1,8 @@
 namespace FedActors.Cluster.Relaying;
 
 /// <summary>
-/// Who is connected to which seeds, and since when others are away, as one seed knows it. Who changes seeds is connected to two for a moment. Safe for many
-/// threads.
+/// Tracks which members are connected to which seed nodes, and how long the others have been disconnected. A member that
+/// switches seed nodes is briefly connected to both. Thread-safe.
 /// </summary>
 internal sealed class ConnectedMembers(TimeProvider time)
 {
@@ -22,7 +22,7 @@ internal sealed class ConnectedMembers(TimeProvider time)
         }
     }
 
-    /// <summary>To which seed a member has its newest connection; null where it has none.</summary>
+    /// <summary>Returns the seed node of the member's newest connection, or null if it has no connection.</summary>
     public MemberName? Of(MemberName member)
     {
         lock (_lock)
@@ -39,7 +39,7 @@ internal sealed class ConnectedMembers(TimeProvider time)
         }
     }
 
-    /// <summary>Whether a member is gone for good, as far as anybody knows: its certificate was revoked.</summary>
+    /// <summary>Whether the member's certificate was revoked and it has not reconnected.</summary>
     public bool IsExpelled(MemberName member)
     {
         lock (_lock)
@@ -48,7 +48,10 @@ internal sealed class ConnectedMembers(TimeProvider time)
         }
     }
 
-    /// <summary>How long a member has been away; zero for one that is here. Of one that was never here the time runs from the first question.</summary>
+    /// <summary>
+    /// Returns how long a member has been disconnected; zero if it is connected. For a member that never connected, the time is
+    /// measured from the first call.
+    /// </summary>
     public TimeSpan AwayFor(MemberName member)
     {
         lock (_lock)
@@ -59,7 +62,7 @@ internal sealed class ConnectedMembers(TimeProvider time)
         }
     }
 
-    /// <summary>A member's certificate was revoked. It may come back with another one.</summary>
+    /// <summary>Records that a member's certificate was revoked. The member may reconnect with a new certificate.</summary>
     public void Expel(MemberName member)
     {
         lock (_lock)
@@ -78,7 +81,7 @@ internal sealed class ConnectedMembers(TimeProvider time)
         }
     }
 
-    /// <summary>A member is not connected to that seed any more; to another one it may be.</summary>
+    /// <summary>Records that a member has disconnected from one seed node. It may still be connected to another.</summary>
     public void Leave(MemberName member, MemberName seed)
     {
         lock (_lock)
@@ -94,7 +97,7 @@ internal sealed class ConnectedMembers(TimeProvider time)
         }
     }
 
-    /// <summary>A seed is gone, and with it the way to all who were connected there.</summary>
+    /// <summary>Records that a seed node is gone, which disconnects all members that were connected to it.</summary>
     public void LeaveAll(MemberName seed)
     {
         foreach (MemberName member in All)

@@ -1,15 +1,16 @@
 namespace FedActors.Cluster.Relaying;
 
 /// <summary>
-/// What one member sends, at the pace at which a seed takes it from one. Frames beyond it wait, which slows their sender down, as its associations wait for
-/// word; frames beyond that are dropped, and sent again. Safe for many threads.
+/// Rate-limits the frames that a seed node accepts from one member. Excess frames are queued, which delays their
+/// acknowledgement and slows the sender. If the queue is full, frames are dropped and later retransmitted. Thread-safe.
 /// </summary>
 internal sealed class InboundLimiter : IDisposable
 {
-    /// <summary>The pace; each frame counts as <see cref="FrameBytes"/> more than it has.</summary>
+    /// <summary>The rate limit. Each frame is charged <see cref="FrameBytes"/> in addition to its size.</summary>
     public const int BytesPerSecond = 8_000_000, FrameBytes = 1000;
 
-    // Four seconds' worth at once: an actor that has been away may have much to tell. What waits is more than the associations of an honest member send unconfirmed.
+    // A burst of four seconds lets a reconnecting member send its backlog. The queue is large enough for all unacknowledged
+    // data of a well-behaved member.
     private const int BurstBytes = 4 * BytesPerSecond, WaitingBytesMax = 1 << 21;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
@@ -28,8 +29,8 @@ internal sealed class InboundLimiter : IDisposable
         _timer = time.CreateTimer(_ => Catch(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>A frame has come.</summary>
-    /// <returns>Null where it was delivered; else whether it waits, or was dropped.</returns>
+    /// <summary>Delivers, queues or drops an incoming frame.</summary>
+    /// <returns>Null if the frame was delivered, true if it was queued, and false if it was dropped.</returns>
     public bool? Take(ReadOnlyMemory<byte> frame)
     {
         lock (_turn)
@@ -46,7 +47,7 @@ internal sealed class InboundLimiter : IDisposable
                 _timer.Change(Pause, Timeout.InfiniteTimeSpan);
             }
 
-            // A short frame lies in a longer buffer, which must not wait with it.
+            // Copy the frame, so that the queue does not retain the larger receive buffer.
             return _waiting.TryAdd(frame.ToArray(), Frame.IsUrgentIn(frame.Span));
         }
     }

@@ -1,14 +1,15 @@
 namespace FedActors.Cluster.Relaying;
 
 /// <summary>
-/// A seed's exchange: passes frames between its own actor system, the data centres that are connected to it, and the other seeds. It keeps nothing but
-/// short queues; associations send again what is lost. Safe for many threads.
+/// A seed node's router, which forwards frames between its own actor system, its connected nodes and the other seed nodes. It
+/// keeps only short queues, because associations retransmit lost frames. Thread-safe.
 /// </summary>
 internal sealed class Relay : IFrameRoute
 {
     private const int LocalBytesMax = 1 << 24;
 
-    // Held while lines come and go, so that of two that end at once one sees that none is left, and a new one misses no news after its greeting.
+    // Held while connections are added or removed. It ensures that the last one to close is detected, and that a new one misses
+    // no notice after its greeting frame.
     private readonly Lock _changing = new();
     private readonly ConcurrentDictionary<MemberName, RelayConnection[]> _lines = new();
     private readonly ChannelQueue _local = new(LocalBytesMax);
@@ -23,18 +24,23 @@ internal sealed class Relay : IFrameRoute
         port.Connect(this);
     }
 
-    /// <summary>Told whenever a data centre is connected, here or at another seed.</summary>
+    /// <summary>Called whenever a site's node connects to this or another seed node.</summary>
     public Action? CentreSeen { get; init; }
 
-    /// <summary>The number of the process by which the cluster knows a member: 0 where it does not know it, null where this seed is in no cluster yet.</summary>
+    /// <summary>
+    /// Returns the UID by which the cluster knows a member: 0 if it is unknown, or null if this seed node has not joined a
+    /// cluster.
+    /// </summary>
     public Func<MemberName, int?> ProcessOf { get; init; } = _ => null;
 
-    /// <summary>Told the same of this seed, as another one's cluster knows it.</summary>
+    /// <summary>
+    /// Called with another seed node's greeting frame, which gives the UID by which that seed node's cluster knows this one.
+    /// </summary>
     public Action<Greeting>? Greeted { get; init; }
 
     internal ConnectedMembers ConnectedMembers { get; }
 
-    /// <summary>A member is connected.</summary>
+    /// <summary>Attaches a member's connection.</summary>
     public IChannelEnd Attach(MemberName peer, ChannelQueue outgoing)
     {
         var line = new RelayConnection(this, peer, outgoing, _port.Time);
@@ -56,7 +62,7 @@ internal sealed class Relay : IFrameRoute
         return line;
     }
 
-    /// <summary>Says again by which processes the cluster knows those who are connected: this seed has just become a member of it.</summary>
+    /// <summary>Resends the greeting frame to all connected members after this seed node has joined the cluster.</summary>
     public void Greet()
     {
         lock (_changing)
@@ -68,7 +74,10 @@ internal sealed class Relay : IFrameRoute
         }
     }
 
-    /// <summary>Tells a data centre that is connected here which of its actor systems is out. Akka tells only a member that writes, and data centres only answer.</summary>
+    /// <summary>
+    /// Notifies a connected node that its actor system was evicted. Akka notifies only members that send messages, and nodes
+    /// only reply.
+    /// </summary>
     public void TellPutOut(MemberName centre, int process)
     {
         var frame = new Frame { Kind = FrameKind.PutOut, Sender = _port.Self, Receiver = centre, Payload = BitConverter.GetBytes(process) };
@@ -80,7 +89,7 @@ internal sealed class Relay : IFrameRoute
 
     void IFrameRoute.Send(in Frame frame) => Pass(frame, frame.ToBytes(), isOwn: true);
 
-    /// <summary>A connection is over. The member is still there where it has another one.</summary>
+    /// <summary>Removes a closed connection. The member remains connected if it has another one.</summary>
     internal void Detach(RelayConnection line)
     {
         lock (_changing)
@@ -107,13 +116,13 @@ internal sealed class Relay : IFrameRoute
         }
     }
 
-    /// <summary>A frame has come from a member.</summary>
+    /// <summary>Validates and routes a frame from a member.</summary>
     internal void Take(RelayConnection line, ReadOnlyMemory<byte> bytes)
     {
         MemberName from = line.Peer;
         if (Frame.Read(bytes, out Frame frame) is { } flaw)
         {
-            Refuse(line, Reasons.Malformed, $"a frame of {from} {flaw}.");
+            Refuse(line, Reasons.Malformed, $"a frame from {from} {flaw}.");
             return;
         }
 
@@ -126,7 +135,8 @@ internal sealed class Relay : IFrameRoute
 
         if (!line.MayTell(frame))
         {
-            string tooMuch = $"{from} opens associations, or writes to Akka.Cluster, more often than the {RelayConnection.NewsPerSecond} times a second that a seed takes from one data centre.";
+            string tooMuch = $"{from} exceeds the limit of {RelayConnection.NewsPerSecond} association requests and "
+                + "Akka.Cluster messages per second that a seed node accepts from one node.";
             Refuse(line, Reasons.RateLimited, tooMuch);
             Spare(from, frame, tooMuch);
             return;
@@ -151,14 +161,17 @@ internal sealed class Relay : IFrameRoute
         }
     }
 
-    /// <summary>Something of a member is refused, and both sides hear why.</summary>
+    /// <summary>Logs a refusal and reports it to the member.</summary>
     internal void Refuse(RelayConnection line, string reason, string detail)
     {
         _refused(line.Peer, reason, detail);
         line.Tell(_port.Self, detail);
     }
 
-    /// <summary>Passes a frame on. One that another seed has passed on already goes to no third seed, so that none can go in circles.</summary>
+    /// <summary>
+    /// Forwards a frame. A frame that another seed node already forwarded is never sent to a third, which prevents routing
+    /// loops.
+    /// </summary>
     private void Pass(in Frame frame, ReadOnlyMemory<byte> bytes, bool isOwn)
     {
         if (frame.Receiver == _port.Self)
@@ -184,7 +197,8 @@ internal sealed class Relay : IFrameRoute
             return;
         }
 
-        // What data centres send was looked at when it came; another seed may have been broken into, and may not name types either.
+        // Frames from nodes were validated on arrival. Validate those from other seed nodes too, because a compromised one must
+        // not be able to instantiate types.
         if (frame.Sender.IsSeed && FrameGuard.Objection(frame) is { } objection)
         {
             _refused(frame.Sender, Reasons.WrongRole, objection);
@@ -196,8 +210,9 @@ internal sealed class Relay : IFrameRoute
     }
 
     /// <summary>
-    /// A refused message costs that message: what follows it in its association goes on. Where it is none, as a handshake under another name, its association ends at
-    /// both sides. What concerns associations of others costs them nothing.
+    /// Limits the effect of a refusal. A refused actor message is replaced by an empty one, so that its association continues.
+    /// Any other refused frame, such as a handshake under a false name, closes the association on both sides. Other members'
+    /// associations are never affected.
     /// </summary>
     private void Spare(MemberName from, in Frame frame, string reason)
     {
@@ -219,7 +234,7 @@ internal sealed class Relay : IFrameRoute
         Pass(answer, answer.ToBytes(), isOwn: true);
     }
 
-    /// <summary>The way to a member is another one now: whoever writes to it sends again what may have been lost.</summary>
+    /// <summary>Announces a new route to a member, so that senders retransmit messages that may have been lost.</summary>
     private void Announce(MemberName peer)
     {
         ConnectedMembers.Enter(peer, _port.Self);
@@ -250,8 +265,8 @@ internal sealed class Relay : IFrameRoute
         line.Outgoing.TryAdd(new Frame { Kind = kind, Sender = member, Receiver = line.Peer }.ToBytes(), isUrgent: true);
 }
 
-/// <summary>Told of something that a seed has refused.</summary>
-/// <param name="who">Who sent it.</param>
-/// <param name="reason">The stable word, one of <see cref="Network.Wire.Reasons"/>.</param>
-/// <param name="detail">What and why, in a sentence.</param>
+/// <summary>Handles a message that a seed node has refused.</summary>
+/// <param name="who">The sender.</param>
+/// <param name="reason">The stable reason code, one of <see cref="Network.Wire.Reasons"/>.</param>
+/// <param name="detail">A sentence that explains the refusal.</param>
 internal delegate void RefusalHandler(MemberName who, string reason, string detail);

@@ -4,7 +4,8 @@ namespace FedActors.Cluster.Relaying;
 internal sealed class RelayConnection : IChannelEnd
 {
     /// <summary>
-    /// How many messages a second of a data centre may open associations or be for Akka.Cluster, which may answer each with all that it knows, and tell everybody.
+    /// The per-second limit on a node's association requests and Akka.Cluster messages. Each of them can trigger a full state
+    /// reply and gossip to all members.
     /// </summary>
     public const int NewsPerSecond = 50;
     private const int NewsBurst = 10 * NewsPerSecond, NoticesPerSecond = 5, NoticesBurst = 20;
@@ -23,7 +24,7 @@ internal sealed class RelayConnection : IChannelEnd
         _notices = new TokenBucket(NoticesPerSecond, NoticesBurst, time);
         _news = new TokenBucket(NewsPerSecond, NewsBurst, time);
 
-        // Seeds pass on what all their data centres send.
+        // Seed nodes are not rate-limited, because they forward the traffic of all their nodes.
         _inflow = peer.IsSeed ? null : new InboundLimiter(frame => relay.Take(this, frame), time);
     }
 
@@ -40,13 +41,16 @@ internal sealed class RelayConnection : IChannelEnd
         else if (_inflow.Take(frame) is { } isKept && (_remindedAt is not { } last || _time.GetElapsedTime(last) > RemindAfter))
         {
             _remindedAt = _time.GetTimestamp();
-            _relay.Refuse(this, Reasons.RateLimited, $"{Peer} sends more to the cluster than the {InboundLimiter.BytesPerSecond / 1_000_000} MB or {InboundLimiter.BytesPerSecond / InboundLimiter.FrameBytes} messages a second that "
-                + $"a seed takes from one member: {(isKept ? "it is slowed down" : "what is too much is dropped until it waits for confirmation")}.");
+            _relay.Refuse(this, Reasons.RateLimited, $"{Peer} exceeds the limit of {InboundLimiter.BytesPerSecond / 1_000_000} "
+                + $"MB or {InboundLimiter.BytesPerSecond / InboundLimiter.FrameBytes} messages per second that a seed node "
+                + "accepts from one cluster member: "
+                + $"{(isKept ? "it is slowed down" : "excess messages are dropped until it waits for acknowledgements")}.");
         }
     }
 
     public void ReceiveTooLong(long bytes) =>
-        _relay.Refuse(this, Reasons.TooLarge, $"{Peer} sends a frame of {bytes} bytes to the cluster; allowed are {Frame.BytesMax}.");
+        _relay.Refuse(this, Reasons.TooLarge, $"{Peer} sent a frame of {bytes} bytes to the cluster; the limit is "
+            + $"{Frame.BytesMax}.");
 
     public void End()
     {
@@ -55,12 +59,12 @@ internal sealed class RelayConnection : IChannelEnd
         _relay.Detach(this);
     }
 
-    /// <summary>Whether a frame is no message of that kind, or not one too many.</summary>
+    /// <summary>Whether a frame is exempt from the <see cref="NewsPerSecond"/> limit or within it.</summary>
     public bool MayTell(in Frame frame) =>
         Peer.IsSeed || frame.Kind != FrameKind.Data || !AkkaMessage.TryRead(frame.Payload.Span, out AkkaMessage message)
             || !(message.IsOfCluster || message.IsInstruction) || _news.Take(1) == TimeSpan.Zero;
 
-    /// <summary>Tells the member that something of it was refused; not each time where that is often.</summary>
+    /// <summary>Notifies the member of a refusal. These notices are rate-limited.</summary>
     public void Tell(MemberName from, string reason)
     {
         if (_notices.Take(1) == TimeSpan.Zero)

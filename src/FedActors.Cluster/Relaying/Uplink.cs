@@ -1,15 +1,18 @@
 namespace FedActors.Cluster.Relaying;
 
-/// <summary>A data centre's way into the cluster: the connection to whichever seed it has a session with. Safe for many threads.</summary>
+/// <summary>A node's route into the cluster: its connection to the seed node with which it has a session. Thread-safe.</summary>
 internal sealed class Uplink(AssociationTable port)
 {
-    /// <summary>Told of each greeting of the seed at the other side.</summary>
+    /// <summary>Called for each greeting frame from the seed node.</summary>
     public Action<Greeting>? Connected { get; set; }
 
-    /// <summary>Told the number of this member's actor system that the cluster has put out.</summary>
+    /// <summary>Called with the UID of this member's actor system when the cluster has evicted it.</summary>
     public Action<int?>? PutOut { get; init; }
 
-    /// <summary>There is a connection. It carries all frames once the seed has greeted; one before it may still stand.</summary>
+    /// <summary>
+    /// Attaches a connection. It carries all frames once the seed node's greeting frame arrives, even if an older connection is
+    /// still open.
+    /// </summary>
     public IChannelEnd Attach(ChannelQueue outgoing) => new Line(this, outgoing);
 
     private sealed class Line(Uplink uplink, ChannelQueue outgoing) : IChannelEnd, IFrameRoute
@@ -21,7 +24,7 @@ internal sealed class Uplink(AssociationTable port)
 
         public void Receive(ReadOnlyMemory<byte> bytes)
         {
-            // Only a seed's certificate lets the other side come this far; what it relays is from seeds too.
+            // The peer has authenticated as a seed node, and it may relay only frames from seed nodes.
             if (Frame.Read(bytes, out Frame frame) is not null || !frame.Sender.IsSeed || frame.Receiver != uplink.Port.Self)
             {
                 return;
@@ -48,7 +51,8 @@ internal sealed class Uplink(AssociationTable port)
             }
         }
 
-        public void ReceiveTooLong(long bytes) => uplink.Port.Refused?.Invoke(uplink.Port.Self, $"a seed sends a frame of {bytes} bytes to the cluster; allowed are {Frame.BytesMax}.");
+        public void ReceiveTooLong(long bytes) => uplink.Port.Refused?.Invoke(uplink.Port.Self,
+            $"a seed node sent a frame of {bytes} bytes to the cluster; the limit is {Frame.BytesMax}.");
 
         public void End()
         {
@@ -61,7 +65,7 @@ internal sealed class Uplink(AssociationTable port)
 
         private void Carry()
         {
-            // The greeting may come when this end is over already.
+            // The greeting frame can arrive after this end has closed.
             lock (_lock)
             {
                 if (!_isGreeted && !outgoing.IsClosed)

@@ -1,20 +1,20 @@
 namespace FedActors.Cluster.Subscriptions;
 
-/// <summary>What a seed knows of the runs. Safe for many threads.</summary>
+/// <summary>A seed node's view of the runs. Thread-safe.</summary>
 internal interface IRunHistory
 {
-    /// <summary>A number that differs each time that this seed takes the lead; null while it does not lead.</summary>
+    /// <summary>A number that changes each time this seed node becomes leader; null while it is not the leader.</summary>
     long? Term { get; }
 
-    /// <summary>A text that changes when a run begins or ends here. It is taken from memory.</summary>
+    /// <summary>A value that changes whenever a run starts or ends on this seed node. It does not access the store.</summary>
     string Revision { get; }
 
-    /// <summary>The site's name; null if nobody may know which sites that run asks.</summary>
+    /// <summary>Returns the site's name, or null if the run's selection of sites is secret.</summary>
     string? SiteName(string run, ClientId client);
 
-    /// <summary>All runs, the oldest first. Reads the store.</summary>
+    /// <summary>Reads all runs from the store, oldest first.</summary>
     IReadOnlyList<ListedRun> Runs();
 
-    /// <summary>The commits after that round, in order. Reads the store.</summary>
+    /// <summary>Reads the commits after the given round from the store, in order.</summary>
     IEnumerable<ModelCommitted> Commits(string run, int afterRound, int countMax);
 }

@@ -3,10 +3,10 @@ using Akka.Actor;
 namespace FedActors.Cluster.Subscriptions;
 
 /// <summary>
-/// The actors that wait for the leader's answer to one question. The question is repeated at each tick until it is answered.
+/// The actors that are waiting for the leader's reply to one request. The request is resent on every tick until it is answered.
 /// </summary>
-/// <param name="ask">Asks the leader; the answer comes through <see cref="Answer"/>.</param>
-/// <param name="timeout">The failure for those who have waited in vain.</param>
+/// <param name="ask">Sends the request to the leader. The reply arrives through <see cref="Answer"/>.</param>
+/// <param name="timeout">Creates the exception for requests that time out.</param>
 internal sealed class PendingQuestion(IActorRef self, Action ask, Func<Exception> timeout)
 {
     public const int AttemptsMax = 60;
@@ -48,7 +48,7 @@ internal sealed class PendingQuestion(IActorRef self, Action ask, Func<Exception
             return;
         }
 
-        // Other members' proxies ask again by themselves.
+        // Only local askers are sent the failure, because other members' proxies retry by themselves.
         while (_askers.TryDequeue(out IActorRef? asker))
         {
             if (asker.Path.Address.HasLocalScope)

@@ -4,16 +4,16 @@ using Akka.Event;
 namespace FedActors.Cluster.Subscriptions;
 
 /// <summary>
-/// The leading seed's side of subscriptions: the latest events in a ring, and the store for what is older. Subscriptions pull, so
-/// the seed needs no list of them, and a slow one cannot fill its memory. It runs within <c>/user/aggregator</c>.
+/// The leader's side of subscriptions. It serves recent events from a ring buffer and older ones from the store. Subscribers
+/// pull, so the leader keeps no list of them and a slow one cannot exhaust its memory. It runs within <c>/user/aggregator</c>.
 /// </summary>
 internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRef self)
 {
-    // A reply stays below the 128,000 bytes of a frame.
+    // These limits keep a reply below the frame limit of 128,000 bytes.
     private const int EventsPerReplyMax = 256, RunsMax = 500;
     private const int EventsKept = 4096, WaitingMax = 4096, ReadsPerMemberMax = 8, TicksPerEndCheck = 20;
 
-    // A feed also begins again with a new actor system, within one term.
+    // The feed id has a random base, because a restarted actor system starts a new feed within the same leadership term.
     private readonly long _firstFeed = Random.Shared.NextInt64(1, long.MaxValue / 2);
     private readonly Dictionary<(IActorRef Asker, long Id), FeedRequest> _waiting = [];
     private readonly Dictionary<Address, int> _reads = [];
@@ -25,7 +25,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
 
     public bool IsLeading => history.Term is not null;
 
-    /// <summary>Whether anybody has subscribed. Until then, rounds publish nothing.</summary>
+    /// <summary>Whether any subscription has been received. Until then, rounds publish no events.</summary>
     public bool IsActive => _ring.Length > 0;
 
     private long Feed => _firstFeed + history.Term.GetValueOrDefault();
@@ -41,9 +41,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         }
     }
 
-    /// <summary>
-    /// Answers at once, after a read of the store, or when there is news. A seed that does not lead stays silent.
-    /// </summary>
+    /// <summary>Replies immediately, after reading the store, or when the next event occurs. A standby does not reply.</summary>
     public void Answer(FeedRequest request, IActorRef asker)
     {
         if (!IsLeading)
@@ -60,7 +58,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         }
         else if (request.Feed != feed || request.Position < Math.Max(0, _count - EventsKept) || request.Position > _count)
         {
-            // The position is taken before the store is read, so that no commit falls between the two.
+            // The position was captured before the store is read, so that no commit is missed between the two.
             Read(asker, () => Runs(request.Run), list => asker.Tell(new FeedReply(request.Id, feed, position, [], list), self));
         }
         else if (request.Position < _count)
@@ -73,12 +71,10 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         }
     }
 
-    /// <summary>Reads the list of runs, and passes it on within the hosting actor.</summary>
+    /// <summary>Reads the list of runs and passes it to the callback on the hosting actor's thread.</summary>
     public void List(Action<RunList> answer) => Read(self, () => new RunList(Runs(null)), answer);
 
-    /// <summary>
-    /// Looks for runs that have ended. The store is asked, because a run can also end before it has an aggregator.
-    /// </summary>
+    /// <summary>Polls for runs that have ended. It reads the store, because a run can end before it has an aggregator.</summary>
     public void Tick()
     {
         if (!IsActive || !IsLeading)
@@ -94,7 +90,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         }
     }
 
-    /// <summary>What that member may know of an event: a node learns no other site's name.</summary>
+    /// <summary>Redacts an event for a member: a node never learns another site's name.</summary>
     internal static RunNotification For(MemberName? member, RunNotification happened) => (member, happened) switch
     {
         ({ IsSeed: false } node, SiteStraggled late) when late.Site != node.Name => late with { Site = null },
@@ -120,7 +116,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         RunEvent.SlotEnded { Outcome: SlotOutcome.Straggler } slot =>
             new SiteStraggled(run, slot.Key.Round.Value, history.SiteName(run, slot.Client)),
         RunEvent.SlotEnded slot => new SiteDroppedOut(run, slot.Key.Round.Value, history.SiteName(run, slot.Client)),
-        _ => throw new InvariantBrokenException($"The feed did not ask for {happened.GetType().Name}."),
+        _ => throw new InvariantBrokenException($"The feed received an unexpected {happened.GetType().Name}."),
     };
 
     private void AppendEnds(HashSet<ListedRun> ended)
@@ -160,7 +156,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
     }
 
     /// <summary>
-    /// Reads the store outside the actor. A read that is skipped or fails is not answered; the asker repeats its request.
+    /// Reads the store off the actor's thread. A skipped or failed read gets no reply, and the requester retries.
     /// </summary>
     private void Read<T>(IActorRef asker, Func<T> read, Action<T> then)
     {
@@ -179,7 +175,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         {
             _reads[member]--;
 
-            // Only the leader knows the phases.
+            // Reply only if still the leader, because only the leader knows the runs' phases.
             if (task.Exception is null && IsLeading && feed == Feed)
             {
                 then(task.Result);

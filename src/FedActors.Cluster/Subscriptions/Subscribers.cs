@@ -3,15 +3,15 @@ using Akka.Actor;
 namespace FedActors.Cluster.Subscriptions;
 
 /// <summary>The subscriptions of one member's actors to the aggregator. It runs within <c>/user/aggregator</c>.</summary>
-/// <param name="leader">Where requests go at present; null if no leader is known.</param>
+/// <param name="leader">Returns the current target for requests, or null if no leader is known.</param>
 internal sealed class Subscribers(IActorContext context, Func<ICanTell?> leader)
 {
-    // A seed of an earlier release logs each request that it cannot read.
+    // Retries slow down, because a seed node of an earlier release logs every request that it cannot read.
     private const int PromptRepeatsMax = 20, TicksPerSlowRepeat = 10;
 
     private readonly Dictionary<long, Subscription> _byRequest = [];
 
-    // Replies to the requests of an earlier actor system must not match.
+    // Ids start at a random value, so that replies to a previous actor system's requests do not match.
     private long _lastId = Random.Shared.NextInt64(long.MaxValue / 2);
     private int _ticksWithoutReply;
 
@@ -38,7 +38,7 @@ internal sealed class Subscribers(IActorContext context, Func<ICanTell?> leader)
         context.Unwatch(subscriber);
     }
 
-    /// <summary>Takes a reply. A second one to a repeated request is ignored.</summary>
+    /// <summary>Handles a reply. Duplicate replies to a resent request are ignored.</summary>
     public void Take(FeedReply reply)
     {
         _ticksWithoutReply = 0;
@@ -49,7 +49,7 @@ internal sealed class Subscribers(IActorContext context, Func<ICanTell?> leader)
         }
     }
 
-    /// <summary>Repeats the open requests: the leader may have changed, or a message may be lost.</summary>
+    /// <summary>Resends the open requests, because the leader may have changed or a message may have been lost.</summary>
     public void Tick()
     {
         bool isSlow =

@@ -1,8 +1,8 @@
 namespace FedActors.Cluster.Subscriptions;
 
 /// <summary>
-/// How far one subscriber has read. It remembers the last commit of each run, so that it can drop what a new leader repeats and
-/// fetch from the journal what the old one did not send any more.
+/// One subscriber's read position. It tracks the last commit of each run, so that after a failover it can drop duplicates and
+/// fetch missed commits from the journal.
 /// </summary>
 /// <param name="deliver">Receives the subscriber's events.</param>
 /// <param name="confirm">Called once, when the starting point is known.</param>
@@ -19,12 +19,12 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
 
     public bool IsConfirmed { get; private set; }
 
-    /// <summary>The request that brings the next events.</summary>
+    /// <summary>Creates the request for the next events.</summary>
     public FeedRequest Request(long id) => _behind.TryPeek(out ListedRun? run)
         ? new FeedRequest(id, run.Run, _feed, _position, CommitsAfter: Committed(run.Run))
         : new FeedRequest(id, wanted.Run, _feed, _position);
 
-    /// <summary>Takes the reply to the last request.</summary>
+    /// <summary>Handles the reply to the last request.</summary>
     public void Take(FeedReply reply)
     {
         if (reply.Runs is { } runs)
@@ -65,7 +65,7 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
         {
             _committed[run.Run] = run.Committed;
 
-            // An actor that waits for one run is told of its end even if it comes too late.
+            // A subscriber to one specific run is notified of its end even if it subscribes afterwards.
             if (run.HasEnded && wanted.Run is null)
             {
                 _ended.Add(run.Run);
@@ -77,7 +77,7 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
     }
 
     /// <summary>
-    /// What the journal does not have, for example after the store was restored from a backup, is not waited for.
+    /// Delivers commits from the journal. Commits that it lacks, for example after a restore from backup, are skipped.
     /// </summary>
     private void TakeFromJournal(ListedRun run, RunNotification[] commits)
     {
@@ -88,7 +88,7 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
         }
     }
 
-    /// <summary>Delivers an event, or drops it if it is old. False if a commit is missing before it.</summary>
+    /// <summary>Delivers an event, or drops it if it is a duplicate. Returns false if an earlier commit is missing.</summary>
     private bool TryDeliver(RunNotification happened)
     {
         int roundsBefore = happened switch
@@ -111,7 +111,7 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
         {
             RunEnded => _ended.Add(happened.Run),
 
-            // Without rounds, a site may drop out of a task that began several versions ago.
+            // In an asynchronous run, a site can drop out of a task that began several versions ago.
             SiteStraggled or SiteDroppedOut => true,
             _ => roundsBefore == committed,
         };

@@ -7,24 +7,27 @@ using Google.Protobuf;
 namespace FedActors.Cluster.Transport;
 
 /// <summary>
-/// Akka.Remote over the connection between a data centre and its seed. A star: data centres reach seeds, through whichever seed they are connected to, and
-/// not each other. Akka makes it by its name, with these parameters.
+/// The Akka.Remote transport over a node's connection to a seed node. The topology is a star: nodes reach all seed nodes
+/// through the one they are connected to, but cannot reach each other. Akka instantiates it by reflection with these
+/// parameters.
 /// </summary>
 internal sealed class MemberTransport : Akka.Remote.Transport.Transport
 {
     private readonly AssociationTable _port;
 
-    /// <summary>The transport of an actor system that was made with a <see cref="AssociationSetup"/>.</summary>
-    /// <exception cref="ConfigurationException">It was made without.</exception>
+    /// <summary>Creates the transport for an actor system that has an <see cref="AssociationSetup"/>.</summary>
+    /// <exception cref="ConfigurationException">The actor system has no such setup.</exception>
     public MemberTransport(ActorSystem system, Config config)
     {
         (System, Config) = (system, config);
         (SchemeIdentifier, MaximumPayloadBytes) = (MemberName.Scheme, Frame.PayloadBytesMax);
         _port = system.Settings.Setup.Get<AssociationSetup>() is { HasValue: true } setup ? setup.Value.Port
-            : throw new ConfigurationException($"The transport {MemberName.Scheme} needs a {nameof(AssociationSetup)}: pass ActorSystem.Create one beside the configuration.");
+            : throw new ConfigurationException($"The transport {MemberName.Scheme} needs an {nameof(AssociationSetup)}. Pass "
+                + "one to ActorSystem.Create along with the configuration.");
         if (system.Name != MemberName.System)
         {
-            throw new ConfigurationException($"The actor system is called '{system.Name}'; members of a federation's cluster are all called '{MemberName.System}'.");
+            throw new ConfigurationException($"The actor system is called '{system.Name}'; in a federation's cluster it must be "
+                + $"called '{MemberName.System}'.");
         }
     }
 
@@ -41,17 +44,20 @@ internal sealed class MemberTransport : Akka.Remote.Transport.Transport
     {
         if (MemberName.Of(remoteAddress) is not { } peer)
         {
-            return Task.FromException<AssociationHandle>(new InvalidAssociationException($"{remoteAddress} is no address of a seed or a data centre."));
+            return Task.FromException<AssociationHandle>(new InvalidAssociationException($"{remoteAddress} is not the address "
+                + "of a seed node or a site's node."));
         }
 
         if (_port.IsEnding && !peer.IsSeed && !_port.Self.IsSeed)
         {
-            // Akka says a last word to members drawn by lot, and would warn of each that a data centre does not reach.
+            // On shutdown, Akka gossips to random members and would warn about each unreachable one, so never complete the
+            // task.
             return new TaskCompletionSource<AssociationHandle>().Task;
         }
 
         return !peer.IsSeed && !_port.Self.IsSeed
-            ? Task.FromException<AssociationHandle>(new InvalidAssociationException($"{_port.Self} does not reach {peer}: data centres talk with seeds only."))
+            ? Task.FromException<AssociationHandle>(new InvalidAssociationException($"{_port.Self} cannot reach {peer}: sites' "
+                + "nodes communicate only with seed nodes."))
             : Task.FromResult<AssociationHandle>(new MemberAssociationHandle(_port, _port.Open(peer)));
     }
 
@@ -70,13 +76,13 @@ internal sealed class MemberTransport : Akka.Remote.Transport.Transport
     }
 }
 
-/// <summary>Gives an actor system the port that its transport uses; Akka makes the transport itself, from the name of its class.</summary>
+/// <summary>Passes the association table to an actor system's transport, which Akka instantiates by reflection.</summary>
 internal sealed class AssociationSetup(AssociationTable port) : Setup
 {
     public AssociationTable Port => port;
 }
 
-/// <summary>An association as Akka.Remote sees it.</summary>
+/// <summary>Adapts an association to Akka.Remote's handle interface.</summary>
 internal sealed class MemberAssociationHandle : AssociationHandle
 {
     private readonly AssociationTable _port;

@@ -1,29 +1,29 @@
 namespace FedActors.Cluster.Trust;
 
-/// <summary>What a message of Akka.Remote's protocol holds, read without making objects of it.</summary>
+/// <summary>An allocation-free view of an Akka.Remote protocol message.</summary>
 internal readonly ref struct AkkaMessage
 {
-    // A message of a user's actor has this in the place of a number in Akka's own repeated delivery.
+    // The sequence number of messages that Akka does not deliver reliably, which includes all user messages.
     private const ulong Unnumbered = ulong.MaxValue;
 
-    // Akka's numbers of the serializers of its cluster's messages, and of messages to an actor that is looked up by its path.
+    // The ids of Akka's serializers for cluster messages and for actor selections.
     private const int Cluster = 5, Selection = 6;
 
-    /// <summary>The host in the address that a handshake claims; empty where it is no handshake.</summary>
+    /// <summary>The host of the origin address that a handshake claims; empty for other messages.</summary>
     public ReadOnlySpan<byte> Origin { get; private init; }
 
-    /// <summary>Whether it opens an association, ends it, or asks whether it stands.</summary>
+    /// <summary>Whether this is a control message: associate, disassociate or heartbeat.</summary>
     public bool IsInstruction { get; private init; }
 
     public bool HasEnvelope { get; private init; }
 
-    /// <summary>Whether Akka delivers that one again until it is confirmed.</summary>
+    /// <summary>Whether this is a system message, which Akka redelivers until it is acknowledged.</summary>
     public bool IsSystemMessage { get; private init; }
 
-    /// <summary>The path of the actor it is for.</summary>
+    /// <summary>The path of the receiving actor.</summary>
     public ReadOnlySpan<byte> Receiver { get; private init; }
 
-    /// <summary>The path of the actor that sent it; empty where none did.</summary>
+    /// <summary>The path of the sending actor; empty if there is none.</summary>
     public ReadOnlySpan<byte> Sender { get; private init; }
 
     public SerializedMessage Content { get; private init; }
@@ -39,11 +39,13 @@ internal readonly ref struct AkkaMessage
         }
     }
 
-    /// <summary>Whether a message goes before those of the user's actors: all that keeps the association and the cluster alive.</summary>
+    /// <summary>
+    /// Whether a message takes priority over user messages, because it keeps the association or the cluster alive.
+    /// </summary>
     public static bool IsUrgent(ReadOnlySpan<byte> bytes) =>
         !TryRead(bytes, out AkkaMessage message) || !message.HasEnvelope || message.IsSystemMessage || message.IsOfCluster;
 
-    /// <summary>Reads a message; false where it is none, or could be read in two ways.</summary>
+    /// <summary>Parses a message. Returns false if it is malformed or ambiguous.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out AkkaMessage message)
     {
         message = default;
@@ -123,7 +125,7 @@ internal readonly ref struct AkkaMessage
     }
 }
 
-/// <summary>A message as one of Akka's serializers wrote it.</summary>
+/// <summary>A payload as written by one of Akka's serializers.</summary>
 internal readonly ref struct SerializedMessage
 {
     public ReadOnlySpan<byte> Bytes { get; private init; }
@@ -132,7 +134,7 @@ internal readonly ref struct SerializedMessage
 
     public ReadOnlySpan<byte> Manifest { get; private init; }
 
-    /// <summary>Reads it; false where it is none.</summary>
+    /// <summary>Parses a payload. Returns false if it is malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> payload, out SerializedMessage message)
     {
         Span<ProtoField> fields = stackalloc ProtoField[4];

@@ -1,14 +1,17 @@
 namespace FedActors.Cluster.Trust;
 
-/// <summary>Judges what a message holds before any serializer reads it.</summary>
+/// <summary>Validates a message's content before any serializer reads it.</summary>
 internal static class ContentGuard
 {
-    // Akka keeps the numbers up to this one for its own serializers.
+    // Akka reserves the serializer ids up to this value.
     private const int AkkaSerializersMax = 40, Selection = 6, DepthMax = 4;
 
-    /// <summary>Why it may not travel, as the end of a sentence that begins with the sender; null where it may.</summary>
-    /// <param name="from">Who sends it.</param>
-    /// <param name="depth">In how many other messages it is.</param>
+    /// <summary>
+    /// Returns the reason why the content is refused, as the rest of a sentence that begins with the sender, or null if it is
+    /// allowed.
+    /// </summary>
+    /// <param name="from">The sender.</param>
+    /// <param name="depth">The nesting depth within other messages.</param>
     public static string? Objection(MemberName from, SerializedMessage content, int depth = 0)
     {
         if (content.Serializer > AkkaSerializersMax)
@@ -18,7 +21,7 @@ internal static class ContentGuard
 
         if (depth > DepthMax)
         {
-            return $"sends a message within more than {DepthMax} others";
+            return $"sent a message nested more than {DepthMax} levels deep";
         }
 
         if (content.Serializer == Selection)
@@ -30,21 +33,22 @@ internal static class ContentGuard
         {
             if (rule.Serializer == content.Serializer && content.Manifest.SequenceEqual(rule.Manifest))
             {
-                return rule.IsOfSeeds && !from.IsSeed ? $"sends {Name(content)}, which only seeds send" : Check(rule.Check, from, content, depth);
+                return rule.IsOfSeeds && !from.IsSeed ? $"sent {Name(content)}, which only seed nodes may "
+                    + "send" : Check(rule.Check, from, content, depth);
             }
         }
 
-        return $"sends {Name(content)}, which does not travel between members; send text, numbers, bytes, references of actors, or messages with a "
-            + $"serializer of your own whose number is above {AkkaSerializersMax}";
+        return $"sent {Name(content)}, which is not allowed between cluster members; send text, numbers, bytes, actor "
+            + $"references, or messages with a custom serializer whose id is above {AkkaSerializersMax}";
     }
 
     private static string? Check(ContentCheck check, MemberName from, SerializedMessage content, int depth) => check switch
     {
         ContentCheck.Wrapped => Wrapped(from, content.Bytes, depth),
-        ContentCheck.Origin => IsFrom(content.Bytes, from) ? null : $"sends {Name(content)} in the name of another member",
-        ContentCheck.Self => IsAddress(content.Bytes, from) ? null : $"sends {Name(content)} in the name of another member",
-        ContentCheck.Address => IsOf(content.Bytes, from) ? null : $"sends {Name(content)} in the name of another member",
-        ContentCheck.Join => !IsFrom(content.Bytes, from) ? "wants to join as another member" : Roles(from, content.Bytes),
+        ContentCheck.Origin => IsFrom(content.Bytes, from) ? null : $"sent {Name(content)} in the name of another member",
+        ContentCheck.Self => IsAddress(content.Bytes, from) ? null : $"sent {Name(content)} in the name of another member",
+        ContentCheck.Address => IsOf(content.Bytes, from) ? null : $"sent {Name(content)} in the name of another member",
+        ContentCheck.Join => !IsFrom(content.Bytes, from) ? "tried to join as another member" : Roles(from, content.Bytes),
         _ => null,
     };
 
@@ -52,17 +56,17 @@ internal static class ContentGuard
     {
         Span<ProtoField> fields = stackalloc ProtoField[2];
         return ProtoField.TryRead(message, fields) && SerializedMessage.TryRead(fields[1].Of(message), out SerializedMessage inner)
-            ? Objection(from, inner, depth + 1) : "sends a message that cannot be read";
+            ? Objection(from, inner, depth + 1) : "sent a message that cannot be read";
     }
 
-    /// <summary>Whether field 1, an address with the number of its process, is that of the member.</summary>
+    /// <summary>Whether field 1, a unique address (address and UID), belongs to the member.</summary>
     private static bool IsFrom(ReadOnlySpan<byte> message, MemberName from)
     {
         Span<ProtoField> fields = stackalloc ProtoField[2];
         return ProtoField.TryRead(message, fields) && IsOf(fields[1].Of(message), from);
     }
 
-    /// <summary>Whether field 1, an address, is that of the member.</summary>
+    /// <summary>Whether field 1, an address, belongs to the member.</summary>
     private static bool IsOf(ReadOnlySpan<byte> process, MemberName from)
     {
         Span<ProtoField> fields = stackalloc ProtoField[2];
@@ -80,14 +84,15 @@ internal static class ContentGuard
         var fields = new ProtoFields(join);
         while (fields.Next())
         {
-            // Akka adds the data centre that it means by itself; ours are all in one.
+            // Akka automatically adds the role of its own multi-DC feature, in which all members use the default.
             if (fields.Number == 2 && !Ascii.Equals(fields.Bytes, from.ClusterRole) && !fields.Bytes.SequenceEqual("dc-default"u8))
             {
-                return $"wants to join with the role '{Shown(fields.Bytes)}'; its certificate gives it the role '{from.ClusterRole}' and no other";
+                return $"tried to join with the role '{Shown(fields.Bytes)}'; its certificate allows only the role "
+                    + $"'{from.ClusterRole}'";
             }
         }
 
-        return fields.IsBroken ? "sends a request to join that cannot be read" : null;
+        return fields.IsBroken ? "sent a join request that cannot be read" : null;
     }
 
     private static string Name(SerializedMessage content) => $"a message of Akka's serializer {content.Serializer}{(content.Manifest.IsEmpty ? "" : $", '{Shown(content.Manifest)}'")}";

@@ -1,16 +1,16 @@
 namespace FedActors.Cluster.Trust;
 
-/// <summary>One kind of message that may travel between members.</summary>
-/// <param name="Serializer">The number of the serializer that reads it.</param>
-/// <param name="Manifest">What that serializer calls it.</param>
-/// <param name="IsOfSeeds">Whether only seeds send it.</param>
+/// <summary>One kind of message that is allowed between cluster members.</summary>
+/// <param name="Serializer">The id of the serializer that reads the message.</param>
+/// <param name="Manifest">The serializer's name for the message type.</param>
+/// <param name="IsOfSeeds">Whether only seed nodes may send the message.</param>
 internal sealed record ContentRule(int Serializer, byte[] Manifest, ContentCheck Check, bool IsOfSeeds)
 {
     private const int Cluster = 5, Misc = 16, Primitive = 17, System = 22;
 
     /// <summary>
-    /// All of them, but for what serializers of the user's write. Missing on purpose: objects of a type that the sender names (JSON, failures with their
-    /// exceptions, actors to be made elsewhere), and whatever stops another member or its actors.
+    /// The allowlist, excluding messages of custom serializers. It deliberately omits objects whose type the sender chooses
+    /// (JSON, failures with exceptions, remotely deployed actors) and messages that stop another member or its actors.
     /// </summary>
     public static IReadOnlyList<ContentRule> All { get; } =
     [
@@ -48,24 +48,24 @@ internal sealed record ContentRule(int Serializer, byte[] Manifest, ContentCheck
         new(serializer, manifest.ToArray(), check, isOfSeeds);
 }
 
-/// <summary>What is looked at in a message of a kind that may travel.</summary>
+/// <summary>The check that is applied to an allowed message.</summary>
 internal enum ContentCheck
 {
-    /// <summary>Nothing: it holds values or paths of actors.</summary>
+    /// <summary>No check: the message contains only values or actor paths.</summary>
     None,
 
-    /// <summary>It holds another message, which must be one that may travel too.</summary>
+    /// <summary>The message wraps another message, which must be allowed too.</summary>
     Wrapped,
 
-    /// <summary>It says from whom it is, and must say the truth.</summary>
+    /// <summary>The message names its origin, which must be the actual sender.</summary>
     Origin,
 
-    /// <summary>It is the address of whom it is from.</summary>
+    /// <summary>The message is an address, which must be the sender's.</summary>
     Self,
 
-    /// <summary>It begins with the address of whom it is from, and must say the truth.</summary>
+    /// <summary>The message begins with an address, which must be the sender's.</summary>
     Address,
 
-    /// <summary>A request to join: from whom it is, and with which roles.</summary>
+    /// <summary>The message is a join request, whose address and roles must match the sender's certificate.</summary>
     Join,
 }

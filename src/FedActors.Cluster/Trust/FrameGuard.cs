@@ -1,16 +1,16 @@
 namespace FedActors.Cluster.Trust;
 
 /// <summary>
-/// What is let through: each member speaks as the one that its certificate names, and says only what its role may say. A seed judges what data centres
-/// send, and each member what is for itself.
+/// Authorises frames: a member may send only under the name in its certificate, and only what its role permits. A seed node
+/// validates all frames from nodes, and every member validates the frames addressed to it.
 /// </summary>
 internal static class FrameGuard
 {
     private static readonly byte[] s_scheme = Encoding.ASCII.GetBytes($"akka.{MemberName.Scheme}://{MemberName.System}@");
     private static readonly byte[] s_port = Encoding.ASCII.GetBytes($":{MemberName.Port}");
 
-    /// <summary>Why a frame that came on a connection is refused, as a sentence; null where it is not.</summary>
-    /// <param name="from">Whose connection it came on, as the certificate says.</param>
+    /// <summary>Returns the reason why a frame received on a connection is refused, or null if it is allowed.</summary>
+    /// <param name="from">The connection's authenticated peer.</param>
     public static string? Objection(MemberName from, in Frame frame)
     {
         if (from.IsSeed)
@@ -18,14 +18,16 @@ internal static class FrameGuard
             return null;
         }
 
-        string? flaw = frame.Sender != from ? $"sends a frame as {frame.Sender}; its certificate lets it speak only for itself"
-            : frame.Kind is FrameKind.Greeting or FrameKind.Here or FrameKind.Gone or FrameKind.PutOut ? $"sends a frame of the kind {frame.Kind}, which only seeds send"
-            : !frame.Receiver.IsSeed ? $"writes to {frame.Receiver}; data centres talk with seeds only"
+        string? flaw = frame.Sender != from ? $"sent a frame as {frame.Sender}; its certificate allows it to send only under "
+            + "its own name"
+            : frame.Kind is FrameKind.Greeting or FrameKind.Here or FrameKind.Gone or FrameKind.PutOut ?
+                $"sent a frame of the kind {frame.Kind}, which only seed nodes may send"
+            : !frame.Receiver.IsSeed ? $"sent a frame to {frame.Receiver}; sites' nodes communicate only with seed nodes"
             : null;
         return flaw is null ? Objection(frame) : $"{from} {flaw}.";
     }
 
-    /// <summary>Why what a frame carries is refused, as a sentence; null where it is not.</summary>
+    /// <summary>Returns the reason why a frame's payload is refused, or null if it is allowed.</summary>
     public static string? Objection(in Frame frame)
     {
         if (frame.Kind != FrameKind.Data)
@@ -33,8 +35,11 @@ internal static class FrameGuard
             return null;
         }
 
-        string? flaw = !AkkaMessage.TryRead(frame.Payload.Span, out AkkaMessage message) ? "sends something that is no message of Akka.Remote"
-            : !message.Origin.IsEmpty && !Ascii.Equals(message.Origin, frame.Sender.Host) ? $"calls itself '{Encoding.UTF8.GetString(message.Origin[..Math.Min(message.Origin.Length, 100)])}' in Akka's handshake; its certificate says {frame.Sender.Host}"
+        string? flaw = !AkkaMessage.TryRead(frame.Payload.Span, out AkkaMessage message) ?
+            "sent a payload that is not an Akka.Remote message"
+            : !message.Origin.IsEmpty && !Ascii.Equals(message.Origin, frame.Sender.Host) ?
+                $"claimed to be '{Encoding.UTF8.GetString(message.Origin[..Math.Min(message.Origin.Length, 100)])}' in Akka's "
+                + $"handshake; its certificate names {frame.Sender.Host}"
             : !message.HasEnvelope ? null
             : Objection(frame, message);
         return flaw is null ? null : $"{frame.Sender} {flaw}.";
@@ -44,16 +49,16 @@ internal static class FrameGuard
     {
         if (PathAt(message.Receiver, frame.Receiver) is not { IsEmpty: false } path)
         {
-            return $"writes through {frame.Receiver} to an actor that is elsewhere";
+            return $"sent a message through {frame.Receiver} to an actor on another member";
         }
 
-        // A seed's actor may pass on what another member asked it.
+        // An actor on a seed node may forward a message with another member's actor as its sender.
         return !frame.Sender.IsSeed && !message.Sender.IsEmpty && PathAt(message.Sender, frame.Sender).IsEmpty
-            ? "sends a message in the name of another member's actor"
+            ? "sent a message in the name of another member's actor"
             : SelectionGuard.OfPath(path) ?? ContentGuard.Objection(frame.Sender, message.Content);
     }
 
-    /// <summary>The path of an actor of that member without the address; empty where it is none of its.</summary>
+    /// <summary>Returns an actor path without its address, or an empty span if the actor does not belong to the member.</summary>
     private static ReadOnlySpan<byte> PathAt(ReadOnlySpan<byte> path, MemberName member)
     {
         string host = member.Host;

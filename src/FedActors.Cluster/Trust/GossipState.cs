@@ -1,9 +1,11 @@
 namespace FedActors.Cluster.Trust;
 
-/// <summary>What a member takes for the state of the cluster, as Akka.Cluster writes it; read where it lies, as its types are Akka's own.</summary>
+/// <summary>
+/// A member's view of the cluster state, parsed directly from Akka.Cluster's gossip bytes because Akka's types are internal.
+/// </summary>
 internal sealed class GossipState
 {
-    // Akka's numbers of the standings joining, up and weakly up; who has another one is leaving, or out.
+    // Akka's wire values for these member statuses. Any other status means that the member is leaving or removed.
     private const ulong Joining = 0, Up = 1, WeaklyUp = 6;
 
     private readonly ReadOnlyMemory<byte> _bytes;
@@ -42,19 +44,19 @@ internal sealed class GossipState
         return !fields.IsBroken && state.TryReadClock(clock, authors) ? state : null;
     }
 
-    /// <summary>Whether a process is a member, or about to be one, and stays.</summary>
-    /// <param name="process">Its address and its number, as Akka writes them.</param>
+    /// <summary>Whether an actor system is a member, or is joining, and is not leaving.</summary>
+    /// <param name="process">The actor system's unique address in Akka's wire format.</param>
     public bool IsStaying(ReadOnlySpan<byte> process) => _staying.Contains(IndexOf(process));
 
     public bool IsLeaving(ReadOnlySpan<byte> process) => _leaving.Contains(IndexOf(process));
 
-    /// <summary>Whether whoever holds this state has seen all that the other one has.</summary>
+    /// <summary>Whether this state's vector clock includes all changes of the other state.</summary>
     public bool Covers(GossipState other) => other._clock.All(entry => _clock.GetValueOrDefault(entry.Key) >= entry.Value);
 
-    /// <summary>Whether somebody who has changed the other state has changed this one since.</summary>
+    /// <summary>Whether a member in the other state's vector clock has a later entry in this one.</summary>
     public bool HasNewsFor(GossipState other) => other._clock.Any(entry => _clock.GetValueOrDefault(entry.Key) > entry.Value);
 
-    /// <summary>The same state, which those processes have seen too.</summary>
+    /// <summary>Returns the serialised state, marked as also seen by the two actor systems.</summary>
     public byte[] SeenBy(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
     {
         int[] seen = [.. new[] { IndexOf(one), IndexOf(other) }.Where(index => index >= 0)];

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace FedActors.Cluster.Trust;
 
 /// <summary>
-/// Goes through the fields of one Protocol Buffers message where they lie, and makes no objects. A frame is looked through before Akka reads it, and a
-/// type that a peer names must never be made.
+/// Enumerates the fields of a Protocol Buffers message in place, without allocating. It is used to inspect frames before Akka
+/// reads them, so that a type named by a peer is never instantiated.
 /// </summary>
 internal ref struct ProtoFields(ReadOnlySpan<byte> message)
 {
@@ -12,27 +12,27 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
     private int _at;
     private int _begin;
 
-    /// <summary>The present field's number.</summary>
+    /// <summary>The current field's number.</summary>
     public int Number { get; private set; }
 
-    /// <summary>Where its bytes begin, where it is a text, bytes or a message.</summary>
+    /// <summary>The offset of the field's content, if it is a string, bytes or a nested message.</summary>
     public int Start { get; private set; }
 
     public int Length { get; private set; }
 
-    /// <summary>Its value, where it is a number.</summary>
+    /// <summary>The field's value, if it is numeric.</summary>
     public ulong Value { get; private set; }
 
-    /// <summary>Whether the message broke off, or had something that is no field; nothing follows then.</summary>
+    /// <summary>Whether the message was truncated or malformed. Enumeration stops at that point.</summary>
     public bool IsBroken { get; private set; }
 
-    /// <summary>The present field's bytes.</summary>
+    /// <summary>The current field's content.</summary>
     public readonly ReadOnlySpan<byte> Bytes => _message.Slice(Start, Length);
 
-    /// <summary>The present field's bytes with its number and length, as they stand in the message.</summary>
+    /// <summary>The current field's raw bytes, including its tag and length.</summary>
     public readonly ReadOnlySpan<byte> Whole => _message[_begin.._at];
 
-    /// <summary>Goes to the next field; false at the end.</summary>
+    /// <summary>Advances to the next field. Returns false at the end.</summary>
     public bool Next()
     {
         if (_at == _message.Length || IsBroken)
@@ -93,14 +93,14 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
     }
 }
 
-/// <summary>One field of a Protocol Buffers message: where its bytes lie, or its value.</summary>
+/// <summary>One field of a Protocol Buffers message: the location of its content, or its numeric value.</summary>
 internal readonly record struct ProtoField(bool IsPresent, int Start, int Length, ulong Value)
 {
     /// <summary>
-    /// Finds the fields 1 to n of a message, each by its number. False where the message is broken or has one of them twice: what a reader makes of that
-    /// depends on the reader, and nobody writes it but who wants to be read in two ways.
+    /// Locates fields 1 to n of a message, indexed by field number. Returns false if the message is malformed or repeats one of
+    /// them: parsers disagree on duplicates, which an attacker could exploit.
     /// </summary>
-    /// <param name="fields">One place more than the greatest number wanted.</param>
+    /// <param name="fields">Receives the fields. Its length must be the highest field number plus one.</param>
     public static bool TryRead(ReadOnlySpan<byte> message, Span<ProtoField> fields)
     {
         fields.Clear();
@@ -121,17 +121,17 @@ internal readonly record struct ProtoField(bool IsPresent, int Start, int Length
         return !reader.IsBroken;
     }
 
-    /// <summary>Its bytes; empty where it is a number or not there.</summary>
+    /// <summary>Returns the field's content; empty if the field is numeric or absent.</summary>
     public ReadOnlySpan<byte> Of(ReadOnlySpan<byte> message) => message.Slice(Start, Length);
 }
 
 /// <summary>
-/// Writes Protocol Buffers by adding to what is there. Readers take the last of a field that may come once, add up what may come often, and merge messages
-/// within messages, so a message is changed without taking it apart.
+/// Modifies Protocol Buffers messages by appending to them. Parsers take the last value of a singular field, concatenate
+/// repeated fields and merge nested messages, so no reparsing is needed.
 /// </summary>
 internal static class ProtoBytes
 {
-    /// <summary>The message, and one field more that holds bytes, text or a message.</summary>
+    /// <summary>Returns the message with a length-delimited field appended.</summary>
     public static byte[] With(ReadOnlySpan<byte> message, int number, ReadOnlySpan<byte> value)
     {
         var output = new ArrayBufferWriter<byte>(message.Length + value.Length + 10);
@@ -142,7 +142,7 @@ internal static class ProtoBytes
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>What the message has of one field, as it stands there, and nothing else.</summary>
+    /// <summary>Returns a message that contains only the given field, copied verbatim.</summary>
     public static byte[] Only(ReadOnlySpan<byte> message, int number)
     {
         var output = new ArrayBufferWriter<byte>(16);
@@ -158,7 +158,7 @@ internal static class ProtoBytes
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Whole numbers behind one another, as a field that may come often has them.</summary>
+    /// <summary>Encodes integers as the content of a packed repeated field.</summary>
     public static byte[] Packed(params ReadOnlySpan<int> numbers)
     {
         var output = new ArrayBufferWriter<byte>(5 * Math.Max(1, numbers.Length));

@@ -1,12 +1,15 @@
 namespace FedActors.Cluster.Trust;
 
-/// <summary>What is left of a message that was refused: it keeps its place in the order of its association and in Akka's, and no actor gets it.</summary>
+/// <summary>
+/// Builds the placeholder for a refused message. It keeps the message's sequence numbers in the association and in Akka, but is
+/// delivered to no actor.
+/// </summary>
 internal static class RefusedMessage
 {
-    // Akka's serializer 4, of bytes, and none of them.
+    // An empty payload for Akka's byte array serializer (id 4).
     private static readonly byte[] s_nothing = [2 << 3, 4];
 
-    /// <summary>What goes on in the place of what the frame carries; null where that is no message for an actor.</summary>
+    /// <summary>Returns the placeholder for a frame's payload, or null if the payload is not an actor message.</summary>
     public static ReadOnlyMemory<byte>? Of(in Frame frame)
     {
         ReadOnlySpan<byte> message = frame.Payload.Span;
@@ -20,7 +23,7 @@ internal static class RefusedMessage
         ReadOnlySpan<byte> container = fields[1].Of(message);
         ProtoField.TryRead(container, fields);
 
-        // Its acknowledgement and its number stay; receiver and content are others.
+        // Keep the acknowledgement and the sequence number, and replace the receiver and the content.
         byte[] nobody = ProtoBytes.With([], 1, Encoding.UTF8.GetBytes($"{frame.Receiver.Address}/deadLetters"));
         byte[] envelope = ProtoBytes.With(ProtoBytes.With(ProtoBytes.Only(fields[2].Of(container), 5), 1, nobody), 2, s_nothing);
         return ProtoBytes.With([], 1, ProtoBytes.With(ProtoBytes.Only(container, 1), 2, envelope));

@@ -4,11 +4,11 @@ using Akka.Cluster.Serialization;
 namespace FedActors.Cluster.Trust;
 
 /// <summary>
-/// Akka.Cluster's serializer at a seed. Akka takes over whatever state a member sends that is newer than its own: one member could put out any other. Here
-/// seeds believe only seeds. What a data centre sends tells a seed two things: which of the seeds' states it has seen, and that it wants to leave. Akka makes
-/// this by its name, with this parameter.
+/// Replaces Akka.Cluster's serializer on a seed node. Akka adopts any newer state that a member gossips, so one member could
+/// evict any other. With this serializer, seed nodes trust only the gossip of other seed nodes. From a site's gossip they learn
+/// only which state it has seen and whether it is leaving. Akka instantiates it by reflection with this parameter.
 /// </summary>
-/// <param name="system">The seed's actor system.</param>
+/// <param name="system">The seed node's actor system.</param>
 internal sealed class SeedSerializer(ExtendedActorSystem system) : ClusterMessageSerializer(system)
 {
     private const string Gossip = "Akka.Cluster.GossipEnvelope, Akka.Cluster", Welcome = "Akka.Cluster.InternalClusterAction+Welcome, Akka.Cluster";
@@ -16,7 +16,7 @@ internal sealed class SeedSerializer(ExtendedActorSystem system) : ClusterMessag
 
     private GossipState? _known;
 
-    /// <summary>Akka's number for the one that it stands in for.</summary>
+    /// <summary>The id of the Akka serializer that this one replaces.</summary>
     public override int Identifier => 5;
 
     public override byte[] ToBinary(object obj)
@@ -45,13 +45,13 @@ internal sealed class SeedSerializer(ExtendedActorSystem system) : ClusterMessag
         return base.FromBinary(bytes, manifest);
     }
 
-    /// <summary>What a data centre's state means to a seed, as the message that Akka would have for it.</summary>
+    /// <summary>Translates a site's gossip into the equivalent safe Akka message.</summary>
     private object OfCentre(byte[] envelope)
     {
         Span<ProtoField> fields = stackalloc ProtoField[4];
         if (!ProtoField.TryRead(envelope, fields) || GossipState.Read(envelope.AsMemory(fields[3].Start, fields[3].Length)) is not { } told || Volatile.Read(ref _known) is not { } known)
         {
-            throw new ArgumentException("A data centre's gossip cannot be read.");
+            throw new ArgumentException("A node's gossip cannot be read.");
         }
 
         ReadOnlySpan<byte> from = fields[1].Of(envelope), to = fields[2].Of(envelope);
@@ -60,13 +60,13 @@ internal sealed class SeedSerializer(ExtendedActorSystem system) : ClusterMessag
             return base.FromBinary(AddressOf(from).ToArray(), Leave);
         }
 
-        // It has missed something: a state without any history is answered with the present one.
+        // The node is behind. Akka answers a status with an empty vector clock by sending the current state.
         if (!told.Covers(known) && !told.HasNewsFor(known))
         {
             return base.FromBinary(ProtoBytes.With(ProtoBytes.With([], 1, from), 3, []), Status);
         }
 
-        // What another seed has told it and not yet this one is left for that seed to tell.
+        // Ignore changes that the node learnt from another seed node. That seed node will gossip them itself.
         return base.FromBinary(ProtoBytes.With(envelope, 3, known.SeenBy(to, told.Covers(known) ? from : to)), Gossip);
     }
 

@@ -5,8 +5,8 @@ using Akka.Event;
 namespace FedActors.Cluster.Trust;
 
 /// <summary>
-/// Says which messages were not sent, or not read, and why: too long ones, and those of a type for which there is no serializer. Akka drops them alone, and
-/// says so only in its log.
+/// Reports messages that could not be sent or read because they are too large or have no serializer. Akka drops them and
+/// mentions this only in its own log.
 /// </summary>
 internal sealed class UndeliveredMessages : ReceiveActor
 {
@@ -23,7 +23,7 @@ internal sealed class UndeliveredMessages : ReceiveActor
         {
             if (warning is { Cause: { } cause, LogClass.Name: "EndpointReader" })
             {
-                say($"a message that has come cannot be read: {cause.GetBaseException().Message}");
+                say($"a received message cannot be read: {cause.GetBaseException().Message}");
             }
         });
     }

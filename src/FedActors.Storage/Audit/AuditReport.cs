@@ -1,43 +1,47 @@
 namespace FedActors.Storage.Audit;
 
-/// <summary>What an audit did and found.</summary>
-/// <param name="Findings">What it noticed, in the order of the journal; at most <see cref="StoreAudit.FindingsMax"/>.</param>
-/// <param name="FindingsLeftOut">How many more there are.</param>
-/// <param name="RoundsRecomputed">Rounds of which both models are stored, so that their change was measured again.</param>
-/// <param name="Receipts">Receipts whose signature was checked against the certificate in them.</param>
-/// <param name="Charges">Privacy charges that were computed again.</param>
-/// <param name="HasCheckedSigners">Whether those certificates were checked against the federation's roots; else anybody may have made them.</param>
+/// <summary>The findings and statistics of an audit.</summary>
+/// <param name="Findings">The findings in journal order; at most <see cref="StoreAudit.FindingsMax"/>.</param>
+/// <param name="FindingsLeftOut">The number of further findings that were omitted.</param>
+/// <param name="RoundsRecomputed">
+/// The number of rounds whose update norm was recomputed, which requires both models to be stored.
+/// </param>
+/// <param name="Receipts">The number of receipts whose signature was verified against their embedded certificate.</param>
+/// <param name="Charges">The number of privacy charges that were recomputed.</param>
+/// <param name="HasCheckedSigners">
+/// Whether the receipts' certificates were validated against the federation's root certificates. If not, they could be forged.
+/// </param>
 internal sealed record AuditReport(
     IReadOnlyList<AuditFinding> Findings, int FindingsLeftOut, int Runs, long Rounds, int Blobs, int RoundsRecomputed,
     long Receipts = 0, long Charges = 0, bool HasCheckedSigners = false)
 {
-    /// <summary>Whether nothing committed is lost or changed, as far as can be told.</summary>
+    /// <summary>Whether the audit found no lost or modified committed data.</summary>
     public bool IsSound => FindingsLeftOut == 0 && Findings.All(finding => finding.Severity != AuditSeverity.Damage);
 }
 
-/// <summary>One thing that an audit noticed.</summary>
-/// <param name="RunId">The run it is about; null where it is about the whole store.</param>
-/// <param name="Round">The round it is about; null where it is about no single one.</param>
+/// <summary>One finding of an audit.</summary>
+/// <param name="RunId">The affected run; null if the finding concerns the whole store.</param>
+/// <param name="Round">The affected round; null if the finding does not concern a single round.</param>
 internal sealed record AuditFinding(AuditSeverity Severity, string? RunId, RoundNumber? Round, string Sentence)
 {
     public override string ToString() =>
         $"{Severity.ToString().ToLowerInvariant()}: {(RunId is null ? "" : $"run {RunId}: ")}{(Round is null ? "" : $"round {Round}: ")}{Sentence}";
 }
 
-/// <summary>How bad a finding is.</summary>
+/// <summary>The severity of a finding.</summary>
 internal enum AuditSeverity
 {
-    /// <summary>Something to know; nothing is wrong.</summary>
+    /// <summary>Informational; nothing is wrong.</summary>
     Note,
 
-    /// <summary>Odd, but no committed round is in doubt.</summary>
+    /// <summary>Unexpected, but no committed round is affected.</summary>
     Warning,
 
-    /// <summary>Something committed was lost or changed.</summary>
+    /// <summary>Committed data was lost or modified.</summary>
     Damage,
 }
 
-/// <summary>Collects findings up to a bound.</summary>
+/// <summary>Collects findings up to a limit.</summary>
 internal sealed class AuditNotes(int findingsMax)
 {
     private readonly List<AuditFinding> _findings = [];
@@ -52,7 +56,7 @@ internal sealed class AuditNotes(int findingsMax)
 
     public void Note(string? run, RoundNumber? round, string sentence) => Add(AuditSeverity.Note, run, round, sentence);
 
-    /// <summary>Notes a damage unless the condition holds.</summary>
+    /// <summary>Records a damage finding unless the condition holds.</summary>
     public void Require(bool holds, string run, RoundNumber round, string sentence)
     {
         if (!holds)

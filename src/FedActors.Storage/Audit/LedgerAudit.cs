@@ -1,21 +1,23 @@
 namespace FedActors.Storage.Audit;
 
 /// <summary>
-/// Checks that every private round was paid for: an entry of the ledger that is its own and charges the noise that its run is set to, and the epsilon that all
-/// entries up to it cost.
+/// Verifies that every private round was charged: it must have its own ledger entry with the run's configured noise, and its
+/// epsilon must match the cost of all entries up to that one.
 /// </summary>
-/// <param name="notes">Told what is wrong.</param>
-/// <param name="optionsOf">The settings of a run in an epoch, null where they are not known; null itself where nobody can read any.</param>
+/// <param name="notes">Collects the findings.</param>
+/// <param name="optionsOf">
+/// Returns a run's settings in an epoch, or null if they are unknown. The delegate itself is null if settings cannot be read.
+/// </param>
 internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<string, Epoch, RunOptions?>? optionsOf)
 {
-    // Both sides add the same terms in the same order; another machine's logarithms may differ in their last digits.
+    // The terms and their order are the same as in the run, but another machine's logarithms can differ in the last digits.
     private const double Tolerance = 1e-9;
 
     private readonly Dictionary<string, IReadOnlyList<PrivacyDraw>> _ledgers = [];
     private readonly HashSet<(string Population, long Version)> _named = [];
     private readonly HashSet<string> _private = [];
 
-    // Kept, since it knows from one round what the next one costs.
+    // Reused across rounds, because the accountants cache intermediate results.
     private readonly RdpAccountant _rdp = new();
     private readonly PldAccountant _pld = new();
 
@@ -28,7 +30,8 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
         {
             notes.Require(
                 options?.Privacy is null && !_private.Contains(record.RunId), record.RunId, record.Round,
-                "it says nothing of its privacy cost, which its run's settings or rounds before it do: it was released without a charge.");
+                "the record has no privacy cost, although the run's settings or earlier rounds require one: the model was "
+                + "released without a charge.");
             return;
         }
 
@@ -37,45 +40,55 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
         if (charge.LedgerVersion < 1 || charge.LedgerVersion > draws.Count || draws[(int)charge.LedgerVersion - 1] is not { } draw
             || draw.RunId != record.RunId || draw.Round != record.Round || draw.Attempt != record.Attempt)
         {
-            notes.Damage(record.RunId, record.Round, $"it names entry {charge.LedgerVersion} of the privacy ledger of {charge.Population}, which is not its own; the ledger has {draws.Count} entries.");
+            notes.Damage(record.RunId, record.Round, $"the record references entry {charge.LedgerVersion} of the privacy ledger "
+                + $"of {charge.Population}, which does not belong to this round; the ledger has {draws.Count} entries.");
             return;
         }
 
-        notes.Require(_named.Add((charge.Population, charge.LedgerVersion)), record.RunId, record.Round, $"entry {charge.LedgerVersion} of the privacy ledger of {charge.Population} pays for two rounds.");
+        notes.Require(_named.Add((charge.Population, charge.LedgerVersion)), record.RunId, record.Round,
+            $"entry {charge.LedgerVersion} of the privacy ledger of {charge.Population} is used by two rounds.");
         notes.Require(
             draw.NoiseMultiplier == charge.NoiseMultiplier && draw.SamplingRate == charge.SamplingRate, record.RunId, record.Round,
-            $"it says noise {charge.NoiseMultiplier:R} at rate {charge.SamplingRate:R}; the ledger says {draw.NoiseMultiplier:R} at {draw.SamplingRate:R}.");
+            $"the record has noise {charge.NoiseMultiplier:R} at rate {charge.SamplingRate:R}; the ledger has "
+            + $"{draw.NoiseMultiplier:R} at {draw.SamplingRate:R}.");
         double epsilon = EpsilonOf(draws.Take((int)charge.LedgerVersion), charge);
         Charges++;
         notes.Require(
             Math.Abs(epsilon - charge.Epsilon) <= Tolerance * Math.Max(1, epsilon), record.RunId, record.Round,
-            $"it says epsilon {charge.Epsilon:R}; the {charge.LedgerVersion} entries up to its own cost {epsilon:R}.");
+            $"the record has epsilon {charge.Epsilon:R}, but the first {charge.LedgerVersion} ledger entries cost {epsilon:R}.");
         if (options is not null)
         {
             CheckPromise(record, charge, options);
         }
     }
 
-    /// <summary>Holds a charge against what the run's settings promise. Noise and rate are checked with the ledger's entries, of which some have no round.</summary>
+    /// <summary>
+    /// Compares a charge with the run's privacy settings. Noise and rate are checked on the ledger entries instead, because
+    /// some entries have no round.
+    /// </summary>
     private void CheckPromise(RoundRecord record, PrivacyCharge charge, RunOptions options)
     {
         if (options.Privacy is not { } promised)
         {
-            notes.Damage(record.RunId, record.Round, "it has a privacy charge, but its run's settings ask for no noise.");
+            notes.Damage(record.RunId, record.Round, "the record has a privacy charge, but the run's settings specify no "
+                + "noise.");
             return;
         }
 
         (PrivacyMechanism, string, double, AccountantKind) found = (charge.Mechanism, charge.Population, charge.Delta, charge.Accountant);
         (PrivacyMechanism, string, double, AccountantKind) wanted = (promised.Mechanism, promised.Population, promised.Delta, promised.Accountant);
-        notes.Require(found == wanted, record.RunId, record.Round, $"it is charged by {found}; its run's settings say {wanted}.");
+        notes.Require(found == wanted, record.RunId, record.Round, $"the round was charged with {found}; the run's settings "
+            + $"specify {wanted}.");
         notes.Require(
-            charge.Epsilon <= promised.EpsilonMax, record.RunId, record.Round, $"it made epsilon {charge.Epsilon:R}; its run's settings allow {promised.EpsilonMax:R}.");
+            charge.Epsilon <= promised.EpsilonMax, record.RunId, record.Round, "the round raised epsilon to "
+                + $"{charge.Epsilon:R}; the run's settings allow {promised.EpsilonMax:R}.");
         if (promised.Mechanism == PrivacyMechanism.Distributed && options.Encryption is { } encryption)
         {
             int survivors = encryption.SurvivorsOf(record.Cohort.Count, Math.Min(options.UploadsMin, record.Cohort.Count));
             notes.Require(
                 record.Accepted.Count >= survivors, record.RunId, record.Round,
-                $"{record.Accepted.Count} centres brought their shares of the noise; it is what was charged only with {survivors} or more.");
+                $"{record.Accepted.Count} sites added their shares of the noise; the charged noise level requires {survivors} "
+                + "or more.");
         }
     }
 
@@ -83,13 +96,14 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
     {
         if (!_ledgers.TryGetValue(population, out IReadOnlyList<PrivacyDraw>? draws))
         {
-            // Whose it is makes no difference for reading.
+            // The holder is irrelevant for reading.
             _ledgers[population] = draws = store.OpenLedger(new SeedIncarnation("audit", Guid.Empty)).Read(population);
             for (int i = 0; i < draws.Count; i++)
             {
                 if (draws[i].Version != i + 1)
                 {
-                    notes.Damage(null, null, $"the privacy ledger of {population} has entry {draws[i].Version} where entry {i + 1} belongs: entries are missing.");
+                    notes.Damage(null, null, $"the privacy ledger of {population} has entry {draws[i].Version} instead of entry "
+                        + $"{i + 1}: entries are missing.");
                     break;
                 }
             }
@@ -100,7 +114,10 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
         return draws;
     }
 
-    /// <summary>Holds every entry against the settings of the run that wrote it, also those of attempts that failed: all count for what comes after them.</summary>
+    /// <summary>
+    /// Compares every entry with the settings of the run that wrote it. Entries of failed attempts are included, because they
+    /// count towards all later charges.
+    /// </summary>
     private void CheckEntries(string population, IReadOnlyList<PrivacyDraw> draws)
     {
         if (optionsOf is null)
@@ -122,18 +139,19 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
                 (double Multiplier, double Rate) wanted = options.Privacy is { } privacy ? (privacy.NoiseMultiplier, privacy.AccountedRate(options.CohortSize)) : default;
                 notes.Require(
                     (draw.NoiseMultiplier, draw.SamplingRate) == wanted, run.Key, draw.Round,
-                    $"entry {draw.Version} of the privacy ledger of {population} charges noise {draw.NoiseMultiplier:R} at rate {draw.SamplingRate:R}; "
-                    + $"its run's settings make that {wanted.Multiplier:R} at {wanted.Rate:R}.");
+                    $"entry {draw.Version} of the privacy ledger of {population} charges noise {draw.NoiseMultiplier:R} at rate "
+                    + $"{draw.SamplingRate:R}; the run's settings require {wanted.Multiplier:R} at {wanted.Rate:R}.");
             }
 
             if (unknown > 0)
             {
-                notes.Warning(run.Key, null, $"its settings are not known: whether its {unknown} entries in the privacy ledger of {population} charge enough was not computed.");
+                notes.Warning(run.Key, null, $"the run's settings are not known, so its {unknown} entries in the privacy ledger "
+                    + $"of {population} were not verified.");
             }
         }
     }
 
-    /// <summary>The order of the sum is that of <see cref="PrivacyLedger"/>, for the same bits.</summary>
+    /// <summary>Sums in the same order as <see cref="PrivacyLedger"/> so that the result is bit-identical.</summary>
     private double EpsilonOf(IEnumerable<PrivacyDraw> draws, PrivacyCharge charge)
     {
         IPrivacyAccountant accountant = charge.Accountant == AccountantKind.Rdp ? _rdp : _pld;

@@ -1,12 +1,14 @@
 namespace FedActors.Storage.Audit;
 
-/// <summary>Checks stored models, and measures rounds again whose models are both there. Models are read in pieces.</summary>
+/// <summary>
+/// Verifies stored models and recomputes the update norm of rounds whose two models are both stored. Models are streamed.
+/// </summary>
 internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
 {
-    // The norm is summed stretch by stretch while a round closes and in one go here: float64 sums of the same terms in another order.
+    // A round sums the norm in blocks and the audit sums it in one pass, so the float64 results can differ slightly.
     private const double NormTolerance = 1e-9;
 
-    // Of a run that goes on while it is checked, the last models give way; by then there is a newer record.
+    // A run that continues during the audit deletes its older models, so the check is retried with the newer record.
     private const int LooksMax = 10;
 
     private readonly HashSet<Sha256Digest> _stored = [.. store.ListBlobs()];
@@ -27,7 +29,7 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
                 _stored.Remove(digest);
                 if (store.ListBlobs().Contains(digest))
                 {
-                    notes.Damage(null, null, $"blob {digest} does not have the digest that is its name: it was changed or damaged.");
+                    notes.Damage(null, null, $"blob {digest} does not match its digest: it was changed or damaged.");
                 }
                 else
                 {
@@ -38,11 +40,13 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
 
         if (gone > 0)
         {
-            notes.Note(null, null, $"{gone} models gave way to newer ones while the store was read.");
+            notes.Note(null, null, $"{gone} models were replaced by newer ones during the audit.");
         }
     }
 
-    /// <summary>Checks what a run needs to go on: the model of its last round, and what its strategy remembers.</summary>
+    /// <summary>
+    /// Verifies that the store has what a run needs to resume: the model of its last round and its strategy's state.
+    /// </summary>
     public void CheckLast(RoundRecord last)
     {
         bool hasModel = false, hasMemory = false;
@@ -59,12 +63,13 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
 
         notes.Require(hasModel, last.RunId, last.Round, QueryBlob.IsResult(last)
             ? $"its result {last.NextModel.Short} is not in the store or damaged; restore the store, or start the run again."
-            : $"its model {last.NextModel.Short} is not in the store or damaged; the run cannot go on.");
+            : $"its model {last.NextModel.Short} is not in the store or damaged; the run cannot be resumed.");
         notes.Require(
-            hasMemory, last.RunId, last.Round, $"what its strategy {last.Strategy} remembers ({last.ServerVectors?.Short}) is not in the store or damaged; the run cannot go on.");
+            hasMemory, last.RunId, last.Round, $"the state of its strategy {last.Strategy} ({last.ServerVectors?.Short}) is not "
+                + "in the store or damaged; the run cannot be resumed.");
     }
 
-    /// <summary>Measures the change of a round's model again where both models are there.</summary>
+    /// <summary>Recomputes a round's update norm if both of its models are stored.</summary>
     public void Recompute(RoundRecord record)
     {
         if (QueryBlob.IsOfComputation(record) || !_stored.Contains(record.Model) || !_stored.Contains(record.NextModel))
@@ -86,7 +91,7 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
             return;
         }
 
-        // A file has its tensors by name, so those of a strategy may lie between the model's.
+        // Tensors are ordered by name, so a strategy's tensors can be interleaved with the model's.
         double norm = Math.Sqrt(before.Shape.Tensors.Where(tensor => !tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal))
             .Sum(tensor => ChangeSquared(before, after, tensor.Offset, tensor.Length)));
         double noted = record.Metrics.UpdateNorm;
@@ -94,7 +99,7 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
         notes.Require(agrees, record.RunId, record.Round, $"its model changed by {norm:R}; the record says {noted:R}.");
     }
 
-    /// <summary>Whether the blob is there and whole: also one that came after the blobs were listed.</summary>
+    /// <summary>Whether the blob is stored and intact, even if it was added after the blobs were listed.</summary>
     private bool Holds(Sha256Digest digest) => _stored.Contains(digest) || store.IsWhole(digest);
 
     private FileStream? Open(Sha256Digest digest) => store.Blobs.Find(digest) is { } path ? File.OpenRead(path) : null;

@@ -1,6 +1,6 @@
 namespace FedActors.Storage.Audit;
 
-/// <summary>Checks that a round's receipts are kept, that they are those of its record, and that the sites have signed them.</summary>
+/// <summary>Verifies that a round's receipts are stored, match its record and are signed by the sites.</summary>
 internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func<SignedReceipt, string?>? signerFlaw)
 {
     private readonly HashSet<string> _ofOneProcess = [];
@@ -27,7 +27,8 @@ internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func
 
         if (kept is null)
         {
-            notes.Damage(record.RunId, record.Round, $"the receipts with root {root.Short} that its record stands for are not in the store.");
+            notes.Damage(record.RunId, record.Round, $"the receipts with root {root.Short} that the record references are not "
+                + "in the store.");
             return;
         }
 
@@ -44,7 +45,8 @@ internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func
         UpdateReceipt words = receipt.Receipt;
         bool isCounted = words.RunId == record.RunId
             && record.Accepted.Any(update => update.Key == words.Key && update.Client == words.Client && update.Body == words.Body && update.Examples == words.Examples);
-        notes.Require(isCounted, record.RunId, record.Round, $"the receipt of {words.Client} for {words.Key} is that of no update in the record.");
+        notes.Require(isCounted, record.RunId, record.Round, $"the receipt of {words.Client} for {words.Key} matches no update "
+            + "in the record.");
         notes.Require(
             words.Key.Round != record.Round || words.Model == record.Model, record.RunId, record.Round,
             $"the receipt of {words.Client} names model {words.Model.Short}; the round started from {record.Model.Short}.");
@@ -52,11 +54,12 @@ internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func
         {
             notes.Require(
                 CertificateSignature.Verifies(receipt.Seal.Certificate, words.Text(), receipt.Seal.Signature), record.RunId, record.Round,
-                $"the receipt of {words.Client} for {words.Key} does not carry the signature of its certificate.");
+                $"the signature on the receipt of {words.Client} for {words.Key} does not match its certificate.");
         }
         else if (_ofOneProcess.Add(record.RunId))
         {
-            notes.Warning(record.RunId, null, "its receipts were signed within one process, whose keys are gone: the signatures were not checked.");
+            notes.Warning(record.RunId, null, "its receipts were signed within one process, whose keys no longer exist: the "
+                + "signatures were not checked.");
         }
 
         if (signerFlaw?.Invoke(receipt) is { } flaw)

@@ -1,9 +1,9 @@
 namespace FedActors.Storage.Audit;
 
-/// <summary>Checks the rounds of one run as they come, each against itself and against the ones before.</summary>
+/// <summary>Verifies the rounds of one run in order, each by itself and against the preceding rounds.</summary>
 internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnlyDictionary<long, LeaseTerm> terms, AuditNotes notes)
 {
-    // No setting lets an update count that is older.
+    // No setting allows an update older than this many rounds to count.
     private const int RoundsInMind = 1000;
 
     private readonly Queue<HashSet<(RoundNumber Round, ClientId Client)>> _counted = new();
@@ -16,7 +16,7 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
     private bool _hasResult;
 
     /// <summary>Checks the next entry.</summary>
-    /// <returns>The record; null where its bytes are none.</returns>
+    /// <returns>The record, or null if its bytes cannot be parsed.</returns>
     public RoundRecord? Check(JournalEntry entry)
     {
         RoundRecord? record = Read(entry);
@@ -51,16 +51,20 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
 
     private void CheckPlace(JournalEntry entry)
     {
-        notes.Require(entry.Round == _expected, runId, entry.Round, $"round {_expected} must stand here; rounds are missing.");
+        notes.Require(entry.Round == _expected, runId, entry.Round, $"expected round {_expected} at this position; rounds are "
+            + "missing.");
         notes.Require(
             entry.Round != _expected || entry.Previous == _previous, runId, entry.Round,
-            $"the chain is broken: the record names {entry.Previous.Short} as the hash of the one before, which is {_previous.Short}.");
+            $"the chain is broken: the record names {entry.Previous.Short} as the previous record's hash, but that hash is "
+            + $"{_previous.Short}.");
         if (_before is { } before)
         {
-            notes.Require(entry.Epoch.CompareTo(before.Epoch) >= 0, runId, entry.Round, $"its epoch {entry.Epoch} is smaller than that of the round before, {before.Epoch}.");
+            notes.Require(entry.Epoch.CompareTo(before.Epoch) >= 0, runId, entry.Round, $"its epoch {entry.Epoch} is smaller "
+                + $"than the previous round's epoch {before.Epoch}.");
             if (entry.CommittedAt < before.CommittedAt)
             {
-                notes.Note(runId, entry.Round, "by the store's clock it was committed before the round before it: the clock was set back.");
+                notes.Note(runId, entry.Round, "its commit time is earlier than the previous round's: the store's clock was "
+                    + "set back.");
             }
         }
 
@@ -71,13 +75,15 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
 
     private void CheckColumns(JournalEntry entry, RoundRecord record) => notes.Require(
         record.RunId == runId && record.Round == entry.Round && record.Epoch == entry.Epoch && record.Previous == entry.Previous, runId, entry.Round,
-        $"the record is that of run {record.RunId}, round {record.Round}, epoch {record.Epoch}, after {record.Previous.Short}; it stands in another's place.");
+        $"the record belongs to run {record.RunId}, round {record.Round}, epoch {record.Epoch}, after {record.Previous.Short}, "
+        + "which does not match its row in the journal.");
 
     private void CheckSequence(RoundRecord record)
     {
         _configuration ??= record.Configuration;
         notes.Require(record.Configuration == _configuration, runId, record.Round, $"its configuration is {record.Configuration.Short}; the run began with {_configuration?.Short}.");
-        notes.Require(_model is null || record.Model == _model, runId, record.Round, $"it starts from model {record.Model.Short}; the round before made {_model?.Short}.");
+        notes.Require(_model is null || record.Model == _model, runId, record.Round, "it starts from model "
+            + $"{record.Model.Short}, but the previous round produced {_model?.Short}.");
         if (record.ClosedAt < record.StartedAt)
         {
             notes.Warning(runId, record.Round, "it closed before it started.");
@@ -95,8 +101,8 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
         _cohort ??= record.Cohort;
         notes.Require(
             record.Accepted.Select(answer => answer.Client).Order().SequenceEqual(_cohort.Order()), runId, record.Round,
-            $"its sum is not that of the run's {_cohort.Count} sites, each of which must answer every query.");
-        notes.Require(!_hasResult, runId, record.Round, "it follows the round that made the run's result.");
+            $"its sum does not cover exactly the run's {_cohort.Count} sites, each of which must answer every query.");
+        notes.Require(!_hasResult, runId, record.Round, "it follows the round that produced the run's result.");
         _hasResult = QueryBlob.IsResult(record);
     }
 
@@ -109,10 +115,10 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
             (RoundNumber Round, ClientId Client) work = (update.TrainedFor, update.Client);
             notes.Require(
                 found.Add(work) && (work.Round == record.Round || !_counted.Any(counted => counted.Contains(work))), runId, record.Round,
-                $"the work of {update.Client} for round {work.Round} counts twice.");
+                $"the update of {update.Client} for round {work.Round} counts twice.");
             notes.Require(
                 !isOwn || ((uint)update.Key.Slot < (uint)record.Cohort.Count && record.Cohort[update.Key.Slot] == update.Client), runId, record.Round,
-                $"the update of {update.Client} counts in slot {update.Key.Slot}, which was not its own.");
+                $"the update of {update.Client} counts in slot {update.Key.Slot}, which was not assigned to it.");
         }
 
         _counted.Enqueue(found);

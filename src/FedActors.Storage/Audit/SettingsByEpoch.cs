@@ -1,15 +1,18 @@
 namespace FedActors.Storage.Audit;
 
-/// <summary>What runs were set to, epoch by epoch: one without a committed round may have been corrected, and what its attempts were charged before stays in the ledger.</summary>
-/// <param name="registered">The same by name.</param>
-/// <param name="present">What they are set to now.</param>
-/// <param name="settingsOf">Reads what they were set to before.</param>
+/// <summary>
+/// Looks up a run's settings by epoch. A run without a committed round can be corrected, but the charges of its earlier
+/// attempts remain in the ledger.
+/// </summary>
+/// <param name="registered">The registered runs by name.</param>
+/// <param name="present">The runs' current settings.</param>
+/// <param name="settingsOf">Parses a run's earlier settings.</param>
 internal sealed class SettingsByEpoch(
     IRunRegistry runs, IReadOnlyDictionary<string, RegisteredRun> registered, IReadOnlyDictionary<string, StoredSettings> present, Func<RegisteredRun, StoredSettings> settingsOf)
 {
     private readonly Dictionary<string, (Epoch Until, RunOptions? Options)[]> _known = [];
 
-    /// <summary>What the aggregator of that epoch was asked; null where it is not known.</summary>
+    /// <summary>Returns the settings that the aggregator used in the given epoch, or null if they are unknown.</summary>
     public RunOptions? Of(string runId, Epoch epoch)
     {
         if (!registered.TryGetValue(runId, out RegisteredRun? run))
@@ -30,7 +33,7 @@ internal sealed class SettingsByEpoch(
     }
 }
 
-/// <summary>A run's settings as they stand in the store, read by whoever knows their form.</summary>
-/// <param name="Configuration">The digest that they have as a configuration.</param>
-/// <param name="Options">What they ask of the aggregator; null where they cannot be read.</param>
+/// <summary>A run's stored settings, parsed by the caller.</summary>
+/// <param name="Configuration">The configuration digest of the settings.</param>
+/// <param name="Options">The aggregator's options; null if the settings cannot be parsed.</param>
 internal sealed record StoredSettings(Sha256Digest Configuration, RunOptions? Options);

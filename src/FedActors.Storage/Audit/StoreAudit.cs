@@ -1,28 +1,30 @@
 namespace FedActors.Storage.Audit;
 
 /// <summary>
-/// Reads a store end to end: that every record is what was committed, that the records follow one another, that who committed them led then,
-/// that the models they name are whole, that receipts are kept and charges are right; and measures again what can be measured. Changes
-/// nothing.
+/// A read-only audit of a whole store. It verifies that records are unmodified and form a chain, that each was committed by the
+/// leader of its epoch, that referenced models are intact, and that receipts and privacy charges are correct. It also
+/// recomputes the metrics that can be recomputed.
 /// </summary>
 internal static class StoreAudit
 {
-    /// <summary>How many findings a report holds; more are counted.</summary>
+    /// <summary>The maximum number of findings in a report. Further findings are only counted.</summary>
     public const int FindingsMax = 1_000;
     private const int BatchRounds = 256;
 
     /// <summary>Checks all runs of a store, or one.</summary>
     /// <param name="runId">The only run to check; null for all.</param>
-    /// <param name="settingsOf">Reads a run's settings, for whoever knows their form; null leaves unchecked what is held against them.</param>
-    /// <param name="progress">Told how many rounds have been checked, now and then; may be null.</param>
-    /// <param name="signerFlaw">Why a receipt's certificate is not that of its site, for whoever has the federation's roots; null leaves this unchecked.</param>
+    /// <param name="settingsOf">Parses a run's stored settings; null to skip the checks that need them.</param>
+    /// <param name="progress">Called periodically with the number of rounds checked; may be null.</param>
+    /// <param name="signerFlaw">
+    /// Returns the reason why a receipt's certificate does not belong to its site; null to skip this check.
+    /// </param>
     public static AuditReport Check(
         FederationStore store, string? runId = null, Func<RegisteredRun, StoredSettings>? settingsOf = null, Action<long>? progress = null,
         Func<SignedReceipt, string?>? signerFlaw = null)
     {
         var notes = new AuditNotes(FindingsMax);
 
-        // Checked are the rounds that are there now, against everything that is read later: a seed may be writing on meanwhile.
+        // Fix the set of rounds before reading anything else, because a seed node may still be writing.
         Dictionary<string, RoundNumber> ends = store.JournalRuns().Where(run => runId is null || run == runId).ToDictionary(run => run, run => store.LastEntry(run)!.Round);
         var models = new ModelAudit(store, notes);
         models.CheckBlobs();
@@ -33,7 +35,8 @@ internal static class StoreAudit
         var ledger = new LedgerAudit(store, notes, read is null ? null : new SettingsByEpoch(store.Runs, registered, read, settingsOf!).Of);
         if (runId is not null && ends.Count == 0)
         {
-            notes.Warning(runId, null, registered.ContainsKey(runId) ? "it has no committed round yet." : "the store knows no such run.");
+            notes.Warning(runId, null, registered.ContainsKey(runId) ? "it has no committed round yet." :
+                "the store has no such run.");
         }
 
         long rounds = 0;
@@ -99,7 +102,8 @@ internal static class StoreAudit
         }
         else if (read is not null && read.Configuration != settings.Configuration)
         {
-            notes.Damage(run, null, $"its settings have the digest {read.Configuration.Short}; it began with {settings.Configuration.Short}: they were changed afterwards.");
+            notes.Damage(run, null, $"its settings have the digest {read.Configuration.Short}, but the run began with "
+                + $"{settings.Configuration.Short}: they were changed afterwards.");
         }
     }
 

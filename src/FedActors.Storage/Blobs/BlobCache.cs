@@ -1,8 +1,8 @@
 namespace FedActors.Storage.Blobs;
 
 /// <summary>
-/// This machine's copies of blobs, as files; the ones used last stay. One process has the directory for itself. A copy that a crash tore is
-/// found by its digest and fetched again.
+/// A local LRU cache of blobs as files, in a directory that one process owns. A copy damaged by a crash is detected by its
+/// digest and fetched again.
 /// </summary>
 internal sealed class BlobCache : IDisposable
 {
@@ -28,14 +28,15 @@ internal sealed class BlobCache : IDisposable
         }
         catch (IOException error) when (!DiskRoom.IsUsedUp(error))
         {
-            throw new MalformedInputException(path, "another process uses this directory as its cache of blobs. Give each seed its own.");
+            throw new MalformedInputException(path, "another process uses this directory as its blob cache. Give each seed "
+                + "node its own directory.");
         }
 
         _files = new FileBlobs(path, BlobFlush.Never);
         _used = [.. _files.List()];
     }
 
-    /// <summary>The copy's path, or null where there is none that is whole.</summary>
+    /// <summary>Returns the path of the cached copy, or null if there is no intact copy.</summary>
     public string? Find(Sha256Digest digest)
     {
         try
@@ -50,14 +51,17 @@ internal sealed class BlobCache : IDisposable
         }
         catch (MalformedInputException)
         {
-            // The store has the blob itself; this copy only has to go.
+            // The store still has the blob, so just delete the damaged copy.
             Delete(digest);
             return null;
         }
     }
 
-    /// <summary>The copy's path, fetched by one of those who ask where it is not here yet; null where the store lacks the blob.</summary>
-    /// <param name="fetch">Writes the contents, which are checked, or answers that the blob is not there.</param>
+    /// <summary>
+    /// Returns the path of the cached copy, fetching it if necessary, or null if the store lacks the blob. Concurrent callers
+    /// share one fetch.
+    /// </summary>
+    /// <param name="fetch">Writes the blob's content, which is then verified. Returns false if the blob does not exist.</param>
     public string? Fetch(Sha256Digest digest, Func<Stream, bool> fetch)
     {
         if (Find(digest) is { } copy)
@@ -82,7 +86,7 @@ internal sealed class BlobCache : IDisposable
         }
     }
 
-    /// <summary>Opens the copy, which is made where it is not here.</summary>
+    /// <summary>Opens the cached copy, creating it if necessary.</summary>
     public FileStream Open(Sha256Digest digest, Action<Stream> write)
     {
         for (int attempt = 1; ; attempt++)
@@ -98,7 +102,7 @@ internal sealed class BlobCache : IDisposable
             }
             catch (FileNotFoundException) when (attempt < OpeningsMax)
             {
-                // It has given way to others that were used later.
+                // The copy was evicted by more recently used blobs.
                 continue;
             }
         }

@@ -1,12 +1,12 @@
 namespace FedActors.Storage.Blobs;
 
 /// <summary>
-/// A run's models as safetensors blobs. A model is written as it lies in memory, without a second copy, and is not retained; the first one
-/// and the last few stay. Safe for many threads.
+/// Stores a run's models as safetensors blobs, keeping the first and the last few. Models are written directly from memory
+/// without a copy and are not cached. Thread-safe.
 /// </summary>
 internal sealed class BlobModels : IModelStore
 {
-    /// <summary>How many committed models besides the first are kept unless told otherwise.</summary>
+    /// <summary>The default number of committed models to keep in addition to the first.</summary>
     public const int KeptMaxDefault = 8;
     private const int OpeningsMax = 3;
 
@@ -15,9 +15,9 @@ internal sealed class BlobModels : IModelStore
     private readonly ModelShape? _shape;
     private readonly RecentModels _recent;
 
-    /// <summary>The models of a run that starts now.</summary>
+    /// <summary>Creates the model store for a new run.</summary>
     /// <param name="shape">The tensors of every model.</param>
-    /// <param name="keptMax">How many committed models besides the first are kept, 2 or more.</param>
+    /// <param name="keptMax">The number of committed models to keep in addition to the first; at least 2.</param>
     public BlobModels(IBlobStore blobs, ModelShape shape, int keptMax = KeptMaxDefault)
         : this(blobs, shape, new RecentModels(keptMax))
     {
@@ -30,7 +30,7 @@ internal sealed class BlobModels : IModelStore
     {
         if (_shape is not null && !model.Shape.Equals(_shape))
         {
-            throw new ArgumentException($"The store holds models of {_shape}; the model given has {model.Shape}.", nameof(model));
+            throw new ArgumentException($"The store holds models of {_shape}; the given model has {model.Shape}.", nameof(model));
         }
 
         Sha256Digest digest = ModelFile.Digest(model);
@@ -77,7 +77,9 @@ internal sealed class BlobModels : IModelStore
                 path, $"the model in the file has the digest {found.Short}, not {digest.Short}. The file was changed or damaged; restore it.");
     }
 
-    /// <summary>Opens a blob's file; one that gives way before it is open is looked for again, since the store may still have it.</summary>
+    /// <summary>
+    /// Opens a blob's file. Retries if the file is evicted from the cache first, because the store may still have the blob.
+    /// </summary>
     private FileStream? Open(Sha256Digest digest)
     {
         for (int attempt = 1; _blobs.Find(digest) is { } path; attempt++)

@@ -3,12 +3,14 @@ using System.Collections.Concurrent;
 namespace FedActors.Storage.Blobs;
 
 /// <summary>
-/// Who needs each blob while one seed leads. Runs with the same settings make the same models, and a run stores a model before a
-/// record names it, so the store alone does not show what may be deleted. Safe for many threads.
+/// Tracks the owners of each blob during one leadership term. The store alone cannot show what may be deleted, because runs
+/// with equal settings produce identical models, and a model is stored before a record references it. Thread-safe.
 /// </summary>
 internal sealed class BlobOwners
 {
-    /// <summary>Owns what stays as long as its run is known: first models and uploaded weights.</summary>
+    /// <summary>
+    /// The owner of blobs that are kept as long as their run is registered: initial models and uploaded weights.
+    /// </summary>
     public const string Registry = "registry";
 
     private readonly BlobTurns _turns = new();
@@ -29,11 +31,11 @@ internal sealed class BlobOwners
         }
     }
 
-    /// <summary>Ends an owner's claim, and deletes the blob unless somebody else needs it.</summary>
-    /// <param name="owner">Null only deletes a blob that nobody has claimed.</param>
+    /// <summary>Releases an owner's claim, and deletes the blob if it has no other owner.</summary>
+    /// <param name="owner">The owner; null to delete the blob only if it is unclaimed.</param>
     public void Release(string? owner, Sha256Digest digest, IBlobStore blobs)
     {
-        // Whoever claims the blob meanwhile waits, and then stores it again.
+        // A concurrent claim waits for this lock and then stores the blob again.
         lock (_turns.Of(digest))
         {
             if (_owners.TryGetValue(digest, out HashSet<string>? owners) && owners.Any(other => other != owner))
@@ -47,7 +49,9 @@ internal sealed class BlobOwners
         }
     }
 
-    /// <summary>The blobs as one owner uses them: storing claims a blob, and deleting releases it.</summary>
+    /// <summary>
+    /// Returns one owner's view of the blobs, in which storing a blob claims it and deleting it releases the claim.
+    /// </summary>
     public IBlobStore For(string owner, IBlobStore blobs) => new OwnedBlobs(this, owner, blobs);
 
     private sealed class OwnedBlobs(BlobOwners owners, string owner, IBlobStore blobs) : IBlobStore

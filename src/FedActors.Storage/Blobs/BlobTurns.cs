@@ -1,10 +1,15 @@
 namespace FedActors.Storage.Blobs;
 
-/// <summary>One at a time for each blob, so that many who want a blob that is not at hand cause one reading; those for other blobs go on, but for one in a thousand that shares its turn.</summary>
+/// <summary>
+/// Striped per-blob locks, so that concurrent requests for a missing blob cause only one read. Other blobs are blocked only if
+/// they share a stripe, about one in a thousand.
+/// </summary>
 internal sealed class BlobTurns
 {
     private readonly Lock[] _locks = [.. Enumerable.Range(0, 1024).Select(_ => new Lock())];
 
-    /// <summary>Held by whoever works on that blob. Whoever holds a lock that the work needs must not take it.</summary>
+    /// <summary>
+    /// Returns the lock for a blob. To avoid deadlock, do not take it while holding a lock that the guarded work needs.
+    /// </summary>
     public Lock Of(Sha256Digest digest) => _locks[(uint)digest.GetHashCode() % _locks.Length];
 }

@@ -1,8 +1,9 @@
 namespace FedActors.Storage.Blobs;
 
 /// <summary>
-/// Blobs as one leader may change them. Storing needs no fence, since a blob is what its digest says; deleting does: what an aggregator that
-/// was paused takes for a failed attempt's model may be the very model that its successor has committed.
+/// One leader's view of the blobs, in which deletes are fenced by epoch. Writes need no fencing, because blobs are
+/// content-addressed. A paused aggregator could otherwise delete, as a failed attempt's model, the model that its successor has
+/// committed.
 /// </summary>
 internal sealed class FencedBlobs(IBlobStore blobs, Func<Sha256Digest, bool> delete) : IBlobStore
 {

@@ -1,18 +1,18 @@
 namespace FedActors.Storage.Blobs;
 
 /// <summary>
-/// Blobs as files named by their digest in one directory: written beside the place, flushed, moved into place, and the directory flushed,
-/// so that after a crash a blob is there completely or not at all. A file that this process did not write is checked before its first use.
-/// The directory is one process's: whoever opens it clears what it takes for leftovers.
+/// Stores blobs as files named by digest in a directory that one process owns. Each blob is written to a temporary file,
+/// flushed and renamed, and the directory is flushed, so writes are atomic across crashes. Files from other processes are
+/// verified before first use, and leftover temporary files are deleted on opening.
 /// </summary>
 /// <remarks>
-/// After a failed flush the operating system may count pages as written that are not, so the file is given up and never flushed again:
-/// PostgreSQL's "fsyncgate", reliability reference 4.1. Where the disk was full, who stores the blob again writes another file; where it
-/// failed, nothing is stored before a restart.
+/// After a failed flush, the operating system may mark unwritten pages as clean (PostgreSQL's "fsyncgate"), so the file is
+/// abandoned instead of flushed again. If the disk was full, a retry writes a new file. After any other failure, nothing is
+/// stored until a restart.
 /// </remarks>
 internal sealed class FileBlobs : IBlobStore
 {
-    /// <summary>What the name of a blob's file ends with.</summary>
+    /// <summary>The extension of blob files.</summary>
     public const string Extension = ".safetensors";
     private const string Unfinished = ".part";
     private const int CopyBytes = 1 << 17;
@@ -46,30 +46,33 @@ internal sealed class FileBlobs : IBlobStore
             File.Delete(left);
         }
 
-        // An earlier process may have ended between moving a blob into place and flushing its name: what is found here must stay.
-        Flush("opening the blobs", () =>
+        // An earlier process may have died between renaming a blob and flushing the directory, so flush it now.
+        Flush("opening the blob directory", () =>
         {
             _disk.FlushDirectory(_directory);
             _disk.FlushDirectory(Path.GetDirectoryName(_directory)!);
         }, isName: true);
     }
 
-    /// <exception cref="StoreException">The disk is full or failed; no part of the blob is left.</exception>
+    /// <exception cref="StoreException">The disk is full or has failed. No partial blob remains.</exception>
     public void Put(Sha256Digest digest, Action<Stream> write) => TryPut(digest, stream =>
     {
         write(stream);
         return true;
     });
 
-    /// <summary>Stores a blob if its contents can be had; a blob of few bytes may be handed over instead of written to a file.</summary>
-    /// <param name="digest">SHA-256 of what <paramref name="write"/> writes; checked.</param>
-    /// <param name="write">Writes the contents; false where they are not to be had, and nothing is stored.</param>
-    /// <param name="smallMax">How many bytes are few; 0 for no blob.</param>
+    /// <summary>
+    /// Stores a blob if its content is available. A small blob can be passed to a callback instead of being written to a file.
+    /// </summary>
+    /// <param name="digest">The expected SHA-256 of the content, which is verified.</param>
+    /// <param name="write">Writes the content. Returns false if it is unavailable, in which case nothing is stored.</param>
+    /// <param name="smallMax">The maximum size of a small blob in bytes; 0 to write every blob to a file.</param>
     internal bool TryPut(Sha256Digest digest, Func<Stream, bool> write, int smallMax = 0, Action<byte[]>? keepSmall = null)
     {
         Invariant.Require(_flush != BlobFlush.ReadOnly);
 
-        // In turn: who finds the blob in its place must not believe it durable while another still flushes its name.
+        // Hold the lock, so that a caller cannot treat the blob as durable while another thread is still flushing its directory
+        // entry.
         lock (_turns.Of(digest))
         {
             string doing = $"storing blob {digest.Short}";
@@ -108,7 +111,7 @@ internal sealed class FileBlobs : IBlobStore
         File.Delete(PathOf(digest));
     }
 
-    /// <summary>Reads a blob and tells whether its bytes still have its digest; null where it is not there.</summary>
+    /// <summary>Reads a blob and returns whether it matches its digest, or null if it does not exist.</summary>
     public bool? Verify(Sha256Digest digest)
     {
         try
@@ -143,7 +146,8 @@ internal sealed class FileBlobs : IBlobStore
 
                 if (file.Digest() is var found && found != digest)
                 {
-                    throw new MalformedInputException($"blob {digest.Short}", $"what was written has the digest {found.Short} and {file.Length} bytes; nothing was stored.");
+                    throw new MalformedInputException($"blob {digest.Short}", "the written content has the digest "
+                        + $"{found.Short} and {file.Length} bytes, which is not the expected blob; nothing was stored.");
                 }
 
                 if (file.Small is { } bytes)
@@ -160,13 +164,14 @@ internal sealed class FileBlobs : IBlobStore
         }
         catch (Exception error) when (error is not StoreException and (IOException or UnauthorizedAccessException))
         {
-            // Each try has a file of its own; named, it would make the same trouble look like news each time.
+            // Hide the temporary file name. It changes on every try, which would make the same failure look new each time.
             string what = error.Message.Replace(part, path, StringComparison.Ordinal);
-            throw new StoreException(_directory, doing, $"{what} Free space or mend the disk; it is tried again with a new file.", error);
+            throw new StoreException(_directory, doing, $"{what} Free space or repair the disk; the write will be retried with "
+                + "a new file.", error);
         }
         finally
         {
-            // What was moved into place is not there any more.
+            // This has no effect if the file was renamed successfully.
             DurableFile.Discard(part);
         }
 
@@ -178,7 +183,7 @@ internal sealed class FileBlobs : IBlobStore
         return true;
     }
 
-    /// <summary>Waits for the disk. Where it fails for another reason than want of room, nothing is stored any more before a restart.</summary>
+    /// <summary>Flushes to disk. After any failure other than a full disk, nothing more is stored until a restart.</summary>
     private void Flush(string doing, Action flush, bool isName = false)
     {
         if (_flush != BlobFlush.ToDisk)
@@ -192,7 +197,7 @@ internal sealed class FileBlobs : IBlobStore
         }
         catch (IOException error) when (isName || !DiskRoom.IsUsedUp(error))
         {
-            // A file can be given up and written anew; the directory has only itself.
+            // A file can be abandoned and written again, but the directory cannot.
             throw new StoreException(_directory, doing, _health.Fail(error.Message.TrimEnd('.')), error);
         }
     }
@@ -205,7 +210,7 @@ internal sealed class FileBlobs : IBlobStore
         }
     }
 
-    /// <summary>Checks a file that this process did not write; false where it is gone by now.</summary>
+    /// <summary>Verifies a file that this process did not write. Returns false if it has been deleted meanwhile.</summary>
     private bool Examine(Sha256Digest digest, string path)
     {
         if (Verify(digest) is not { } isWhole)
@@ -216,8 +221,8 @@ internal sealed class FileBlobs : IBlobStore
         if (!isWhole)
         {
             throw new MalformedInputException(
-                path, "the file does not have the digest that is its name: it was changed or damaged. Restore it from a backup, or delete it "
-                    + "if a later round is committed.");
+                path, "the file does not match the digest in its name: it was changed or damaged. Restore it from a backup, or "
+                    + "delete it if a later round is committed.");
         }
 
         lock (_lock)
@@ -229,15 +234,15 @@ internal sealed class FileBlobs : IBlobStore
     }
 }
 
-/// <summary>What a directory of blobs does before it says that one is stored.</summary>
+/// <summary>The durability that a blob directory provides before a write returns.</summary>
 internal enum BlobFlush
 {
-    /// <summary>Flushes file and name to the disk: this is the store.</summary>
+    /// <summary>Flushes the file and its directory entry. Used for the store itself.</summary>
     ToDisk,
 
-    /// <summary>Leaves it to the operating system: this is a cache, whose files are checked before their first use.</summary>
+    /// <summary>Does not flush. Used for caches, whose files are verified before first use.</summary>
     Never,
 
-    /// <summary>Stores nothing: another process may be writing here.</summary>
+    /// <summary>Writes nothing, because another process may be writing to the directory.</summary>
     ReadOnly,
 }

@@ -1,12 +1,14 @@
 namespace FedActors.Storage.Blobs;
 
-/// <summary>What is being written, and its digest: in memory while it is small, in a file from then on.</summary>
+/// <summary>
+/// A write-only stream that hashes its content. It buffers in memory while the content is small, then spills to a file.
+/// </summary>
 internal sealed class PartFile : Stream
 {
-    // So much is written before the disk is set to work on it.
+    // Writeback to disk is started after each range of this many bytes.
     private const long StretchBytes = 1 << 23;
 
-    // Still in the processor's cache when it is written after it was digested.
+    // Small enough that a piece is still in the CPU cache when it is written after hashing.
     private const int PieceBytes = 1 << 18;
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -18,8 +20,8 @@ internal sealed class PartFile : Stream
     private long _length;
     private long _begun;
 
-    /// <param name="path">The file, made when it is needed; left where it is.</param>
-    /// <param name="smallMax">How many bytes stay in memory; 0 makes the file at once.</param>
+    /// <param name="path">The path of the file, which is created on demand and never deleted by this class.</param>
+    /// <param name="smallMax">The maximum number of bytes kept in memory; 0 creates the file immediately.</param>
     public PartFile(string path, int smallMax, IDisk disk)
     {
         (_path, _smallMax, _disk) = (path, smallMax, disk);
@@ -33,13 +35,13 @@ internal sealed class PartFile : Stream
         }
     }
 
-    /// <summary>Whether it will be flushed, so that the disk may begin before.</summary>
+    /// <summary>Whether the file will be flushed, in which case writeback starts early.</summary>
     public bool IsDurable { get; init; }
 
-    /// <summary>All that was written, if it was little; null where it is in the file.</summary>
+    /// <summary>The content if it is still in memory; null if it has spilled to the file.</summary>
     public byte[]? Small => _memory?.ToArray();
 
-    /// <summary>The digest of all that was written; once only.</summary>
+    /// <summary>Returns the digest of the content. Call it only once.</summary>
     public Sha256Digest Digest() => new(_hash.GetHashAndReset());
 
     public override bool CanRead => false;
@@ -77,7 +79,7 @@ internal sealed class PartFile : Stream
 
     public override void Flush()
     {
-        // Nothing is held back here: the file has no buffer of its own.
+        // The file is unbuffered, so there is nothing to flush.
     }
 
     public void FlushToDisk() => _disk.Flush(_file!);

@@ -1,26 +1,26 @@
 namespace FedActors.Storage.Failures;
 
 /// <summary>
-/// Whether the disk of an embedded store has ever failed to keep what was written. Since then nobody knows what is there until it is read
-/// again by another process, so that database and blob files refuse whatever would build on it.
+/// Records whether an embedded store's disk has failed a write. After a failure the disk's content is unknown until a new
+/// process reads it, so the database and the blob files refuse further operations.
 /// </summary>
 internal sealed class DiskHealth
 {
     private string? _fault;
 
-    /// <summary>What has happened and what helps, as sentences; null while all is well.</summary>
+    /// <summary>The failure and its remedy; null if the disk has not failed.</summary>
     public string? Fault => Volatile.Read(ref _fault);
 
-    /// <summary>The disk failed; the first failure is the one that is told.</summary>
-    /// <param name="what">How, as a sentence's beginning.</param>
+    /// <summary>Records a disk failure and returns the message of the first failure.</summary>
+    /// <param name="what">A short description of the failure.</param>
     public string Fail(string what)
     {
-        string words = $"The disk failed ({what}), and what it holds is known only after a restart. "
-            + "Check the disk, then start the seed again: it recovers what was committed.";
+        string words = $"The disk failed ({what}), and its content is known only after a restart. Check the disk, then restart "
+            + "the seed node: it recovers all committed data.";
         return Interlocked.CompareExchange(ref _fault, words, null) ?? words;
     }
 
-    /// <summary>Refuses what would build on a disk that has failed.</summary>
+    /// <summary>Throws if the disk has failed.</summary>
     public void Require(string store, string doing)
     {
         if (Fault is { } fault)

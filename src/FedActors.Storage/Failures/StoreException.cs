@@ -1,9 +1,9 @@
 namespace FedActors.Storage.Failures;
 
 /// <summary>
-/// A store could not do what it was asked, for a reason that may pass: it is not reached, is too slow, or its disk is full. Asking again
-/// is safe; what needs a person's hand first is a <see cref="Core.MalformedInputException"/> instead.
+/// A transient store failure: the store is unreachable, too slow, or out of disk space. Retrying is safe. Failures that need an
+/// operator's action are a <see cref="Core.MalformedInputException"/> instead.
 /// </summary>
-/// <param name="doing">What was tried, such as "appending round 12 of run digits".</param>
+/// <param name="doing">The attempted operation, such as "appending round 12 of run digits".</param>
 internal sealed class StoreException(string store, string doing, string what, Exception? cause = null)
     : IOException($"{store}: {doing} failed. {what}", cause);

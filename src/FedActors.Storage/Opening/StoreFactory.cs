@@ -3,9 +3,11 @@ namespace FedActors.Storage.Opening;
 /// <summary>Chooses the store's implementation by its address.</summary>
 internal static class StoreFactory
 {
-    /// <summary>Opens a store and makes what is missing in it.</summary>
-    /// <exception cref="MalformedInputException">It is another process's, another federation's, newer than this program, damaged, or not
-    /// permitted.</exception>
+    /// <summary>Opens a store and creates any missing tables and directories.</summary>
+    /// <exception cref="MalformedInputException">
+    /// The store is locked by another process, belongs to another federation, is newer than this program, is damaged, or denies
+    /// access.
+    /// </exception>
     public static FederationStore Open(StoreAddress address, StoreOptions? options = null) => address switch
     {
         StoreAddress.Sqlite sqlite => new SqliteStore(sqlite, options ?? new StoreOptions()),

@@ -3,17 +3,14 @@ using System.Data.Common;
 
 namespace FedActors.Storage.Postgres;
 
-/// <summary>
-/// Blobs as rows of one mebibyte, all written in one transaction, so that a blob is there completely or not at all; with copies as files on
-/// this machine.
-/// </summary>
+/// <summary>Stores each blob atomically as 1 MiB rows in one transaction, and caches blobs as local files.</summary>
 internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) : IBlobStore
 {
     private const int ChunkBytes = 1 << 20;
 
     public void Put(Sha256Digest digest, Action<Stream> write)
     {
-        // The store is asked, not the cache: another seed may have deleted the blob since.
+        // Check the store instead of the cache, because another seed node may have deleted the blob.
         if (Holds(digest))
         {
             return;
@@ -26,7 +23,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
             : database.Together(doing, session => Store(session, digest, file));
     }
 
-    /// <exception cref="MalformedInputException">The store's bytes are damaged.</exception>
+    /// <exception cref="MalformedInputException">The stored bytes are damaged.</exception>
     public string? Find(Sha256Digest digest)
     {
         try
@@ -48,8 +45,8 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
     }
 
     /// <summary>
-    /// Deletes a blob if that holder leads at that epoch, in the one statement that finds out. It does not wait for the server's disk: a
-    /// blob that a crash brings back is deleted by the next leader.
+    /// Deletes a blob if the holder still has the lease in that epoch, checked in the same statement. The commit is
+    /// asynchronous: if a crash restores the blob, the next leader deletes it.
     /// </summary>
     public bool DeleteAs(Sha256Digest digest, SeedIncarnation holder, Epoch epoch)
     {
@@ -87,7 +84,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
     private bool Holds(Sha256Digest digest) => database.Do(
         $"looking for blob {digest.Short}", session => session.Scalar("select 1 from blobs where digest = $1", digest)) is not null;
 
-    /// <summary>A blob of one chunk needs one statement, and no transaction around it.</summary>
+    /// <summary>A single-chunk blob needs only one statement and no explicit transaction.</summary>
     private static bool StoreSmall(SqlSession session, Sha256Digest digest, FileStream file)
     {
         var bytes = new byte[file.Length];
@@ -109,7 +106,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
             return false;
         }
 
-        // A statement for each chunk: the server ends statements that take too long, and how long a model takes depends on the network.
+        // Use one statement per chunk, because a whole model could exceed the statement timeout on a slow network.
         file.Position = 0;
         var chunk = new byte[ChunkBytes];
         for (int number = 0; file.ReadAtLeast(chunk, chunk.Length, throwOnEndOfStream: false) is var length and > 0; number++)
@@ -120,7 +117,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
         return true;
     }
 
-    /// <summary>Reads a blob chunk by chunk, of a state of the store that sees all of it or none; false where it is not there.</summary>
+    /// <summary>Reads a blob chunk by chunk from one snapshot of the store. Returns false if the blob does not exist.</summary>
     private bool Fetch(Sha256Digest digest, Stream destination)
     {
         bool hasBegun = false;

@@ -4,8 +4,8 @@ using Npgsql;
 namespace FedActors.Storage.Postgres;
 
 /// <summary>
-/// The connections to a shared store: a bounded pool for most, and a single one with short time-outs for the lease, so that a transfer of models or a dead network
-/// never keeps a leader from knowing that it leads.
+/// The connections to a shared store: a bounded pool, and a dedicated connection with short timeouts for the lease. A model
+/// transfer or a dead network therefore never delays a lease renewal indefinitely.
 /// </summary>
 internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
 {
@@ -15,8 +15,8 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
     private readonly NpgsqlDataSource _pool, _lease;
     private readonly Action<string>? _trouble;
 
-    /// <param name="kept">How many connections stay open however long nobody uses them.</param>
-    /// <param name="trouble">Told why an outcome is unknown.</param>
+    /// <param name="kept">The number of connections to keep open when idle.</param>
+    /// <param name="trouble">Called with the reason when a commit's outcome is unknown.</param>
     public PostgresDatabase(StoreAddress.Postgres address, int kept, Action<string>? trouble)
     {
         (Name, _trouble) = (address.ToString(), trouble);
@@ -26,12 +26,12 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
             connection.MinPoolSize = kept;
             connection.MaxAutoPrepare = PreparedMax;
             connection.AutoPrepareMinUsages = 2;
-            connection.NoResetOnClose = true; // No statement here leaves anything behind in its session.
+            connection.NoResetOnClose = true; // No statement leaves session state behind, so connections need no reset.
         }));
         _lease = NpgsqlDataSource.Create(Connection(address, lockMilliseconds: 800, idleMilliseconds: 800, LeaseCommandSeconds, connection =>
         {
             (connection.MinPoolSize, connection.MaxPoolSize, connection.NoResetOnClose) = (1, 1, true);
-            // What breaks while nobody claims is replaced at the next claim.
+            // A connection that breaks while idle is replaced at the next claim.
             connection.KeepAlive = 1;
             connection.Timeout = LeaseConnectSeconds;
         }));
@@ -43,12 +43,12 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
         ForShare: " for share", ForUpdate: " for update", NotAwaited: "set_config('synchronous_commit', 'off', true) = 'off'");
 
     /// <summary>
-    /// Runs a piece of work on a connection of the pool; each statement is a transaction of its own. A connection that broke, mostly while
-    /// nobody used it, is replaced, and the work done once more: doing it twice must be as doing it once.
+    /// Runs work on a pooled connection in autocommit mode. If the connection is broken, the work is retried once on a new one,
+    /// so it must be idempotent.
     /// </summary>
     public TResult Do<TResult>(string doing, Func<SqlSession, TResult> work) => Do(_pool, doing, work);
 
-    /// <summary>The same on the lease's own connection.</summary>
+    /// <summary>Runs idempotent work on the lease's dedicated connection.</summary>
     public TResult DoWithLease<TResult>(string doing, Func<SqlSession, TResult> work) => Do(_lease, doing, work);
 
     public TResult Together<TResult>(string doing, Func<SqlSession, TResult> work) => Do(_pool, doing, session =>
@@ -59,8 +59,8 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
         return result;
     });
 
-    /// <summary>Reads by several statements that see one state of the database.</summary>
-    /// <param name="mayRepeat">Whether it can still be done once more.</param>
+    /// <summary>Runs several read statements against one snapshot of the database.</summary>
+    /// <param name="mayRepeat">Returns whether the work can still be retried.</param>
     public TResult Snapshot<TResult>(string doing, Func<SqlSession, TResult> work, Func<bool> mayRepeat) => Do(
         _pool,
         doing,
@@ -81,12 +81,15 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
         }
         catch (NpgsqlException error) when (PostgresErrors.IsUnknown(error))
         {
-            _trouble?.Invoke($"{PostgresErrors.Of(error, Name, doing).Message} Whether it took effect is found out by doing it again.");
+            _trouble?.Invoke($"{PostgresErrors.Of(error, Name, doing).Message} A retry will determine whether the operation "
+                + "took effect.");
             return CommitOutcome.Unknown;
         }
     });
 
-    /// <summary>Whether a connection that was open has broken, other than by a time-out, so that a new one is worth a try.</summary>
+    /// <summary>
+    /// Whether an open connection broke for a reason other than a timeout, so that a retry on a new connection may succeed.
+    /// </summary>
     private static bool IsBroken(NpgsqlConnection? connection, Exception error) => connection is { State: not ConnectionState.Open }
         && (error is InvalidOperationException || (error is NpgsqlException lost && PostgresErrors.IsCut(lost)));
 
@@ -108,12 +111,13 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
             }
             catch (Exception error) when (attempt < AttemptsMax && IsBroken(connection, error) && (mayRepeat is null || mayRepeat()))
             {
-                // What else is in the pool was cut with it.
+                // The other pooled connections are probably broken too.
                 pool.Clear();
             }
             catch (NpgsqlException error)
             {
-                // A server that was demoted answers on: what goes to it is dialled anew. The lease trusts no connection that has failed once.
+                // A demoted primary still responds, so reconnect to reach the new one. The lease never reuses a connection that
+                // has failed.
                 if (pool == _lease || error.SqlState == PostgresErrorCodes.ReadOnlySqlTransaction)
                 {
                     pool.Clear();
@@ -123,7 +127,7 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
             }
             catch (Exception error) when (error is IOException and not StoreException || (error is InvalidOperationException && connection is { State: not ConnectionState.Open }))
             {
-                // A server that goes away while it is dialled shows as an error of the socket, which the driver hands on as it is.
+                // If the server goes down during connection setup, the driver passes the socket error through unwrapped.
                 throw PostgresErrors.Lost(error, Name, doing);
             }
             finally
@@ -152,11 +156,11 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
             TcpKeepAlive = true,
             IncludeErrorDetail = false,
 
-            // TLS is what protects the connection. A driver that asks for Kerberos first may wait for ever where nobody answers.
+            // TLS protects the connection. Negotiating Kerberos first can hang indefinitely if no server responds.
             GssEncryptionMode = GssEncryptionMode.Disable,
 
-            // The server's own time-outs: a paused or vanished client must not hold a lock that a take-over needs. Statements count on seeing
-            // what was committed before them, whatever the database's default is.
+            // Server-side timeouts keep a paused or vanished client from holding a lock that a failover needs. The statements
+            // require read committed isolation, regardless of the database's default.
             Options = string.Create(
                 CultureInfo.InvariantCulture,
                 $"-c statement_timeout={commandSeconds * 1000} -c lock_timeout={lockMilliseconds} -c idle_in_transaction_session_timeout={idleMilliseconds} -c tcp_user_timeout={Math.Max(2, commandSeconds) * 1000} -c synchronous_commit=on -c default_transaction_isolation=read\\ committed"),

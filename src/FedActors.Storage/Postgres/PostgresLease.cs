@@ -3,14 +3,15 @@ using System.Data.Common;
 namespace FedActors.Storage.Postgres;
 
 /// <summary>
-/// The lease of a shared store: one row, changed by one statement by the database's clock. Claims have a connection of their own, so
-/// that whoever watches never delays who claims; one that broke is replaced, and a claim that had taken effect is then its holder's renewal.
+/// The lease of a shared store: one row, updated by a single statement using the database's clock. Claims use a dedicated
+/// connection, so readers never delay them. If that connection breaks, the claim is retried, and a claim that had already
+/// succeeded becomes a renewal.
 /// </summary>
 internal sealed class PostgresLease(PostgresDatabase database) : ILeaseStore
 {
-    // A claim that is neither over an epoch nor after the expiry is its holder's renewal, and keeps the epoch; any other gets a new one.
-    // An epoch set back by hand must not come round again, so the greatest ever used counts, not only the row's. The term is noted in the
-    // same transaction; its key lets no epoch have two holders.
+    // The holder's claim on an unexpired lease is a renewal and keeps the epoch, unless it overrides that epoch. Any other
+    // successful claim gets an epoch above the highest ever used, so a manually reset epoch is never reused. The term is
+    // recorded in the same transaction, and its primary key prevents two holders per epoch.
     private const string ClaimStatement = """
         with top as (
             select greatest(coalesce((select max(epoch) from terms), 0), coalesce((select max(epoch) from rounds), 0)) as epoch),
@@ -39,7 +40,7 @@ internal sealed class PostgresLease(PostgresDatabase database) : ILeaseStore
         session.Rows(View, ClaimStatement, claim.Holder.ToString(), claim.Address, claim.TimeToLive.TotalSeconds, claim.Over?.Value ?? -1L)
             is [var taken] ? taken : ReadView(session));
 
-    public LeaseView Look() => database.Do("looking at the lease", ReadView);
+    public LeaseView Look() => database.Do("reading the lease", ReadView);
 
     public void Release(SeedIncarnation holder, Epoch epoch) => database.DoWithLease($"releasing the lease of {holder}", session => session.Execute(
         "update lease set expires_at = clock_timestamp() where holder = $1 and epoch = $2", holder.ToString(), epoch.Value));

@@ -1,6 +1,6 @@
 namespace FedActors.Storage.Postgres;
 
-/// <summary>A federation's store in a schema of a PostgreSQL database, shared by any number of seeds.</summary>
+/// <summary>A federation's store in a PostgreSQL schema, shared by any number of seed nodes.</summary>
 internal sealed class PostgresStore : FederationStore
 {
     private static readonly string[] LaterTables = ["privacy_draws", "receipts", "certificates", "centre_reports"];
@@ -55,10 +55,11 @@ internal sealed class PostgresStore : FederationStore
     {
         if (session.Scalar("select current_setting('search_path')") is var path && path as string != schema)
         {
-            throw new MalformedInputException(Name, $"the connection was opened for the schema {schema}, and the database looks in {path}. {PostgresErrors.PastThePooler}");
+            throw new MalformedInputException(Name, $"the connection was opened for the schema {schema}, but the database's "
+                + $"search path is {path}. {PostgresErrors.PastThePooler}");
         }
 
-        // Seeds that start together make the tables one after another.
+        // Serialise table creation across seed nodes that start at the same time.
         session.Execute("select pg_advisory_xact_lock(hashtextextended($1, 0))", $"fedactors {schema}");
         bool hasSchema = session.Scalar("select 1 from pg_namespace where nspname = $1", schema) is not null;
         bool hasTables = hasSchema && HasTable(session, schema, "store");
@@ -87,7 +88,7 @@ internal sealed class PostgresStore : FederationStore
     {
         if (!hasSchema)
         {
-            // A schema's name cannot be a parameter; the address let nothing through but a-z, 0-9 and _.
+            // A schema name cannot be a parameter. It is safe to embed, because the address parser allows only a-z, 0-9 and _.
             session.Execute($"create schema \"{schema}\"");
         }
 
@@ -98,7 +99,7 @@ internal sealed class PostgresStore : FederationStore
     private void RequireTables(SqlSession session, string schema)
     {
         string[] missing = [.. Tables.Where(table => !HasTable(session, schema, table))];
-        // A store that an earlier release made lacks only tables that it had no use for: they are made now, and hold nothing.
+        // A store from an earlier release lacks only the tables added since. Create them empty.
         bool isEarlier = missing.All(LaterTables.Contains);
         if (missing.Length > 0 && isEarlier && !_options.ReadOnly)
         {
@@ -110,7 +111,7 @@ internal sealed class PostgresStore : FederationStore
         {
             throw new MalformedInputException(
                 Name, $"the table{(missing.Length > 1 ? "s" : "")} {string.Join(", ", missing)} of the store {(missing.Length > 1 ? "are" : "is")} missing. "
-                    + (isEarlier ? "An earlier release made this store: open it with a seed of this one first. " : "")
+                    + (isEarlier ? "An earlier release created this store: open it with a seed node of this release first. " : "")
                     + "Restore the schema from a backup, or name another schema for a new store.");
         }
 
@@ -120,7 +121,8 @@ internal sealed class PostgresStore : FederationStore
         if (closed.Length > 0)
         {
             throw new MalformedInputException(
-                Name, $"the user lacks rights on {string.Join(", ", closed)}. Run: grant {rights} on all tables in schema {schema} to this user.");
+                Name, $"the user lacks privileges on {string.Join(", ", closed)}. Run: grant {rights} on all tables in schema "
+                    + $"{schema} to this user.");
         }
     }
 

@@ -3,36 +3,41 @@ using System.Data.Common;
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// The database of a store, SQLite's or PostgreSQL's. Both know the same tables, <c>clock_timestamp()</c>, and parameters that are named $1, $2, ...
+/// A store's database, either SQLite or PostgreSQL. Both support the same tables, <c>clock_timestamp()</c>, and parameters
+/// named $1, $2, ...
 /// </summary>
 internal interface ISqlDatabase
 {
-    /// <summary>How messages name the store.</summary>
+    /// <summary>The store's name in messages.</summary>
     string Name { get; }
 
-    /// <summary>What the two say differently.</summary>
+    /// <summary>The SQL fragments that differ between the two databases.</summary>
     SqlDialect Dialect { get; }
 
-    /// <summary>Reads.</summary>
-    /// <param name="doing">What it is, for messages: "reading round 12".</param>
-    /// <param name="work">May be done twice, where a connection broke.</param>
+    /// <summary>Runs a read operation.</summary>
+    /// <param name="doing">Describes the operation in messages, for example "reading round 12".</param>
+    /// <param name="work">The operation. It may be retried if the connection breaks.</param>
     TResult Do<TResult>(string doing, Func<SqlSession, TResult> work);
 
-    /// <summary>Changes rows: all of it is durable when this returns, or nothing is changed.</summary>
+    /// <summary>Runs a transaction. Either all changes are durable when this returns, or none is made.</summary>
     TResult Together<TResult>(string doing, Func<SqlSession, TResult> work);
 
-    /// <summary>Changes rows without waiting for the disk: a crash spares them with whatever is written next, or takes both.</summary>
-    /// <param name="work">Answers how many rows it changed; its last statement has <see cref="SqlDialect.NotAwaited"/> as a condition.</param>
+    /// <summary>
+    /// Writes without waiting for the disk. The changes become durable with the next write; a crash before that loses both.
+    /// </summary>
+    /// <param name="work">
+    /// Returns the number of changed rows. Its last statement must include <see cref="SqlDialect.NotAwaited"/> as a condition.
+    /// </param>
     int Ahead(string doing, Func<SqlSession, int> work);
 
-    /// <summary>Changes rows by one statement that also decides whether it may; a connection that broke leaves the outcome unknown.</summary>
+    /// <summary>Runs a single conditional write. If the connection breaks, the outcome is unknown.</summary>
     CommitOutcome Commit(string doing, Func<SqlSession, CommitOutcome> work);
 }
 
-/// <summary>Statements on one connection.</summary>
+/// <summary>Executes statements on one connection.</summary>
 internal abstract class SqlSession
 {
-    /// <summary>A statement with its parameters $1, $2, ... set.</summary>
+    /// <summary>Creates a command with its parameters $1, $2, ... bound.</summary>
     public abstract DbCommand Statement(string sql, params ReadOnlySpan<object?> values);
 
     public virtual int Execute(string sql, params ReadOnlySpan<object?> values) => Statement(sql, values).ExecuteNonQuery();
@@ -53,13 +58,15 @@ internal abstract class SqlSession
     }
 }
 
-/// <summary>Ends of statements that only a database with several users needs.</summary>
-/// <param name="ForShare">Keeps rows that were read as they are until the statement's changes are committed.</param>
-/// <param name="ForUpdate">Lets others wait for these rows.</param>
-/// <param name="NotAwaited">A condition that holds, and lets the commit not wait for the disk.</param>
+/// <summary>SQL fragments that only a multi-user database needs.</summary>
+/// <param name="ForShare">Takes a shared lock on the selected rows until the transaction commits.</param>
+/// <param name="ForUpdate">Takes an exclusive lock on the selected rows.</param>
+/// <param name="NotAwaited">An always-true condition that makes the commit asynchronous.</param>
 internal sealed record SqlDialect(string ForShare, string ForUpdate, string NotAwaited);
 
-/// <summary>Moments as embedded stores keep them: microseconds since 1970. PostgreSQL has a type for them.</summary>
+/// <summary>
+/// Converts timestamps, which embedded stores keep as microseconds since 1970. PostgreSQL uses its native type.
+/// </summary>
 internal static class StoreClock
 {
     private const int TicksPerMicrosecond = (int)TimeSpan.TicksPerMicrosecond;

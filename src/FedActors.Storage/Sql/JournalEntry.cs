@@ -1,8 +1,8 @@
 namespace FedActors.Storage.Sql;
 
-/// <summary>A committed round as the store holds it, unchecked: for status and for the audit.</summary>
-/// <param name="Holder">Who committed it: <see cref="Core.Leadership.SeedIncarnation"/> as text.</param>
-/// <param name="CommittedAt">When it was committed, by the store's clock.</param>
+/// <summary>A committed round as stored, without verification. Used for status reports and audits.</summary>
+/// <param name="Holder">The <see cref="Core.Leadership.SeedIncarnation"/> that committed the round, as text.</param>
+/// <param name="CommittedAt">The commit time by the store's clock.</param>
 internal sealed record JournalEntry(
     string RunId,
     RoundNumber Round,
@@ -14,7 +14,7 @@ internal sealed record JournalEntry(
     DateTimeOffset CommittedAt)
 {
     /// <summary>Reads the record after checking it against its hash.</summary>
-    /// <param name="store">How messages name the store.</param>
+    /// <param name="store">The store's name in messages.</param>
     /// <exception cref="MalformedInputException">The record was changed after it was committed.</exception>
     public RoundRecord Open(string store)
     {
@@ -23,14 +23,14 @@ internal sealed record JournalEntry(
         if (found != Hash)
         {
             throw new MalformedInputException(
-                place, $"the record has the hash {found.Short}; {Hash.Short} was committed. It was changed or damaged afterwards: restore the "
-                    + "store from a backup. `fedactors verify` lists all that is wrong.");
+                place, $"the record has the hash {found.Short}; {Hash.Short} was committed. It was changed or damaged "
+                    + "afterwards: restore the store from a backup. `fedactors verify` lists all problems.");
         }
 
         return record ?? throw damage!;
     }
 
-    /// <summary>Reads the record and computes its hash; of bytes that are none, their own.</summary>
+    /// <summary>Parses the record and computes its hash. If parsing fails, returns the hash of the raw bytes.</summary>
     internal (RoundRecord? Record, Sha256Digest Hash, MalformedInputException? Damage) Read(string place)
     {
         try

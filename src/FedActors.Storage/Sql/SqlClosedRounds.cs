@@ -1,6 +1,8 @@
 namespace FedActors.Storage.Sql;
 
-/// <summary>A region's last closed rounds, in the store's table of keys: stores of earlier releases have that, and need no new table.</summary>
+/// <summary>
+/// Stores a region's last closed rounds in the key-value table, so that stores from earlier releases need no new table.
+/// </summary>
 internal sealed class SqlClosedRounds(ISqlDatabase database, SeedIncarnation holder) : IClosedRounds
 {
     private readonly string _keep = $"""
@@ -10,7 +12,7 @@ internal sealed class SqlClosedRounds(ISqlDatabase database, SeedIncarnation hol
         """;
 
     public CommitOutcome Keep(RoundRecord closed) => database.Commit(
-        $"keeping closed round {closed.Round} of run {closed.RunId}",
+        $"storing closed round {closed.Round} of run {closed.RunId}",
         session => session.Execute(_keep, KeyOf(closed.RunId), Encoding.UTF8.GetString(closed.ToJson()), closed.Epoch.Value, holder.ToString()) > 0
             ? CommitOutcome.Committed
             : CommitOutcome.Fenced);

@@ -1,22 +1,25 @@
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// The fixed cohorts of runs of analyses, as text of the seed's own. They are in the table of keys, which stores of earlier releases
-/// have too. The key includes the configuration, because a run without a committed round may be corrected.
+/// Stores the fixed cohorts of runs of analyses, as text that the seed node formats. They use the key-value table, which stores
+/// from earlier releases also have. The key includes the configuration, because a run without a committed round can be
+/// corrected.
 /// </summary>
 internal sealed class SqlCohorts(ISqlDatabase database)
 {
-    /// <summary>Stores a cohort unless the run has one. The first writer wins, so two leaders never ask different sites.</summary>
-    /// <returns>The cohort that holds.</returns>
+    /// <summary>
+    /// Stores a cohort unless the run already has one. The first writer wins, so two leaders never query different sites.
+    /// </summary>
+    /// <returns>The cohort that is in effect.</returns>
     public string Fix(string runId, Sha256Digest configuration, string cohort) =>
-        database.Together($"fixing the cohort of run {runId}", session =>
+        database.Together($"storing the cohort of run {runId}", session =>
         {
             string key = KeyOf(runId, configuration);
             session.Execute("insert into store (key, value) values ($1, $2) on conflict (key) do nothing", key, cohort);
             return Read(session, key)!;
         });
 
-    /// <summary>Null before the cohort is fixed.</summary>
+    /// <summary>Returns the run's cohort, or null if none is stored yet.</summary>
     public string? Find(string runId, Sha256Digest configuration) =>
         database.Do($"reading the cohort of run {runId}", session => Read(session, KeyOf(runId, configuration)));
 

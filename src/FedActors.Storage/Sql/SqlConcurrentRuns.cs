@@ -4,15 +4,15 @@ using System.Text.Json.Serialization;
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// Which runs are led beside the queue. The marks are in the table of keys, which stores of earlier releases have too. A seed of
-/// an earlier release ignores them, and leads these runs one after the other from the same journal.
+/// Records which runs are concurrent, in the key-value table that stores from earlier releases also have. A seed node of an
+/// earlier release ignores these entries and executes the runs sequentially from the same journal.
 /// </summary>
 internal sealed class SqlConcurrentRuns(ISqlDatabase database)
 {
-    // One row lists the runs that have not ended. Every change locks it, so that two starts cannot both take the last place.
+    // One row lists the active runs. Every change locks it, so that two simultaneous starts cannot exceed the limit.
     private const string ActiveKey = "concurrent-runs";
 
-    // One row for each run, kept for good: empty until the run ends, then its RunEnd.
+    // Each run has a permanent row, which is empty until the run ends and then holds its RunEnd.
     private const string RunPrefix = "concurrent ";
 
     /// <summary>
@@ -36,8 +36,8 @@ internal sealed class SqlConcurrentRuns(ISqlDatabase database)
             : Activate(session, runId, active);
     });
 
-    /// <summary>Records how a run has ended, so that no leader takes it up again.</summary>
-    /// <returns>False if that holder no longer has the lease; nothing is changed then.</returns>
+    /// <summary>Records how a run ended, so that no leader resumes it.</summary>
+    /// <returns>False if the holder no longer has the lease, in which case nothing is changed.</returns>
     public bool End(string runId, RunEnd end, SeedIncarnation holder, Epoch epoch) =>
         database.Together($"ending run {runId}", session =>
     {
@@ -54,14 +54,14 @@ internal sealed class SqlConcurrentRuns(ISqlDatabase database)
         return true;
     });
 
-    /// <summary>The names of the concurrent runs that have not ended, the oldest first. It reads one row.</summary>
+    /// <summary>Returns the names of the active concurrent runs, oldest first. Reads a single row.</summary>
     public IReadOnlyList<string> Active() => database.Do("listing the concurrent runs", session => ReadActive(session, ""));
 
     /// <summary>The names of all runs that were started as concurrent, ended or not.</summary>
     public IReadOnlySet<string> All() => database.Do("listing the concurrent runs", session => session.Rows(
         row => row.GetString(0)[RunPrefix.Length..], $"select key from store where key like '{RunPrefix}%'")).ToHashSet();
 
-    /// <summary>How a concurrent run has ended; null if it is active, or no concurrent run.</summary>
+    /// <summary>Returns how a concurrent run ended, or null if it is active or not a concurrent run.</summary>
     public RunEnd? EndOf(string runId) =>
         database.Do($"reading how run {runId} ended", session => Read(session, RunPrefix + runId, "")) is { Length: > 0 } json
         && JsonSerializer.Deserialize(json, ConcurrentRunsJson.Default.StoredEnd) is { } end

@@ -3,14 +3,14 @@ using System.Data.Common;
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// The committed rounds; appends are those of one holder of the lease. A commit is one statement that keeps the lease's row as it is: a take-over that
-/// is not yet committed is waited for, and then counts.
+/// The journal of committed rounds, appended to as one lease holder. A commit is a single statement that locks the lease row,
+/// so it waits for a concurrent failover and is then fenced by it.
 /// </summary>
 internal sealed class SqlJournal(ISqlDatabase database, StoreMemory memory, SeedIncarnation holder) : IRoundJournal
 {
     private const string Columns = "select run_id, round, epoch, holder, hash, previous, record, committed_at from rounds";
 
-    // From run to run by the index, past all rounds.
+    // A loose index scan that skips from run to run instead of reading every round.
     private const string EachRun = """
         with recursive each (run_id) as (
             select min(run_id) from rounds
@@ -38,7 +38,7 @@ internal sealed class SqlJournal(ISqlDatabase database, StoreMemory memory, Seed
                 _append, record.RunId, record.Round.Value, record.Epoch.Value, holder.ToString(), hash, record.Previous, json, default(Sha256Digest),
                 record.Privacy?.LedgerVersion ?? 0, record.Privacy?.Population ?? "", record.Attempt);
 
-            // Where nothing was added, this very record stands there, because its first answer was lost, or its writer leads no more.
+            // If no row was added, either this record was already committed and the response was lost, or the writer is fenced.
             return added > 0 || session.Scalar("select 1 from rounds where run_id = $1 and round = $2 and hash = $3", record.RunId, record.Round.Value, hash) is not null
                 ? CommitOutcome.Committed
                 : CommitOutcome.Fenced;
@@ -52,7 +52,7 @@ internal sealed class SqlJournal(ISqlDatabase database, StoreMemory memory, Seed
     }
 
     public bool IsLedIn(string runId, Epoch epoch) => database.Do(
-        $"looking who leads run {runId}", session => session.Scalar("select 1 from lease where epoch = $1 and holder = $2", epoch.Value, holder.ToString()) is not null);
+        $"checking the leader of run {runId}", session => session.Scalar("select 1 from lease where epoch = $1 and holder = $2", epoch.Value, holder.ToString()) is not null);
 
     public RoundRecord? Last(string runId) => memory.Check(runId, () => LastEntry(database, runId))?.Open(database.Name);
 

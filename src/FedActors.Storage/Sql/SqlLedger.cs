@@ -1,6 +1,6 @@
 namespace FedActors.Storage.Sql;
 
-/// <summary>The privacy ledgers; appends are those of one holder of the lease, fenced as commits are.</summary>
+/// <summary>The privacy ledgers, appended to as one lease holder and fenced in the same way as commits.</summary>
 internal sealed class SqlLedger(ISqlDatabase database, SeedIncarnation holder) : IPrivacyLedgerStore
 {
     private readonly string _append = $"""

@@ -1,11 +1,13 @@
 namespace FedActors.Storage.Sql;
 
-/// <summary>Operators' changes of the quorum of runs. They are in the table of keys, which stores of earlier releases have too.</summary>
+/// <summary>
+/// Stores operators' changes to run quorums in the key-value table, which stores from earlier releases also have.
+/// </summary>
 internal sealed class SqlQuorums(ISqlDatabase database)
 {
     private const string Members = "members-min", Uploads = "uploads-min";
 
-    /// <summary>A number that the change leaves out keeps its stored value.</summary>
+    /// <summary>Applies a change. A value that the change omits keeps its stored value.</summary>
     public void Change(string runId, QuorumChange change) => database.Together($"changing the quorum of run {runId}", session =>
         Write(session, $"{Members} {runId}", change.MembersMin) + Write(session, $"{Uploads} {runId}", change.UploadsMin));
 

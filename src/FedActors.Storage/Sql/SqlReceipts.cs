@@ -1,8 +1,8 @@
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// The receipts of committed rounds. They are named by their root, so that it makes no difference who writes them. They are written ahead of the record
-/// that names the root, so that a round waits for the disk once.
+/// Stores the receipts of committed rounds, keyed by their Merkle root so that writes need no fencing. They are written
+/// asynchronously before the record that references them, so a round waits for the disk only once.
 /// </summary>
 internal sealed class SqlReceipts(ISqlDatabase database) : IReceiptStore
 {
@@ -18,7 +18,7 @@ internal sealed class SqlReceipts(ISqlDatabase database) : IReceiptStore
     {
         IReadOnlyList<SignedReceipt> missing = _certificates.Missing(receipts);
         byte[] text = ReceiptJson.Write(receipts);
-        database.Ahead($"keeping the receipts of round {round} of run {runId}", session =>
+        database.Ahead($"storing the receipts of round {round} of run {runId}", session =>
         {
             int added = 0;
             foreach (SignedReceipt receipt in missing)
@@ -40,13 +40,15 @@ internal sealed class SqlReceipts(ISqlDatabase database) : IReceiptStore
             : null;
 }
 
-/// <summary>The certificates that receipts name by their digests: each is in the store once, and remembered here. Safe for many threads.</summary>
-/// <param name="read">Reads one from the store; null where it is not there.</param>
+/// <summary>
+/// A thread-safe cache of the certificates that receipts reference by digest. Each certificate is stored only once.
+/// </summary>
+/// <param name="read">Reads a certificate from the store, or returns null if it is missing.</param>
 internal sealed class ReceiptCertificates(Func<Sha256Digest, byte[]?> read)
 {
     private readonly ConcurrentDictionary<Sha256Digest, byte[]> _stored = new();
 
-    /// <summary>Those of receipts that this process has not stored yet.</summary>
+    /// <summary>Returns one receipt for each certificate that this process has not stored yet.</summary>
     public IReadOnlyList<SignedReceipt> Missing(IReadOnlyList<SignedReceipt> receipts) =>
         [.. receipts.Where(receipt => !_stored.ContainsKey(receipt.Receipt.Certificate)).DistinctBy(receipt => receipt.Receipt.Certificate)];
 

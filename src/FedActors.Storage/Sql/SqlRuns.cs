@@ -10,7 +10,7 @@ internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
 
     public RegisteredRun Correct(RegisteredRun run, SeedIncarnation holder, Epoch epoch) => database.Together($"correcting run {run.RunId}", session =>
     {
-        // The lease's row stays as it is until the end: nobody else takes over in between, and what leaders before committed is seen.
+        // Lock the lease row until the transaction ends. This blocks a failover and makes all earlier leaders' commits visible.
         bool leads = session.Scalar($"select 1 from lease where holder = $1 and epoch = $2{database.Dialect.ForShare}", holder.ToString(), epoch.Value) is not null;
         RegisteredRun known = Read(session, run.RunId);
         if (!leads || known.IsSetLike(run) || session.Scalar("select 1 from rounds where run_id = $1 limit 1", run.RunId) is not null)
@@ -29,9 +29,9 @@ internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
     });
 
     public IReadOnlyList<EarlierSettings> Earlier(string runId) => EarlierKeys.Read(
-        database.Do($"reading what run {runId} was set to before", session => session.Rows(row => (row.GetString(0), row.GetString(1)), EarlierKeys.Query)), runId);
+        database.Do($"reading the earlier settings of run {runId}", session => session.Rows(row => (row.GetString(0), row.GetString(1)), EarlierKeys.Query)), runId);
 
-    public bool SetWish(string runId, RunWish wish) => database.Together($"setting the wish of run {runId}", session =>
+    public bool SetWish(string runId, RunWish wish) => database.Together($"setting the desired state of run {runId}", session =>
     {
         session.Execute("update runs set wish = $2 where run_id = $1 and wish <> 'Stop'", runId, wish.ToString());
         return session.Scalar("select 1 from runs where run_id = $1", runId) is not null;
@@ -68,20 +68,21 @@ internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
 }
 
 /// <summary>
-/// Under which keys the table <c>store</c> has what runs were set to before they were corrected: <c>earlier-settings:EPOCH:RUN</c>, the epoch in 19 digits. A table
-/// of their own would be missing where an earlier release made the store.
+/// The keys under which the <c>store</c> table keeps a run's settings from before a correction:
+/// <c>earlier-settings:EPOCH:RUN</c>, with a 19-digit epoch. A dedicated table would be missing in stores from earlier
+/// releases.
 /// </summary>
 internal static class EarlierKeys
 {
     private const string Prefix = "earlier-settings:";
     private const int Digits = 19;
 
-    /// <summary>All of them, the oldest first.</summary>
+    /// <summary>Selects all earlier settings, oldest first.</summary>
     public const string Query = $"select key, value from store where key like '{Prefix}%' order by key";
 
     public static string Of(string runId, Epoch epoch) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{epoch.Value:D19}:{runId}");
 
-    /// <summary>What the rows of <see cref="Query"/> say of one run.</summary>
+    /// <summary>Extracts one run's earlier settings from the rows of <see cref="Query"/>.</summary>
     public static IReadOnlyList<EarlierSettings> Read(IEnumerable<(string Key, string Value)> rows, string runId) =>
         [.. rows.Where(row => row.Key[(Prefix.Length + Digits + 1)..] == runId)
             .Select(row => new EarlierSettings(new Epoch(long.Parse(row.Key.AsSpan(Prefix.Length, Digits), CultureInfo.InvariantCulture)), row.Value))];

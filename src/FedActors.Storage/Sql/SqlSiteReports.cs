@@ -3,7 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace FedActors.Storage.Sql;
 
-/// <summary>What sites say of models. The disk is not waited for: a site that is not heard says it again with a later model.</summary>
+/// <summary>
+/// Stores the sites' evaluation reports. Writes are asynchronous, because a lost report is replaced by the site's report on a
+/// later model.
+/// </summary>
 internal sealed class SqlSiteReports(ISqlDatabase database) : ICentreReports
 {
     private readonly string _keepScores = $"""
@@ -11,7 +14,8 @@ internal sealed class SqlSiteReports(ISqlDatabase database) : ICentreReports
         on conflict (key) do update set value = excluded.value
         """;
 
-    public void Keep(string runId, ClientId client, CentreReport report, int? bestRound = null) => database.Ahead($"keeping what {client} says of run {runId}", session =>
+    public void Keep(string runId, ClientId client, CentreReport report, int? bestRound = null) => database.Ahead(
+        $"storing the report of {client} for run {runId}", session =>
     {
         int changed = session.Execute(
             """
@@ -25,7 +29,8 @@ internal sealed class SqlSiteReports(ISqlDatabase database) : ICentreReports
         return changed == 0 ? 0 : session.Execute(_keepScores, ScoresEntry.KeyOf(runId, client), ScoresEntry.Write(report));
     });
 
-    public IReadOnlyList<(ClientId Client, CentreReport Report)> Of(string runId) => database.Do($"reading what sites say of run {runId}", session => session.Rows(
+    public IReadOnlyList<(ClientId Client, CentreReport Report)> Of(string runId) => database.Do(
+        $"reading the site reports of run {runId}", session => session.Rows(
         row =>
         {
             double? Value(int column) => row.IsDBNull(column) ? null : row.GetDouble(column);
@@ -39,15 +44,21 @@ internal sealed class SqlSiteReports(ISqlDatabase database) : ICentreReports
         runId, ScoresEntry.KeyOf(runId)));
 }
 
-/// <summary>What a site's report says of scores, as an entry of the store's table of keys: stores of earlier releases have that, and need no new table.</summary>
+/// <summary>
+/// Encodes the scores of a site's report as an entry of the key-value table, so that stores from earlier releases need no new
+/// table.
+/// </summary>
 internal static class ScoresEntry
 {
-    /// <summary>How the keys of a run's entries begin.</summary>
+    /// <summary>Returns the key prefix of a run's entries.</summary>
     public static string KeyOf(string runId) => $"scores {runId} ";
 
     public static string KeyOf(string runId, ClientId client) => string.Create(CultureInfo.InvariantCulture, $"{KeyOf(runId)}{client.Value}");
 
-    /// <summary>Classes, outputs and sums, then the detail, the rows and the named metrics. Earlier releases read an entry of more than three words as no scores.</summary>
+    /// <summary>
+    /// Writes the classes, outputs and sums, followed by the detail, the rows and the named metrics. Earlier releases treat an
+    /// entry of more than three words as having no scores.
+    /// </summary>
     public static string Write(CentreReport report) => (report.Scores is { } scores
         ? string.Create(CultureInfo.InvariantCulture, $"{scores.Classes} {scores.Outputs} {scores.Sums} ;{scores.Detail};{report.Rows}")
         : string.Create(CultureInfo.InvariantCulture, $";;{report.Rows}"))

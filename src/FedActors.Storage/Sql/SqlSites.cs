@@ -1,6 +1,6 @@
 namespace FedActors.Storage.Sql;
 
-/// <summary>The sites. Registrations of one site wait for each other on its row.</summary>
+/// <summary>The site registry. Concurrent registrations of one site are serialised by a lock on its row.</summary>
 internal sealed class SqlSites(ISqlDatabase database) : ISiteRegistry
 {
     public Incarnation Register(SiteName site, Guid boot) => database.Together($"registering site {site}", session =>
@@ -33,13 +33,13 @@ internal sealed class SqlSites(ISqlDatabase database) : ISiteRegistry
         "select client, name, incarnation, first_seen, last_seen from sites order by client"));
 }
 
-/// <summary>What every site registry keeps.</summary>
+/// <summary>The rules that every site registry enforces.</summary>
 internal static class SiteRules
 {
-    /// <summary>How many lives of a site are remembered: a process older than that would count as a new one.</summary>
+    /// <summary>The number of incarnations remembered per site. An older process would be treated as a new one.</summary>
     public const int LivesMax = 1_000;
 
-    /// <summary>Refuses a site whose name or number is another's.</summary>
+    /// <summary>Rejects a site whose name or number belongs to another site.</summary>
     public static void RequireSame(string store, SiteName site, IReadOnlyList<SiteName> known)
     {
         foreach (SiteName other in known)
@@ -47,13 +47,15 @@ internal static class SiteRules
             if (other.Name != site.Name)
             {
                 throw new MalformedInputException(
-                    store, $"site {site.Name} says that it is {site.Client}, which is site {other.Name}. Two kits were given one number: issue a new kit to one of them.");
+                    store, $"site {site.Name} identifies itself as {site.Client}, which is site {other.Name}. Two kits have the "
+                        + "same number: issue a new kit to one of the sites.");
             }
 
             if (other.Client != site.Client)
             {
                 throw new MalformedInputException(
-                    store, $"site {site.Name} says that it is {site.Client}; it joined as {other.Client}. Use its own kit, or issue the site's kit with number {other.Client.Value}.");
+                    store, $"site {site.Name} identifies itself as {site.Client}, but it joined as {other.Client}. Use its own "
+                        + $"kit, or issue the site's kit with number {other.Client.Value}.");
             }
         }
     }

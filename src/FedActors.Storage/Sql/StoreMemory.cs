@@ -1,23 +1,24 @@
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// The furthest that this process has ever seen a store's journal. A database that was restored from an old backup, or failed over to a
-/// replica that lacked the tail, is behind that, and going on would fork the run silently. Epochs are watched by the seed's leadership.
+/// The latest journal position that this process has seen for each run. It detects a database that was restored from an old
+/// backup or failed over to a lagging replica, where continuing would silently fork the run. The leadership code checks epochs
+/// separately.
 /// </summary>
 internal sealed class StoreMemory(string store)
 {
-    private const string Fix = "It was restored from an older backup or failed over to a replica that was behind. Bring the missing rounds back; "
-        + "if their loss is accepted, restart every seed.";
+    private const string Fix = "It was restored from an older backup or failed over to a lagging replica. Recover the missing "
+        + "rounds, or restart every seed node to accept their loss.";
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (int Round, Sha256Digest Hash)> _rounds = [];
 
     /// <summary>
-    /// Reads the last committed round of a run and compares it with what was known before the reading began: what this process commits
-    /// meanwhile, the reading need not have seen.
+    /// Reads a run's last committed round and compares it with the position known before the read. Commits made during the read
+    /// need not be visible to it.
     /// </summary>
-    /// <param name="read">Reads it; null where the run has no round.</param>
-    /// <exception cref="MalformedInputException">The database has less than this process has seen.</exception>
+    /// <param name="read">Reads the last round, or returns null if the run has none.</param>
+    /// <exception cref="MalformedInputException">The database is behind the position that this process has seen.</exception>
     public JournalEntry? Check(string runId, Func<JournalEntry?> read)
     {
         (int Round, Sha256Digest Hash)? known = Known(runId);
@@ -26,8 +27,8 @@ internal sealed class StoreMemory(string store)
         {
             string found = last is null ? "no round" : $"round {last.Round} with the hash {last.Hash.Short}";
             throw new MalformedInputException(
-                store, $"run {runId} ends with {found}, but this seed has seen round {before.Round} with the hash {before.Hash.Short} committed: "
-                    + $"the database has lost what it had stored. {Fix}");
+                store, $"run {runId} ends with {found}, but this seed node has seen round {before.Round} with the hash "
+                    + $"{before.Hash.Short} committed: the database has lost committed data. {Fix}");
         }
 
         if (last is not null)

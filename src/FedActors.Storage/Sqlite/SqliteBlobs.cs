@@ -1,16 +1,16 @@
 namespace FedActors.Storage.Sqlite;
 
 /// <summary>
-/// Blobs of an embedded store. A large one is a file, flushed by itself. A small one is a row of the database, written ahead of the record
-/// that will name it, in the same transaction: a round of a small model then waits for the disk once instead of three times.
+/// The blobs of an embedded store. A large blob is a separately flushed file. A small blob is a database row, committed in the
+/// same transaction as the record that references it, so a round of a small model needs one flush instead of three.
 /// </summary>
 /// <remarks>
-/// Nothing that a crash spares can name a small blob that it took: both are there or neither. Only the process that has the store open writes
-/// here, so that no record can come from a process that outlived the blob.
+/// A crash keeps or loses a small blob together with the record that references it. Only the process that has the store open
+/// can write, so no other process can commit a record whose blob was lost.
 /// </remarks>
 internal sealed class SqliteBlobs(SqliteDatabase database, FileBlobs files, BlobCache copies) : IBlobStore, IDisposable
 {
-    /// <summary>From this many bytes on, writing them twice (log and database) costs more than flushing a file.</summary>
+    /// <summary>Above this size, writing a blob twice (to the log and to the database) costs more than flushing a file.</summary>
     public const int SmallBytesMax = 1 << 16;
     private const string Exists = "select 1 from small_blobs where digest = $1", Bytes = "select bytes from small_blobs where digest = $1";
 
@@ -41,7 +41,7 @@ internal sealed class SqliteBlobs(SqliteDatabase database, FileBlobs files, Blob
 
         try
         {
-            // Between the two looks it may have been deleted.
+            // The blob may be deleted between the two queries.
             return copies.Fetch(digest, stream =>
             {
                 byte[]? bytes = (byte[]?)Small(digest, Bytes);

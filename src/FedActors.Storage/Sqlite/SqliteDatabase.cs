@@ -4,8 +4,8 @@ using static SQLitePCL.raw;
 namespace FedActors.Storage.Sqlite;
 
 /// <summary>
-/// The one connection to an embedded store's database: one caller at a time, statements prepared once, SQLite's errors turned into
-/// sentences.
+/// The single connection to an embedded store's database. It serialises callers, caches prepared statements and translates
+/// SQLite errors.
 /// </summary>
 internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
     private readonly Lock _lock = new();
     private readonly Dictionary<string, SqliteCommand> _statements = [];
 
-    // Done in the open transaction and not committed yet: done again where that transaction is lost.
+    // The deferred writes of the open transaction. They are replayed if that transaction is rolled back.
     private readonly List<Action> _ahead = [];
     private readonly SqliteConnection _connection;
     private readonly string _path;
@@ -47,7 +47,10 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
 
     public SqlDialect Dialect { get; } = new(ForShare: "", ForUpdate: "", NotAwaited: "true");
 
-    /// <summary>Reads, or does whatever needs the database for itself and changes no row; also sees what was written <see cref="Ahead"/>.</summary>
+    /// <summary>
+    /// Runs work that changes no rows, with exclusive use of the connection. It also sees the uncommitted writes of
+    /// <see cref="Ahead"/>.
+    /// </summary>
     public TResult Do<TResult>(string doing, Func<SqlSession, TResult> work)
     {
         lock (_lock)
@@ -69,7 +72,10 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
         }
     }
 
-    /// <summary>Changes rows: all of it is on the disk when this returns, with what was written <see cref="Ahead"/> of it, or nothing is changed.</summary>
+    /// <summary>
+    /// Runs a transaction. Either all changes, including the deferred writes of <see cref="Ahead"/>, are durable when this
+    /// returns, or none is made.
+    /// </summary>
     public TResult Together<TResult>(string doing, Func<SqlSession, TResult> work) => Do(doing, _ =>
     {
         TResult result = InTransaction(work);
@@ -88,10 +94,13 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
     });
 
     /// <summary>
-    /// Changes rows without waiting for the disk: they become durable together with whatever is written next by <see cref="Together"/>, in the same
-    /// transaction. Until then a crash takes them.
+    /// Writes without committing. The changes are committed by the next <see cref="Together"/> in the same transaction, and a
+    /// crash before that loses them.
     /// </summary>
-    /// <param name="work">Answers how many rows it changed; done a second time where the transaction is lost, as by a full disk.</param>
+    /// <param name="work">
+    /// Returns the number of changed rows. It is run again if the transaction is rolled back, for example because the disk is
+    /// full.
+    /// </param>
     public int Ahead(string doing, Func<SqlSession, int> work) => Do(doing, _ =>
     {
         int changed = InTransaction(work);
@@ -109,7 +118,7 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
 
     public CommitOutcome Commit(string doing, Func<SqlSession, CommitOutcome> work) => Together(doing, work);
 
-    /// <summary>Makes durable what was written <see cref="Ahead"/>; where the disk has no room for it, it stays ahead.</summary>
+    /// <summary>Commits the deferred writes of <see cref="Ahead"/>. If the disk is full, they stay deferred.</summary>
     public void TrySettle()
     {
         lock (_lock)
@@ -118,17 +127,17 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
             {
                 if (_ahead.Count > 0)
                 {
-                    Together("writing what is ahead", _ => true);
+                    Together("committing deferred writes", _ => true);
                 }
             }
             catch (StoreException)
             {
-                // Whoever writes next is told; and of a disk that failed everybody is, from now on.
+                // The next writer gets the error. After a disk failure, every later caller does.
             }
         }
     }
 
-    /// <summary>A statement, prepared when it is used for the first time.</summary>
+    /// <summary>Returns a command with its parameters bound. Each statement is prepared on first use.</summary>
     public override SqliteCommand Statement(string sql, params ReadOnlySpan<object?> values)
     {
         if (!_statements.TryGetValue(sql, out SqliteCommand? command))
@@ -157,18 +166,20 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
         return command;
     }
 
-    /// <summary>A statement that changes rows, within <see cref="Together"/> or <see cref="Ahead"/>.</summary>
+    /// <summary>
+    /// Executes a statement that changes rows. Valid only within <see cref="Together"/> or <see cref="Ahead"/>.
+    /// </summary>
     public override int Execute(string sql, params ReadOnlySpan<object?> values)
     {
         Invariant.Require(IsInTransaction);
         return Run(sql, values);
     }
 
-    /// <summary>Moves the log into the database file, so that neither needs the other.</summary>
-    /// <returns>Whether all of it was moved; false where another program still reads it.</returns>
+    /// <summary>Checkpoints the write-ahead log into the database file.</summary>
+    /// <returns>True if the checkpoint is complete; false if another program is still reading the log.</returns>
     public bool Fold()
     {
-        const string Doing = "folding the log into the database";
+        const string Doing = "checkpointing the write-ahead log";
         Together(Doing, _ => true);
         return Do(Doing, _ => Rows(row => row.GetInt64(0) == 0, "pragma wal_checkpoint(truncate)") is [true]);
     }
@@ -193,12 +204,13 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
         _connection.Open();
         if (!readOnly)
         {
-            // Closing leaves the log where it is, also after a start that failed: only folding it ends what the directory's note says.
+            // Keep the log on close, even after a failed start. The directory's marker file requires the log until an explicit
+            // checkpoint.
             sqlite3_db_config(_connection.Handle, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
             Require("wal", Scalar("pragma journal_mode = wal"));
             Run("pragma synchronous = full");
 
-            // What a process that died left in the log is written to the database anew: after a failed flush only this makes it durable.
+            // Checkpoint the log of a crashed process. After a failed flush, only rewriting its content makes it durable.
             Run("pragma wal_checkpoint(truncate)");
         }
 
@@ -232,7 +244,7 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
         }
     }
 
-    /// <summary>Opens a transaction, with what was written ahead in one that is lost.</summary>
+    /// <summary>Begins a transaction and replays the deferred writes of one that was rolled back.</summary>
     private void Begin()
     {
         Run("begin immediate");
@@ -250,7 +262,7 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
         }
     }
 
-    /// <summary>Some errors end the transaction by themselves.</summary>
+    /// <summary>Rolls back unless the error has already ended the transaction.</summary>
     private void Undo()
     {
         if (_connection.Handle is { IsInvalid: false, IsClosed: false } && IsInTransaction)
@@ -263,13 +275,13 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
     {
         if (!expected.Equals(found))
         {
-            throw SqliteErrors.Damaged(Name, $"SQLite says: {found}.");
+            throw SqliteErrors.Damaged(Name, $"SQLite reports: {found}.");
         }
     }
 
     /// <summary>
-    /// The operating system's code behind an error. Where SQLite could not make a file it tries to read it instead, and then knows only why that failed:
-    /// a file made here tells.
+    /// Returns the operating system's error code. If SQLite cannot create a file, it retries read-only and reports only that
+    /// second error, so a probe file is created to find the real cause.
     /// </summary>
     private int SystemError(SqliteException error)
     {

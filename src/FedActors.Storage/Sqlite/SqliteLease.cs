@@ -1,8 +1,8 @@
 namespace FedActors.Storage.Sqlite;
 
 /// <summary>
-/// The lease of an embedded store. Who holds it at which epoch is in the database; how long it lasts is in memory, by a clock that only
-/// goes forward, because the process has the store for itself: a lease of an earlier process is over.
+/// The lease of an embedded store. The holder and epoch are in the database. The expiry is kept in memory on a monotonic clock,
+/// because this process has exclusive use of the store and any earlier process's lease has ended.
 /// </summary>
 internal sealed class SqliteLease(SqliteDatabase database, TimeProvider clock) : ILeaseStore
 {
@@ -21,7 +21,7 @@ internal sealed class SqliteLease(SqliteDatabase database, TimeProvider clock) :
                 return lease;
             }
 
-            // An epoch set back by hand must not come round again.
+            // Never reuse an epoch, even if the stored value was reset manually.
             long greatest = GreatestEpoch();
             long epoch = isFree || lease.Epoch.Value < greatest ? greatest + 1 : lease.Epoch.Value;
             if (epoch != lease.Epoch.Value || lease.Address != claim.Address)
@@ -33,12 +33,13 @@ internal sealed class SqliteLease(SqliteDatabase database, TimeProvider clock) :
             return new LeaseView(claim.Holder, claim.Address, new Epoch(epoch), claim.TimeToLive);
         });
 
-        // Renewed again and again, so that nothing waits for long; but a leader whose disk is full stays one.
+        // Frequent renewals also commit the deferred writes. A failure is ignored, so that a leader with a full disk keeps the
+        // lease.
         database.TrySettle();
         return view;
     }
 
-    public LeaseView Look() => database.Do("looking at the lease", _ => Read());
+    public LeaseView Look() => database.Do("reading the lease", _ => Read());
 
     public void Release(SeedIncarnation holder, Epoch epoch) => database.Do($"releasing the lease of {holder}", _ =>
     {

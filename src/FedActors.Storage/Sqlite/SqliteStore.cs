@@ -1,6 +1,8 @@
 namespace FedActors.Storage.Sqlite;
 
-/// <summary>A federation's store in one directory of this machine: a SQLite database and blob files. For one seed.</summary>
+/// <summary>
+/// A federation's store in a local directory, consisting of a SQLite database and blob files. It supports one seed node.
+/// </summary>
 internal sealed class SqliteStore : FederationStore
 {
     private readonly StoreDirectory _directory;
@@ -62,7 +64,7 @@ internal sealed class SqliteStore : FederationStore
         _closed = true;
         try
         {
-            // Where somebody still reads the log, it stays needed, and the note says so.
+            // If another program is still reading the log, the log remains necessary, so keep the marker file.
             if (!_options.ReadOnly && _database.Fold())
             {
                 _directory.NoteClosed();
@@ -70,7 +72,7 @@ internal sealed class SqliteStore : FederationStore
         }
         catch (Exception error) when (error is IOException or MalformedInputException)
         {
-            // The next process recovers from the log; this one only reports.
+            // The next process recovers from the log, so just report the error.
             _options.Trouble?.Invoke(error.Message);
         }
         finally
@@ -106,18 +108,18 @@ internal sealed class SqliteStore : FederationStore
 
         if (!_options.ReadOnly)
         {
-            _database.Together("making the tables", session => session.Execute(StoreSchema.Sqlite));
-            _database.Together("noting the schema", session => session.Execute(
+            _database.Together("creating the tables", session => session.Execute(StoreSchema.Sqlite));
+            _database.Together("recording the schema version", session => session.Execute(
                 "insert into store (key, value) values ('schema', $1) on conflict do nothing", StoreSchema.Version.ToString(CultureInfo.InvariantCulture)));
 
-            // Also makes sure that there is a log from now on, which the note relies on.
-            _database.Together("noting the opening", session => session.Execute(
+            // This write also creates the log, whose existence the marker file promises.
+            _database.Together("recording the time of opening", session => session.Execute(
                 "insert into store (key, value) values ('opened', $1) on conflict (key) do update set value = excluded.value",
                 _options.Clock.GetUtcNow().ToString("O", CultureInfo.InvariantCulture)));
             _directory.NoteOpen();
             if (_options.Federation is { } federation)
             {
-                _database.Together("noting the federation", session => session.Execute(
+                _database.Together("recording the federation's name", session => session.Execute(
                     "insert into store (key, value) values ('federation', $1) on conflict do nothing", federation));
             }
         }

@@ -1,15 +1,15 @@
 namespace FedActors.Storage.Sqlite;
 
 /// <summary>
-/// The directory of an embedded store, held by this process alone. The lock is the operating system's and ends with the process; the note
-/// beside it says whose the directory is, and that it was not closed while it is there.
+/// The directory of an embedded store, locked by this process. The operating system releases the lock when the process exits. A
+/// marker file names the owner and remains until the store is closed cleanly.
 /// </summary>
 internal sealed class StoreDirectory : IDisposable
 {
     private const string LockFile = "lock", NoteFile = "open";
     private const string DatabaseFile = StoreAddress.Sqlite.DatabaseFile, LogFile = DatabaseFile + "-wal";
 
-    // SQLite's log is mapped into memory by all who use it, which network file systems do not keep in step.
+    // SQLite shares its log index through a memory-mapped file, which network file systems do not keep coherent.
     private static readonly string[] NetworkFileSystems =
         ["nfs", "nfs4", "cifs", "smb3", "smbfs", "9p", "afs", "ceph", "glusterfs", "lustre", "gpfs", "fuse.sshfs", "fuse.glusterfs", "fuse.s3fs", "davfs"];
 
@@ -48,14 +48,14 @@ internal sealed class StoreDirectory : IDisposable
 
     private string NotePath => Path.Combine(Root, NoteFile);
 
-    /// <summary>Notes that the database is open: from now on its log exists until it is closed.</summary>
+    /// <summary>Writes the marker file. From now on, the write-ahead log must exist until the store is closed.</summary>
     public void NoteOpen()
     {
         string note = string.Create(CultureInfo.InvariantCulture, $"process {Environment.ProcessId} on {Environment.MachineName}\n");
         DurableFile.Replace(NotePath, file => file.Write(Encoding.UTF8.GetBytes(note)));
     }
 
-    /// <summary>Notes that everything is in the database file, so that a missing log means nothing.</summary>
+    /// <summary>Deletes the marker file after a full checkpoint, so that a missing log is no longer an error.</summary>
     public void NoteClosed()
     {
         File.Delete(NotePath);
@@ -72,7 +72,8 @@ internal sealed class StoreDirectory : IDisposable
         }
         catch (Exception error) when (error is UnauthorizedAccessException || (error is IOException io && !DiskRoom.IsUsedUp(io)))
         {
-            throw new MalformedInputException(Root, $"the directory of the store cannot be made: {error.Message} Choose another one or give this user the right.");
+            throw new MalformedInputException(Root, $"the store's directory cannot be created: {error.Message} Choose another "
+                + "directory or grant this user permission.");
         }
     }
 
@@ -80,7 +81,8 @@ internal sealed class StoreDirectory : IDisposable
     {
         if (!File.Exists(DatabasePath))
         {
-            throw new MalformedInputException(DatabasePath, "there is no store here. A store's directory has this file; name that directory.");
+            throw new MalformedInputException(DatabasePath, "there is no store here. Specify the directory that contains this "
+                + "file.");
         }
     }
 
@@ -93,25 +95,29 @@ internal sealed class StoreDirectory : IDisposable
         }
         catch (Exception error) when (error is UnauthorizedAccessException || (error is IOException io && DiskRoom.IsReadOnly(io)))
         {
-            throw new MalformedInputException(path, $"{error.Message} The store's directory must be writable for the user that runs the seed.");
+            throw new MalformedInputException(path, $"{error.Message} The store's directory must be writable by the user that "
+                + "runs the seed node.");
         }
         catch (IOException error) when (!DiskRoom.IsUsedUp(error))
         {
             string owner = File.Exists(NotePath) ? File.ReadAllText(NotePath).Trim() : "another process";
             throw new MalformedInputException(
-                path, $"{owner} has this store open, and a SQLite store is for one seed. End that one, choose another directory, or use a "
-                    + "PostgreSQL store, which several seeds share.");
+                path, $"{owner} has this store open, and a SQLite store supports only one seed node. Stop that process, choose "
+                    + "another directory, or use a PostgreSQL store, which several seed nodes can share.");
         }
     }
 
-    /// <summary>A log that was taken away while the database needed it means lost rounds, which SQLite itself would not notice.</summary>
+    /// <summary>
+    /// Detects a write-ahead log that was deleted while still needed. SQLite would silently lose the rounds in it.
+    /// </summary>
     private void RequireLog()
     {
         if (File.Exists(NotePath) && !File.Exists(Path.Combine(Root, LogFile)))
         {
             throw new MalformedInputException(
-                Path.Combine(Root, LogFile), $"the database's log is missing although the last process ({File.ReadAllText(NotePath).Trim()}) did not close the "
-                    + $"store: committed rounds may be lost. Put the file back or restore the whole directory from a backup; to go on without them, delete {NotePath}.");
+                Path.Combine(Root, LogFile), "the database's log is missing although the last process "
+                    + $"({File.ReadAllText(NotePath).Trim()}) did not close the store: committed rounds may be lost. Restore "
+                    + $"the file or the whole directory from a backup. To continue without those rounds, delete {NotePath}.");
         }
     }
 
@@ -131,7 +137,10 @@ internal sealed class StoreDirectory : IDisposable
         }
     }
 
-    /// <summary>The type of the file system with the longest mount point above the path, of several at one point the last; null where none is listed.</summary>
+    /// <summary>
+    /// Returns the file system type of the longest mount point that contains the path (the last one if there are several), or
+    /// null if none is listed.
+    /// </summary>
     internal static string? FileSystemOf(string path, IEnumerable<string> mounts) => mounts
         .Select(line => line.Split(' '))
         .Where(words => words.Length > 2)
@@ -140,7 +149,7 @@ internal sealed class StoreDirectory : IDisposable
         .Reverse()
         .MaxBy(mount => mount.Point.Length).Kind;
 
-    /// <summary>The path on which the directory is in truth.</summary>
+    /// <summary>Resolves all symbolic links in a path.</summary>
     internal static string WithoutLinks(string path)
     {
         if (Path.GetDirectoryName(path) is not { } parent)

@@ -39,11 +39,11 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     [InlineData("delete from receipts where round = 2", "damage: run run: round 2: the receipts with root ")]
     [InlineData("update receipts set receipts = x'7b7d'", "damage: run run: round 1: ")]
     [InlineData("update receipts set receipts = cast(replace(cast(receipts as text), '\"examples\":10', '\"examples\":11') as blob) where round = 1", "damage: run run: round 1: its receipts were changed: their root is ")]
-    [InlineData("update privacy_draws set noise_multiplier = 2 where version = 2", "damage: run run: round 2: it says noise 1.1 at rate 0.1; the ledger says 2 at 0.1.")]
-    [InlineData("update privacy_draws set noise_multiplier = 0.5 where version = 1", "damage: run run: round 2: it says epsilon ")]
-    [InlineData("update privacy_draws set version = 3 where version = 2", "damage: the privacy ledger of hospitals has entry 3 where entry 2 belongs: entries are missing.")]
-    [InlineData("delete from privacy_draws where version = 2", "damage: run run: round 2: it names entry 2 of the privacy ledger of hospitals, which is not its own; the ledger has 1 entries.")]
-    [InlineData("update privacy_draws set round = 7 where version = 1", "damage: run run: round 1: it names entry 1 of the privacy ledger of hospitals, which is not its own;")]
+    [InlineData("update privacy_draws set noise_multiplier = 2 where version = 2", "damage: run run: round 2: the record has noise 1.1 at rate 0.1; the ledger has 2 at 0.1.")]
+    [InlineData("update privacy_draws set noise_multiplier = 0.5 where version = 1", "damage: run run: round 2: the record has epsilon ")]
+    [InlineData("update privacy_draws set version = 3 where version = 2", "damage: the privacy ledger of hospitals has entry 3 instead of entry 2: entries are missing.")]
+    [InlineData("delete from privacy_draws where version = 2", "damage: run run: round 2: the record references entry 2 of the privacy ledger of hospitals, which does not belong to this round; the ledger has 1 entries.")]
+    [InlineData("update privacy_draws set round = 7 where version = 1", "damage: run run: round 1: the record references entry 1 of the privacy ledger of hospitals, which does not belong to this round;")]
     public void What_was_changed_by_hand_is_found(string meddling, string finding)
     {
         Commit(Charge(1), signs: true);
@@ -62,7 +62,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         Commit(Charge(1));
         Commit(null);
 
-        Assert.StartsWith("damage: run run: round 2: it says nothing of its privacy cost", Assert.Single(StoreAudit.Check(_ground.Store).Findings).ToString());
+        Assert.StartsWith("damage: run run: round 2: the record has no privacy cost", Assert.Single(StoreAudit.Check(_ground.Store).Findings).ToString());
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     {
         Commit(Charge(1) with { Epsilon = 0.001 });
 
-        Assert.StartsWith("damage: run run: round 1: it says epsilon 0.001; the 1 entries up to its own cost ", Assert.Single(StoreAudit.Check(_ground.Store).Findings).ToString());
+        Assert.StartsWith("damage: run run: round 1: the record has epsilon 0.001, but the first 1 ledger entries cost ", Assert.Single(StoreAudit.Check(_ground.Store).Findings).ToString());
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         Commit(Charge(1));
 
         Assert.Equal(
-            "damage: run run: round 1: entry 1 of the privacy ledger of hospitals charges noise 1.1 at rate 0.1; its run's settings make that 0.8 at 0.1.",
+            "damage: run run: round 1: entry 1 of the privacy ledger of hospitals charges noise 1.1 at rate 0.1; the run's settings require 0.8 at 0.1.",
             Assert.Single(CheckAgainst(Privacy with { NoiseMultiplier = 0.8 }).Findings).ToString());
     }
 
@@ -123,9 +123,9 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     public void Other_promises_than_the_settings_make_are_found()
     {
         Commit(Charge(1));
-        Assert.Contains("it is charged by (Central, hospitals, 1E-05, Rdp); its run's settings say (Central, hospitals, 1E-06, Rdp).", Sentence(Privacy with { Delta = 1e-6 }));
-        Assert.EndsWith("; its run's settings allow 0.1.", Sentence(Privacy with { EpsilonMax = 0.1 }));
-        Assert.Contains("its run's settings make that 0 at 0.", Sentence(null));
+        Assert.Contains("the round was charged with (Central, hospitals, 1E-05, Rdp); the run's settings specify (Central, hospitals, 1E-06, Rdp).", Sentence(Privacy with { Delta = 1e-6 }));
+        Assert.EndsWith("; the run's settings allow 0.1.", Sentence(Privacy with { EpsilonMax = 0.1 }));
+        Assert.Contains("the run's settings require 0 at 0.", Sentence(null));
 
         string Sentence(ClientPrivacy? settings) => CheckAgainst(settings).Findings[0].Sentence;
     }
@@ -135,7 +135,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     {
         Commit(null);
 
-        Assert.StartsWith("damage: run run: round 1: it says nothing of its privacy cost", Assert.Single(CheckAgainst(Privacy).Findings).ToString());
+        Assert.StartsWith("damage: run run: round 1: the record has no privacy cost", Assert.Single(CheckAgainst(Privacy).Findings).ToString());
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         var masks = new SecAggOptions { DropoutRate = 0.2, CorruptionRate = 0.1 };
 
         Assert.Equal(
-            "damage: run run: round 1: 2 centres brought their shares of the noise; it is what was charged only with 3 or more.",
+            "damage: run run: round 1: 2 sites added their shares of the noise; the charged noise level requires 3 or more.",
             Assert.Single(CheckAgainst(Privacy with { Mechanism = PrivacyMechanism.Distributed }, masks).Findings).ToString());
     }
 
@@ -157,7 +157,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         AuditReport report = StoreAudit.Check(_ground.Store, settingsOf: run => new StoredSettings(run.Configuration, null));
 
         Assert.Equal(
-            "warning: run run: its settings are not known: whether its 1 entries in the privacy ledger of hospitals charge enough was not computed.",
+            "warning: run run: the run's settings are not known, so its 1 entries in the privacy ledger of hospitals were not verified.",
             Assert.Single(report.Findings).ToString());
         Assert.True(report.IsSound);
     }
@@ -169,8 +169,8 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
 
         Assert.Equal(
             [
-                "damage: run run: round 1: the receipt of client-77 for round 1 attempt 1 slot 0 is that of no update in the record.",
-                "damage: run run: round 1: the receipt of client-77 for round 1 attempt 1 slot 0 does not carry the signature of its certificate.",
+                "damage: run run: round 1: the receipt of client-77 for round 1 attempt 1 slot 0 matches no update in the record.",
+                "damage: run run: round 1: the signature on the receipt of client-77 for round 1 attempt 1 slot 0 does not match its certificate.",
             ],
             StoreAudit.Check(_ground.Store).Findings.Take(2).Select(finding => finding.ToString()));
     }
@@ -186,7 +186,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
 
         AuditReport report = StoreAudit.Check(_ground.Store);
 
-        Assert.Equal("warning: run run: its receipts were signed within one process, whose keys are gone: the signatures were not checked.", Assert.Single(report.Findings).ToString());
+        Assert.Equal("warning: run run: its receipts were signed within one process, whose keys no longer exist: the signatures were not checked.", Assert.Single(report.Findings).ToString());
         Assert.True(report.IsSound);
     }
 

@@ -100,18 +100,18 @@ public sealed class StoreAuditTests : IDisposable
     [InlineData("update rounds set record = cast(replace(cast(record as text), '\"round\":2', '\"round\": 2') as blob) where round = 2",
         "damage: run run: round 2: the record is not in canonical form")]
     [InlineData("update rounds set record = x'7b7d' where round = 2", "damage: run run: round 2: round 2: not a round record:")]
-    [InlineData("delete from rounds where round = 2", "damage: run run: round 3: round 2 must stand here; rounds are missing.")]
-    [InlineData("delete from rounds where round = 1", "damage: run run: round 2: round 1 must stand here; rounds are missing.")]
+    [InlineData("delete from rounds where round = 2", "damage: run run: round 3: expected round 2 at this position; rounds are missing.")]
+    [InlineData("delete from rounds where round = 1", "damage: run run: round 2: expected round 1 at this position; rounds are missing.")]
     [InlineData("update rounds set hash = zeroblob(32) where round = 1", "damage: run run: round 2: the chain is broken: the record names")]
-    [InlineData("update rounds set epoch = 7 where round = 1", "damage: run run: round 2: its epoch 1 is smaller than that of the round before, 7.")]
+    [InlineData("update rounds set epoch = 7 where round = 1", "damage: run run: round 2: its epoch 1 is smaller than the previous round's epoch 7.")]
     [InlineData("update rounds set holder = 'x/00000000000000000000000000000000' where round = 3", "damage: run run: round 3: it was committed by x/")]
     [InlineData("delete from terms", "damage: run run: round 1: it was committed by seed-a/")]
-    [InlineData("update rounds set run_id = 'other', round = 1 where round = 3", "damage: run other: round 1: the record is that of run run, round 3,")]
+    [InlineData("update rounds set run_id = 'other', round = 1 where round = 3", "damage: run other: round 1: the record belongs to run run, round 3,")]
     [InlineData("update runs set initial_model = zeroblob(32)", "damage: run run: round 1: it starts from model")]
     [InlineData("update runs set configuration = zeroblob(32)", "damage: run run: round 1: its configuration is")]
     [InlineData("delete from runs", "warning: run run: it has committed rounds but is not in the list of runs.")]
     [InlineData("delete from lease", "warning: the lease has epoch 0, but epoch 1 was used: its row was deleted or set back. The next leader gets 2.")]
-    [InlineData("update rounds set committed_at = 1 where round = 3", "note: run run: round 3: by the store's clock it was committed before")]
+    [InlineData("update rounds set committed_at = 1 where round = 3", "note: run run: round 3: its commit time is earlier than")]
     public void What_was_changed_by_hand_is_found(string meddling, string finding)
     {
         new TrainedRun(_ground.Store, SomeSeeds.A).Commit(3);
@@ -132,9 +132,9 @@ public sealed class StoreAuditTests : IDisposable
         Meddle($"delete from small_blobs where digest = x'{last}'");
         AuditReport missing = Check();
 
-        Assert.Contains(damaged.Findings, found => found.Sentence == $"blob {last} does not have the digest that is its name: it was changed or damaged.");
+        Assert.Contains(damaged.Findings, found => found.Sentence == $"blob {last} does not match its digest: it was changed or damaged.");
         Assert.All([damaged, missing], report => Assert.Contains(
-            report.Findings, found => found.ToString() == $"damage: run run: round 3: its model {last.Short} is not in the store or damaged; the run cannot go on."));
+            report.Findings, found => found.ToString() == $"damage: run run: round 3: its model {last.Short} is not in the store or damaged; the run cannot be resumed."));
     }
 
     [Fact]
@@ -169,10 +169,10 @@ public sealed class StoreAuditTests : IDisposable
 
         Assert.Equal(
             [
-                "damage: run run: round 2: the work of client-1 for round 2 counts twice.",
-                "damage: run run: round 2: the work of client-1 for round 2 counts twice.",
-                "damage: run run: round 2: the update of client-1 counts in slot 1, which was not its own.",
-                "damage: run run: round 3: the work of client-1 for round 2 counts twice.",
+                "damage: run run: round 2: the update of client-1 for round 2 counts twice.",
+                "damage: run run: round 2: the update of client-1 for round 2 counts twice.",
+                "damage: run run: round 2: the update of client-1 counts in slot 1, which was not assigned to it.",
+                "damage: run run: round 3: the update of client-1 for round 2 counts twice.",
             ],
             Check().Findings.Select(finding => finding.ToString()));
     }
@@ -184,12 +184,12 @@ public sealed class StoreAuditTests : IDisposable
 
         Assert.True(StoreAudit.Check(_ground.Store, settingsOf: run => new StoredSettings(run.Configuration, null)).IsSound);
         AuditFinding finding = Assert.Single(StoreAudit.Check(_ground.Store, settingsOf: _ => new StoredSettings(default, null)).Findings);
-        Assert.StartsWith("its settings have the digest 000000000000; it began with ", finding.Sentence);
+        Assert.StartsWith("its settings have the digest 000000000000, but the run began with ", finding.Sentence);
     }
 
     [Fact]
     public void Run_that_is_not_there_is_told() => Assert.Equal(
-        "warning: run nobody: the store knows no such run.", Assert.Single(StoreAudit.Check(_ground.Store, "nobody").Findings).ToString());
+        "warning: run nobody: the store has no such run.", Assert.Single(StoreAudit.Check(_ground.Store, "nobody").Findings).ToString());
 
     private AuditReport Check() => StoreAudit.Check(_ground.Reopen());
 

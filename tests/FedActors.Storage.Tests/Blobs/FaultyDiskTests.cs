@@ -32,7 +32,7 @@ public sealed class FaultyDiskTests : IDisposable
 
         StoreException full = Assert.Throws<StoreException>(() => Put(blobs));
 
-        Assert.Contains("Free space or mend the disk; it is tried again with a new file.", full.Message);
+        Assert.Contains("Free space or repair the disk; the write will be retried with a new file.", full.Message);
         Assert.Empty(System.IO.Directory.GetFiles(Directory));
         Assert.Null(blobs.Find(Digest));
         _disk.Room = long.MaxValue;
@@ -67,7 +67,7 @@ public sealed class FaultyDiskTests : IDisposable
         StoreException failed = Assert.Throws<StoreException>(() => Put(blobs));
         StoreException again = Assert.Throws<StoreException>(() => Put(blobs));
 
-        Assert.Contains("The disk failed (Input/output error), and what it holds is known only after a restart. Check the disk, then start the seed again", failed.Message);
+        Assert.Contains("The disk failed (Input/output error), and its content is known only after a restart. Check the disk, then restart the seed node", failed.Message);
         Assert.Contains("The disk failed (Input/output error)", again.Message);
         Assert.Equal(2, _disk.Flushed.Count(name => name.EndsWith(".part", StringComparison.Ordinal)));
         Assert.Null(blobs.Find(Digest));
@@ -111,7 +111,7 @@ public sealed class FaultyDiskTests : IDisposable
     {
         _disk.DirectoryError = FaultyDisk.Failed;
 
-        Assert.Contains("opening the blobs failed. The disk failed (", Assert.Throws<StoreException>(Open).Message);
+        Assert.Contains("opening the blob directory failed. The disk failed (", Assert.Throws<StoreException>(Open).Message);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class FileBlobsTests : BlobStoreContract, IDisposable
 
         Assert.Equal(false, _blobs.Verify(digest));
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => Another().Find(digest));
-        Assert.StartsWith($"{path}: the file does not have the digest that is its name", error.Message);
+        Assert.StartsWith($"{path}: the file does not match the digest in its name", error.Message);
     }
 
     [Fact]

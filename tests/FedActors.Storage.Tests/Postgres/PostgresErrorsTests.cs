@@ -42,7 +42,7 @@ public sealed class PostgresErrorsTests : IDisposable
         StoreException error = Assert.Throws<StoreException>(() => StoreFactory.Open(Own() with { Port = 1 }));
 
         Assert.Contains("127.0.0.1:1/fedactors", error.Message);
-        Assert.Contains("opening the store failed. The database is not reached (Connection refused).", error.Message);
+        Assert.Contains("opening the store failed. The database is unreachable (Connection refused).", error.Message);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class PostgresErrorsTests : IDisposable
 
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => _ground.Open());
 
-        Assert.EndsWith("the store's tables have version 99; this program knows up to 1. Start a newer program; nothing was changed.", error.Message);
+        Assert.EndsWith("the store's tables have version 99; this program supports versions up to 1. Use a newer release; nothing was changed.", error.Message);
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class PostgresErrorsTests : IDisposable
         {
             MalformedInputException error = Assert.Throws<MalformedInputException>(() => StoreFactory.Open(Own() with { User = role, Password = "pw" }));
 
-            Assert.Contains($"the user lacks rights on store, lease, terms, sites, lives, runs, privacy_draws, receipts, certificates, centre_reports, blobs, blob_chunks. Run: grant select, insert, update, delete "
+            Assert.Contains($"the user lacks privileges on store, lease, terms, sites, lives, runs, privacy_draws, receipts, certificates, centre_reports, blobs, blob_chunks. Run: grant select, insert, update, delete "
                 + $"on all tables in schema {_ground.Schema.Schema} to this user.", error.Message);
         }
         finally
@@ -147,7 +147,7 @@ public sealed class PostgresErrorsTests : IDisposable
 
     [Theory]
     [InlineData("delete from rounds where round = 2", "run run ends with round 1 with the hash")]
-    [InlineData("delete from rounds", "run run ends with no round, but this seed has seen round 2")]
+    [InlineData("delete from rounds", "run run ends with no round, but this seed node has seen round 2")]
     public void Database_that_has_lost_committed_rounds_is_refused_by_whoever_saw_them(string loss, string words)
     {
         Epoch epoch = _ground.Lead(SomeSeeds.A);
@@ -160,7 +160,7 @@ public sealed class PostgresErrorsTests : IDisposable
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => journal.Last(Records.Run));
 
         Assert.Contains(words, error.Message);
-        Assert.Contains("the database has lost what it had stored.", error.Message);
+        Assert.Contains("the database has lost committed data.", error.Message);
     }
 
     [Fact]
@@ -201,7 +201,7 @@ public sealed class PostgresErrorsTests : IDisposable
         var refused = new NpgsqlException("Exception while performing SSL handshake", new System.Security.Authentication.AuthenticationException("The remote certificate was rejected."));
 
         Assert.Contains(
-            "The database's certificate is not accepted (The remote certificate was rejected). Name the root that issued it in PGSSLROOTCERT",
+            "The database's certificate is not accepted (The remote certificate was rejected). Set PGSSLROOTCERT to its root certificate",
             PostgresErrors.Of(refused, "postgres://db", "opening the store").Message);
     }
 
@@ -213,7 +213,7 @@ public sealed class PostgresErrorsTests : IDisposable
         Exception error = PostgresErrors.Of(refused, "postgres://db", "opening the store");
 
         Assert.IsType<MalformedInputException>(error);
-        Assert.Contains("search_path (08P01). A pooler such as PgBouncer stands before the database", error.Message);
+        Assert.Contains("search_path (08P01). A connection pooler such as PgBouncer is in front of the database", error.Message);
     }
 
     [Fact]
@@ -221,7 +221,7 @@ public sealed class PostgresErrorsTests : IDisposable
     {
         var ended = new PostgresException("canceling statement due to statement timeout", "ERROR", "ERROR", PostgresErrorCodes.QueryCanceled);
 
-        Assert.EndsWith("(57014). It took longer than it may: look at the database's load and the way there. It is tried again.", PostgresErrors.Of(ended, "postgres://db", "storing blob 01234567").Message);
+        Assert.EndsWith("(57014). The statement timed out. Check the database's load and the network; the operation will be retried.", PostgresErrors.Of(ended, "postgres://db", "storing blob 01234567").Message);
     }
 
     [Fact]

@@ -99,7 +99,7 @@ public sealed class PostgresFencingTests : IDisposable
         Assert.Equal(CommitOutcome.Committed, journal.Append(record));
         string trouble = Assert.Single(troubles);
         Assert.StartsWith($"{store.Name}: appending round 1 of run run failed.", trouble);
-        Assert.EndsWith("Whether it took effect is found out by doing it again.", trouble);
+        Assert.EndsWith("A retry will determine whether the operation took effect.", trouble);
     }
 
     [Fact]

@@ -121,7 +121,7 @@ public sealed class PostgresOutageTests : IDisposable
 
         StoreException error = Assert.Throws<StoreException>(() => _store.Lease.Claim(SomeSeeds.Claim(SomeSeeds.A)));
         Assert.Contains("too many connections for database", error.Message);
-        Assert.Contains("Raise max_connections, or end what uses them up; it is tried again.", error.Message);
+        Assert.Contains("Raise max_connections or close other connections; the operation will be retried.", error.Message);
 
         Execute("alter database fedactors connection limit -1");
         Assert.Equal(epoch, Until(() => _store.Lease.Claim(SomeSeeds.Claim(SomeSeeds.A)), view => view.IsHeldBy(SomeSeeds.A)).Epoch);

@@ -33,7 +33,7 @@ public sealed class StoreMemoryTests
             return Entry(1);
         });
 
-        Assert.Contains("this seed has seen round 2", Loss(() => Entry(1)).Message);
+        Assert.Contains("this seed node has seen round 2", Loss(() => Entry(1)).Message);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class StoreMemoryTests
     {
         _memory.Check(Records.Run, () => Entry(3));
 
-        Assert.Contains("ends with no round, but this seed has seen round 3", Loss(() => null).Message);
+        Assert.Contains("ends with no round, but this seed node has seen round 3", Loss(() => null).Message);
         Assert.Contains("ends with round 2", Loss(() => Entry(2)).Message);
         Assert.Contains("ends with round 3", Loss(() => Entry(3) with { Hash = Hash(9) }).Message);
         Assert.Equal(4, _memory.Check(Records.Run, () => Entry(4))?.Round.Value);

@@ -47,7 +47,7 @@ public sealed class SqliteStoreTests : IDisposable
     {
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => _ground.Open());
 
-        Assert.StartsWith($"{_ground["lock"]}: process {Environment.ProcessId} on {Environment.MachineName} has this store open, and a SQLite store is for one seed.", error.Message);
+        Assert.StartsWith($"{_ground["lock"]}: process {Environment.ProcessId} on {Environment.MachineName} has this store open, and a SQLite store supports only one seed node.", error.Message);
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class SqliteStoreTests : IDisposable
         Assert.Equal(3, reader.LastEntry(Records.Run)?.Round.Value);
         Assert.NotNull(reader.Blobs.Find(run.Last!.NextModel));
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => reader.Runs.SetWish(Records.Run, RunWish.Stop));
-        Assert.Contains("setting the wish of run run failed: ", error.Message);
+        Assert.Contains("setting the desired state of run run failed: ", error.Message);
         run.Commit(1);
     }
 
@@ -70,8 +70,8 @@ public sealed class SqliteStoreTests : IDisposable
         Assert.Throws<MalformedInputException>(() => StoreFactory.Open(new StoreAddress.Sqlite(_elsewhere["nothing"]), new StoreOptions { ReadOnly = true })).Message);
 
     [Theory]
-    [InlineData("update store set value = '99' where key = 'schema'", "the store's tables have version 99; this program knows up to 1.")]
-    [InlineData("delete from store where key = 'schema'", "the store does not say which version its tables have")]
+    [InlineData("update store set value = '99' where key = 'schema'", "the store's tables have version 99; this program supports versions up to 1.")]
+    [InlineData("delete from store where key = 'schema'", "the store has no valid schema version")]
     [InlineData("alter table rounds rename to elsewhere; alter table elsewhere drop column hash; alter table elsewhere rename to rounds", null)]
     public void Tables_that_are_not_this_versions_are_refused(string meddling, string? words)
     {
@@ -90,7 +90,7 @@ public sealed class SqliteStoreTests : IDisposable
         }
         else
         {
-            Assert.Contains("The tables are not as this version made them", Assert.Throws<MalformedInputException>(
+            Assert.Contains("The tables do not match this version's schema", Assert.Throws<MalformedInputException>(
                 () => _ground.Reopen().OpenJournal(SomeSeeds.A).Append(Records.Make(1, new Epoch(1), null))).Message);
         }
     }
@@ -126,7 +126,7 @@ public sealed class SqliteStoreTests : IDisposable
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => StoreFactory.Open(copy));
 
         Assert.Contains("the database's log is missing although the last process", error.Message);
-        Assert.Contains($"to go on without them, delete {Path.Combine(copy.Directory, "open")}.", error.Message);
+        Assert.Contains($"To continue without those rounds, delete {Path.Combine(copy.Directory, "open")}.", error.Message);
     }
 
     [Fact]
@@ -202,7 +202,7 @@ public sealed class SqliteStoreTests : IDisposable
             }
         });
 
-        Assert.Contains("The disk is full, or this user's quota is used up; nothing was changed. Free space: it goes on by itself.", error.Message);
+        Assert.Contains("The disk is full, or this user's quota is used up; nothing was changed. Free space, and the operation will resume automatically.", error.Message);
         Assert.Equal(last!.Hash, journal.Last(Records.Run)?.Hash);
         database.Do("making room", session => session.Scalar("pragma max_page_count = 4000"));
         Assert.Equal(CommitOutcome.Committed, journal.Append(Records.Make(last.Round.Value + 1, epoch, last)));
