@@ -1,4 +1,4 @@
-// These need no using here and in projects that refer to this one.
+// These namespaces are imported globally, here and in projects that reference this one.
 global using FedActors.Core.Aggregation.Robust;
 global using FedActors.Core.Robust;
 global using FedActors.Core.Safetensors;

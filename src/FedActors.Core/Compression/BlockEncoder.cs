@@ -1,16 +1,16 @@
 namespace FedActors.Core.Compression;
 
-/// <summary>Turns one block after the other into levels, and finds the scale with which they stand for the block.</summary>
+/// <summary>Quantises an update block by block, and computes the scale that maps each block's levels back to values.</summary>
 internal readonly ref struct BlockEncoder(UpdateCompression compression, ulong seed)
 {
     private readonly LevelCode _levels = LevelCode.Of(compression);
 
     /// <summary>
-    /// Encodes a block as it is. Levels are drawn so that their mean is the value; with error feedback they are the nearest ones, and the scale is that of
-    /// least squares: then never more is lost than there was, which is all that error feedback needs.
+    /// Encodes an unrotated block with unbiased stochastic rounding. With error feedback it uses the nearest levels and the
+    /// least-squares scale instead, so that the error never exceeds the block's norm, as error feedback requires.
     /// </summary>
     /// <remarks>S. P. Karimireddy et al., "Error feedback fixes SignSGD and other gradient compression schemes", ICML 2019, Assumption A.</remarks>
-    /// <returns>The scale: zero where all values are next to it, NaN where one is not finite.</returns>
+    /// <returns>The scale: zero if all values are nearly zero, or NaN if any value is not finite.</returns>
     public float Encode(ReadOnlySpan<float> block, int number, Span<byte> codes)
     {
         float step = _levels.StepOf(block, energy: 0);
@@ -31,11 +31,11 @@ internal readonly ref struct BlockEncoder(UpdateCompression compression, ulong s
     }
 
     /// <summary>
-    /// Rotates a block and encodes it by the nearest levels. The scale makes the mean over all rotations the block itself: |x|^2 / (R(x), levels); with error
-    /// feedback it is that of least squares.
+    /// Rotates a block and encodes it with the nearest levels. The scale |x|^2 / (R(x), levels) makes the result unbiased over
+    /// all rotations. With error feedback, the least-squares scale is used instead.
     /// </summary>
     /// <param name="block">float32[n], n a power of two; overwritten.</param>
-    /// <returns>The scale; it makes up for what the rotation and its way back multiply by.</returns>
+    /// <returns>The scale, which also compensates for the gain of the rotation and its inverse.</returns>
     public float EncodeRotated(Span<float> block, int number, Span<byte> codes)
     {
         Hadamard.Rotate(block, new CounterBits(seed, number));
@@ -57,7 +57,7 @@ internal readonly ref struct BlockEncoder(UpdateCompression compression, ulong s
         return step < LevelCode.StepMin ? 0 : float.NaN;
     }
 
-    /// <summary>The product of the block with its levels, and the levels' own square.</summary>
+    /// <summary>Returns the dot product of the block with its levels, and the squared norm of the levels.</summary>
     private (double Product, double Square) Compare(ReadOnlySpan<float> block, ReadOnlySpan<byte> codes)
     {
         Span<float> levels = stackalloc float[block.Length];

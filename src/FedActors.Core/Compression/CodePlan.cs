@@ -3,36 +3,37 @@ using System.Numerics;
 namespace FedActors.Core.Compression;
 
 /// <summary>
-/// Which tensors the file of a compressed update has and how long each is. All of it follows from the run's settings and the model, so that a file that
-/// differs in a byte of length is refused before anything is read.
+/// The names and lengths of the tensors in a compressed update's file. They are determined by the run's settings and the model,
+/// so a file of the wrong length is refused before it is read.
 /// </summary>
 public sealed class CodePlan
 {
-    /// <summary>The places of the values that travel, I32, ascending; there where not all do.</summary>
+    /// <summary>The indices of the selected values: I32, ascending. Present only in sparse updates.</summary>
     public const string IndicesTensor = "indices";
 
-    /// <summary>The values as numbers; there where they do not become levels.</summary>
+    /// <summary>The values as floating-point numbers. Present only if they are not quantised.</summary>
     public const string ValuesTensor = "values";
 
-    /// <summary>The values as levels, I8, or several to a byte as U8.</summary>
+    /// <summary>The quantised values: I8, or several per byte as U8.</summary>
     public const string CodesTensor = "codes";
 
-    /// <summary>What a level is worth in each block, F32.</summary>
+    /// <summary>The scale of each block: F32.</summary>
     public const string ScalesTensor = "scales";
 
-    /// <summary>What the signs of the rotation are drawn from, I32, the lower half first.</summary>
+    /// <summary>The random seed for the rotation's signs: two I32 values, the lower half first.</summary>
     public const string SeedTensor = "seed";
 
-    /// <summary>The numbers behind the vectors, F32, as they are.</summary>
+    /// <summary>The strategy scalars that follow the vectors: uncompressed F32.</summary>
     public const string NumbersTensor = "numbers";
 
-    /// <summary>The plan for updates of that kind.</summary>
-    /// <param name="compression">Not plain, and without a flaw.</param>
+    /// <summary>Creates the plan for updates with that compression and layout.</summary>
+    /// <param name="compression">Valid options that are not plain.</param>
     public CodePlan(UpdateCompression compression, UpdateParts parts)
     {
         if (compression.IsPlain || compression.Flaw() is not null)
         {
-            throw new ArgumentException(compression.Flaw() ?? "plain updates travel as the model's own tensors.", nameof(compression));
+            throw new ArgumentException(compression.Flaw() ?? "plain updates are sent as the model's own tensors and need no "
+                + "plan.", nameof(compression));
         }
 
         (Compression, Parts) = (compression, parts);
@@ -56,10 +57,13 @@ public sealed class CodePlan
 
     internal IReadOnlyList<SafetensorsTensor> Tensors { get; }
 
-    /// <summary>Whether places travel with the values.</summary>
+    /// <summary>Whether indices are sent with the values.</summary>
     internal bool IsSparse => Compression.TopShare < 1;
 
-    /// <summary>How many levels a block has: those of its values and, in the last, some beyond, because codes come in groups of 32 and rotations in powers of two.</summary>
+    /// <summary>
+    /// Returns the number of levels in a block. The last block is padded, because codes come in groups of 32 and rotations need
+    /// a power of two.
+    /// </summary>
     internal int LevelsOf(int block)
     {
         int values = ValuesOf(block);
@@ -103,11 +107,13 @@ public sealed class CodePlan
         new(name, dtype, [(ulong)length], (ulong)length * (ulong)dtype.Bits() / 8);
 }
 
-/// <summary>What an update's vector consists of: a change for each of several vectors of one length, the model first, and then some numbers.</summary>
-/// <param name="Numbers">How many numbers follow, which always travel as they are.</param>
+/// <summary>
+/// The layout of an update: the differences of several equally long vectors, the model first, followed by some scalars.
+/// </summary>
+/// <param name="Numbers">The number of trailing scalars, which are never compressed.</param>
 public readonly record struct UpdateParts(int Vectors, int VectorLength, int Numbers)
 {
-    /// <summary>How many values the vectors have together; these are compressed.</summary>
+    /// <summary>The total number of values in the vectors. These are the values that are compressed.</summary>
     public int Values => checked(Vectors * VectorLength);
 
     public int Length => checked(Values + Numbers);

@@ -1,6 +1,9 @@
 namespace FedActors.Core.Compression;
 
-/// <summary>Where the tensors of a compressed update lie in its file. The update is read as the vector that it stands for, a stretch at a time, without ever being unpacked.</summary>
+/// <summary>
+/// The positions of a compressed update's tensors in its file. The update is decoded on demand, one range at a time, and is
+/// never unpacked as a whole.
+/// </summary>
 internal sealed class CodedLayout : UpdateLayout
 {
     private const int ReadValues = 1 << 10;
@@ -15,8 +18,8 @@ internal sealed class CodedLayout : UpdateLayout
         (DataOffset, Dimension) = (header.DataOffset, plan.Parts.Length);
     }
 
-    /// <summary>Reads a file's head: it must have exactly the plan's tensors.</summary>
-    /// <param name="head">As many bytes as <see cref="UpdateLayout.HeadLength"/> said.</param>
+    /// <summary>Reads a file's header, which must list exactly the plan's tensors.</summary>
+    /// <param name="head">The first <see cref="UpdateLayout.HeadLength"/> bytes of the file.</param>
     public static CodedLayout Read(ReadOnlySpan<byte> head, long fileLength, CodePlan plan)
     {
         SafetensorsHeader header = ReadHeader(head, fileLength);
@@ -48,7 +51,9 @@ internal sealed class CodedLayout : UpdateLayout
 
     internal long PlaceOf(string tensor) => _places[tensor];
 
-    /// <summary>How many indices lie before each piece that is read at a time. They must ascend within the vectors.</summary>
+    /// <summary>
+    /// Returns the number of indices before each chunk, and checks that the indices are ascending and in range.
+    /// </summary>
     private int[] StartsIn(FileReader file)
     {
         int values = _plan.Parts.Values;
@@ -63,7 +68,8 @@ internal sealed class CodedLayout : UpdateLayout
             {
                 if (indices[i] <= last || indices[i] >= values)
                 {
-                    throw new SafetensorsException(SafetensorsFault.ShapeMismatch, $"index {from + i} is {indices[i]} after {last}; indices ascend and lie below {values}.");
+                    throw new SafetensorsException(SafetensorsFault.ShapeMismatch, $"index {from + i} is {indices[i]} after "
+                        + $"{last}; indices must be ascending and below {values}.");
                 }
 
                 last = indices[i];

@@ -1,11 +1,12 @@
 namespace FedActors.Core.Compression;
 
 /// <summary>
-/// A compressed update read as float32: a pure function of the file's bytes, with the same bits on every machine. Several threads may read different places.
+/// Decodes a compressed update to float32. The result depends only on the file's bytes and is identical on every machine.
+/// Several threads may read different ranges concurrently.
 /// </summary>
 internal sealed class CodedSource(CodePlan plan, CodedLayout layout, UpdateLayout.FileReader file, ulong seed, int[]? starts) : IUpdateSource
 {
-    /// <summary>How many values are made at a time where only some travel: as many as a sum asks for.</summary>
+    /// <summary>The number of values decoded at a time from a sparse update. It matches the chunk size of a sum.</summary>
     public const int PieceValues = 2048;
 
     private const int KeptAtOnce = 1024;
@@ -35,7 +36,7 @@ internal sealed class CodedSource(CodePlan plan, CodedLayout layout, UpdateLayou
         }
     }
 
-    /// <summary>Zeros, and each value that travelled in its place.</summary>
+    /// <summary>Fills the range with zeros, then writes each selected value at its index.</summary>
     private void ReadScattered(int offset, Span<float> destination)
     {
         destination.Clear();
@@ -58,7 +59,7 @@ internal sealed class CodedSource(CodePlan plan, CodedLayout layout, UpdateLayou
         }
     }
 
-    /// <summary>Values that travelled, by their number in the file.</summary>
+    /// <summary>Decodes the transmitted values, addressed by their position in the file.</summary>
     private void ReadKept(int from, Span<float> destination)
     {
         if (_levels is not null)

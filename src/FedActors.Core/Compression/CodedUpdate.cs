@@ -2,7 +2,7 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Compression;
 
-/// <summary>A compressed update in memory, as the file in which it travels and is kept.</summary>
+/// <summary>A compressed update in memory, in the file format in which it is sent and stored.</summary>
 public sealed class CodedUpdate : IEncodedUpdate
 {
     private readonly byte[] _head;
@@ -37,7 +37,8 @@ public sealed class CodedUpdate : IEncodedUpdate
             isWhole = isWhole && file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) == bytes.Length;
         }
 
-        return isWhole && file.ReadByte() < 0 ? update : throw new MalformedInputException(sourceName, "it is not the compressed update that was kept.");
+        return isWhole && file.ReadByte() < 0 ? update : throw new MalformedInputException(sourceName,
+            "the file is not the compressed update that was saved.");
     }
 
     public void WriteTo(Stream destination)
@@ -60,11 +61,11 @@ public sealed class CodedUpdate : IEncodedUpdate
         }
     }
 
-    /// <summary>The update as whoever receives the file reads it.</summary>
+    /// <summary>Returns the update as its receiver decodes it.</summary>
     /// <exception cref="SafetensorsException">A value was not finite.</exception>
     public IUpdateSource Open() => CodedLayout.Read(_head, Length, Plan).Open(CopyTo);
 
-    /// <summary>Multiplies what travels, without choosing or rounding levels anew.</summary>
+    /// <summary>Scales the encoded update without selecting or quantising its values again.</summary>
     internal void Scale(float factor)
     {
         if (Plan.Compression.HasLevels)

@@ -3,10 +3,13 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Core.Compression;
 
 /// <summary>
-/// Random bits by number: the i-th word of a block needs none of the words before it, so that any width of vectors gives the same. Good enough to round
-/// and rotate with, and for nothing secret.
+/// Counter-based random bits. Each word of a block is computed independently, so the result is the same for any SIMD width.
+/// Suitable for rounding and rotations, but not cryptographically secure.
 /// </summary>
-/// <remarks>Two multiplications between shifts, with constants of C. Wellons, "Prospecting for hash functions", 2018; the key goes in on both sides of the first.</remarks>
+/// <remarks>
+/// An xorshift-multiply hash with constants from C. Wellons, "Prospecting for hash functions", 2018. The key is mixed in before
+/// and after the first multiplication.
+/// </remarks>
 internal readonly struct CounterBits
 {
     private const uint First = 0x21F0AAAD, Second = 0xD35A2D97;

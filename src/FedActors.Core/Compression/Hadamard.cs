@@ -3,12 +3,12 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Core.Compression;
 
 /// <summary>
-/// The random rotation of a block: signs drawn for each value, then the Walsh-Hadamard transform, and both once more. Each output comes of the same
-/// additions in the same order on every machine.
+/// The random rotation of a block: random sign flips followed by the Walsh-Hadamard transform, applied twice. The additions
+/// have the same order on every machine.
 /// </summary>
 /// <remarks>
-/// Once is what DRIVE and EDEN do. Of a block with a few values that stand out it makes values that are far from normally distributed, and the mean over
-/// all signs is then off by up to a tenth with one bit a value; after a second time it is not.
+/// DRIVE and EDEN apply it once. For a block with a few outliers, one application leaves the values far from normally
+/// distributed, which biases one-bit codes by up to a tenth. The second application removes that bias.
 /// </remarks>
 internal static class Hadamard
 {
@@ -24,7 +24,7 @@ internal static class Hadamard
         Transform(x);
     }
 
-    /// <summary>Turns a rotated block back, and multiplies it by n.</summary>
+    /// <summary>Inverts the rotation of a block, and multiplies it by n.</summary>
     public static void TurnBack(Span<float> x, CounterBits bits)
     {
         Transform(x);
@@ -58,7 +58,7 @@ internal static class Hadamard
         }
     }
 
-    /// <summary>Turns the sign of the values that the bits name: bit i of word j is for value 32 j + i.</summary>
+    /// <summary>Flips the signs that the random bits select: bit i of word j applies to value 32 j + i.</summary>
     public static void TurnSigns(Span<float> x, CounterBits bits, int word)
     {
         ref float first = ref MemoryMarshal.GetReference(x);
@@ -73,7 +73,7 @@ internal static class Hadamard
         }
     }
 
-    /// <summary>The lowest eight bits as signs of eight values: set is negative.</summary>
+    /// <summary>Expands the lowest eight bits into sign masks for eight values. A set bit means negative.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector256<uint> SignsOf(uint bits)
     {
@@ -81,7 +81,7 @@ internal static class Hadamard
         return Vector256.Equals(Vector256.Create(bits) & places, places) & Vector256.Create(0x80000000u);
     }
 
-    /// <summary>The stages of 1, 2 and 4: each value of the upper half of a pair becomes the difference.</summary>
+    /// <summary>The butterfly stages with strides 1, 2 and 4. The upper element of each pair receives the difference.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<float> WithinLanes(Vector256<float> x)
     {
@@ -102,7 +102,9 @@ internal static class Hadamard
         (b - d).StoreUnsafe(ref first, at + (3 * Lanes));
     }
 
-    /// <summary>The stages of half, twice and four times that at once, which saves traffic and changes no addition.</summary>
+    /// <summary>
+    /// Fuses the stages with strides half, 2 x half and 4 x half. This saves memory traffic and does not change any addition.
+    /// </summary>
     private static void ThreeStages(ref float first, int length, int half)
     {
         nuint step = (nuint)half;

@@ -2,7 +2,7 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Compression;
 
-/// <summary>Half a byte for each value: -7 to 7, written as 1 to 15.</summary>
+/// <summary>Four bits per value: levels -7 to 7, stored as 1 to 15.</summary>
 internal sealed class Int4Levels : LevelCode
 {
     private const float Max = 7;
@@ -42,14 +42,14 @@ internal sealed class Int4Levels : LevelCode
     }
 }
 
-/// <summary>Two codes of four bits in a byte: the first value's in the lower half.</summary>
+/// <summary>Packs two four-bit codes into a byte, with the first value in the low nibble.</summary>
 internal static class Nibbles
 {
     /// <summary>Packs 32 codes of 0 to 15 into 16 bytes.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<byte> Pack(Vector256<byte> codes)
     {
-        // A pair of bytes as one number has the first code in bits 0 to 3 and the second in bits 8 to 11.
+        // Read as one 16-bit number, a pair of bytes has the first code in bits 0 to 3 and the second in bits 8 to 11.
         Vector256<ushort> pairs = codes.AsUInt16();
         Vector256<ushort> packed = (pairs | (pairs >>> 4)) & Vector256.Create((ushort)0xFF);
         return Vector128.Narrow(packed.GetLower(), packed.GetUpper());

@@ -2,7 +2,9 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Compression;
 
-/// <summary>How the values of a block become levels, a few bits each, and numbers again. Blocks here have a multiple of 32 values.</summary>
+/// <summary>
+/// Quantises the values of a block to levels of a few bits each, and decodes them. Block lengths are multiples of 32.
+/// </summary>
 internal abstract class LevelCode
 {
     public static LevelCode Of(UpdateCompression compression) => compression.Values switch
@@ -14,38 +16,40 @@ internal abstract class LevelCode
         _ => throw new ArgumentOutOfRangeException(nameof(compression), compression.Values, "Floating-point values have no levels."),
     };
 
-    /// <summary>Blocks of a smaller step count as zeros: one over it would be no number any more.</summary>
+    /// <summary>A block with a smaller step is treated as all zeros, because the step's reciprocal could overflow.</summary>
     public const float StepMin = 1e-30f;
 
     public abstract int Bits { get; }
 
-    /// <summary>A byte of codes that all mean zero, or next to it.</summary>
+    /// <summary>A byte whose codes all mean zero, or the level nearest to zero.</summary>
     public virtual byte Zeros => 0;
 
-    /// <summary>What a value is divided by before it becomes a level; zero where all values are, not finite where one is not.</summary>
-    /// <param name="energy">The sum of the squares; only codes for rotated blocks look at it.</param>
+    /// <summary>
+    /// Returns the quantisation step of a block: zero if all values are zero, and not finite if any value is not finite.
+    /// </summary>
+    /// <param name="energy">The sum of the squared values. Only codes for rotated blocks use it.</param>
     public abstract float StepOf(ReadOnlySpan<float> block, double energy);
 
     /// <summary>Writes the levels of a block.</summary>
     /// <param name="step">At least <see cref="StepMin"/>, and finite.</param>
-    /// <param name="dither">Rounds at random, so that a level's mean is the value; null rounds to the nearest level.</param>
+    /// <param name="dither">The random bits for unbiased stochastic rounding; null rounds to the nearest level.</param>
     public abstract void Encode(ReadOnlySpan<float> block, float step, CounterBits? dither, Span<byte> codes);
 
     /// <summary>Writes level times scale for each value.</summary>
-    /// <param name="codes">n values' codes; all bits mean something.</param>
+    /// <param name="codes">The codes of n values. Every bit pattern is valid.</param>
     public abstract void Decode(ReadOnlySpan<byte> codes, float scale, Span<float> block);
 }
 
-/// <summary>What codes with evenly spaced levels share: the levels are -max to max.</summary>
+/// <summary>Shared operations of codes with evenly spaced levels from -max to max.</summary>
 /// <remarks>
-/// Stochastic rounding, as in D. Alistarh et al., "QSGD: communication-efficient SGD via gradient quantization and encoding", NeurIPS 2017, section 3.1,
-/// with the greatest value of a block in the place of its norm, and blocks as in section 4.
+/// Stochastic rounding, as in D. Alistarh et al., "QSGD: communication-efficient SGD via gradient quantization and encoding",
+/// NeurIPS 2017, section 3.1, with a block's largest magnitude instead of its norm, and blocks as in section 4.
 /// </remarks>
 internal static class EvenLevels
 {
     private const int Lanes = 8;
 
-    /// <summary>The greatest |x| over the greatest level.</summary>
+    /// <summary>Returns the largest |x| divided by the highest level.</summary>
     public static float StepOf(ReadOnlySpan<float> block, float max)
     {
         ref float first = ref MemoryMarshal.GetReference(block);
@@ -65,9 +69,9 @@ internal static class EvenLevels
         return BitConverter.Int32BitsToSingle(most) / max;
     }
 
-    /// <summary>The levels of 32 values.</summary>
-    /// <param name="isRandom">Whether levels are drawn; else they are the nearest.</param>
-    /// <param name="dither">What they are drawn from: half a word for each value.</param>
+    /// <summary>Quantises 32 values.</summary>
+    /// <param name="isRandom">True for stochastic rounding; false for rounding to nearest.</param>
+    /// <param name="dither">The random bits for stochastic rounding: 16 per value.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector256<sbyte> Of(ref float first, int at, Vector256<float> perStep, Vector256<float> max, bool isRandom, CounterBits dither)
     {
@@ -98,7 +102,8 @@ internal static class EvenLevels
     }
 
     /// <summary>
-    /// floor(x / step + u), u = (bits + 1/2) / 2^16, or one half. Finite bits and the rounding of the sum move the mean by less than 2^-16 of a step.
+    /// Computes floor(x / step + u), with u = (bits + 1/2) / 2^16 or u = 1/2. The bias from the finite bits and from rounding
+    /// the sum is below 2^-16 of a step.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<int> Of8(ref float first, nuint at, Vector256<float> perStep, Vector256<float> max, bool isRandom, Vector256<uint> bits)
@@ -106,7 +111,7 @@ internal static class EvenLevels
         Vector256<float> u = isRandom ? (Vector256.ConvertToSingle(bits.AsInt32()) + Vector256.Create(0.5f)) * (1f / (1 << 16)) : Vector256.Create(0.5f);
         Vector256<float> level = Vector256.Floor((Vector256.LoadUnsafe(ref first, at) * perStep) + u);
 
-        // The greatest value may land a hair beyond its level.
+        // Clamp, because rounding can put the largest value slightly beyond the highest level.
         return Vector256.ConvertToInt32Native(Vector256.MinNative(Vector256.MaxNative(level, -max), max));
     }
 }

@@ -4,10 +4,13 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Core.Compression;
 
 /// <summary>
-/// Half a byte for each value of a rotated block, whose values are nearly normally distributed: the 16 levels that lose least of such values. The lower
-/// three bits say the level's size, the fourth that it is negative.
+/// Four bits per value of a rotated block, whose values are nearly normally distributed. The 16 levels minimise the squared
+/// error for that distribution. The lower three bits encode the magnitude, and the fourth the sign.
 /// </summary>
-/// <remarks>J. Max, "Quantizing for minimum distortion", IRE Transactions on Information Theory 1960, table I, N = 16: each level is the mean of what becomes it.</remarks>
+/// <remarks>
+/// J. Max, "Quantizing for minimum distortion", IRE Transactions on Information Theory 1960, table I, N = 16. Each level is the
+/// mean of the values that map to it.
+/// </remarks>
 internal sealed class NormalLevels : LevelCode
 {
     private const int Lanes = 8, Negative = 8;
@@ -16,7 +19,7 @@ internal sealed class NormalLevels : LevelCode
 
     public override int Bits => 4;
 
-    /// <summary>The positive levels for values of deviation 1.</summary>
+    /// <summary>The positive levels for values with standard deviation 1.</summary>
     public static Vector256<float> Levels => Vector256.Create(
         0.128395030f, 0.388048299f, 0.656759119f, 0.942340456f, 1.25623120f, 1.61804639f, 2.06901723f, 2.73258957f);
 
@@ -53,14 +56,16 @@ internal sealed class NormalLevels : LevelCode
         }
     }
 
-    /// <summary>The codes of eight values: how many of the borders between levels lie below the value's size, and its sign.</summary>
+    /// <summary>
+    /// Encodes eight values. Each code is the number of level boundaries below the value's magnitude, plus its sign bit.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<int> Of8(ref float first, int at, Vector256<float> perStep)
     {
         Vector256<float> x = Vector256.LoadUnsafe(ref first, (nuint)at) * perStep;
         Vector256<float> size = Vector256.Abs(x);
 
-        // A comparison that holds is -1.
+        // A true comparison yields -1.
         Vector256<int> below = Vector256.GreaterThan(size, Vector256.Create(0.258221665f)).AsInt32()
             + Vector256.GreaterThan(size, Vector256.Create(0.522403709f)).AsInt32()
             + Vector256.GreaterThan(size, Vector256.Create(0.799549788f)).AsInt32()
@@ -74,7 +79,7 @@ internal sealed class NormalLevels : LevelCode
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<float> Restore(Vector256<uint> codes, Vector256<float> levels)
     {
-        // The instruction looks at the lower three bits only.
+        // The permute instruction uses only the lower three bits.
         Vector256<int> sizes = (codes & Vector256.Create(7u)).AsInt32();
         Vector256<float> level = Avx2.IsSupported ? Avx2.PermuteVar8x32(levels, sizes) : Vector256.Shuffle(levels, sizes);
         return (level.AsUInt32() ^ ((codes >>> 3) << 31)).AsSingle();

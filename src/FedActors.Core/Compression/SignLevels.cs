@@ -3,7 +3,7 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Compression;
 
-/// <summary>One bit for each value, set where it is negative; the first value's is the lowest of its byte.</summary>
+/// <summary>One bit per value, set if the value is negative. The first value uses the lowest bit of its byte.</summary>
 internal sealed class SignLevels : LevelCode
 {
     private const int Lanes = 8, ValuesPerWord = 32;

@@ -4,17 +4,19 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Core.Compression;
 
 /// <summary>
-/// Finds the greatest values in size without sorting: three looks at ever finer digits of their bits find the least that is taken, a fourth takes. Of
-/// equal ones the first are taken, so that there is one answer.
+/// Finds the k values of largest magnitude by radix selection: three passes find the threshold, and a fourth collects the
+/// indices. Ties go to the lowest indices, so the result is deterministic.
 /// </summary>
 internal static class TopSelection
 {
     private const int Lanes = 8;
 
-    // Sign aside a float32 has 31 bits: 11 and twice 10.
+    // Without its sign, a float32 has 31 bits, which are split into digits of 11, 10 and 10 bits.
     private static readonly (int Shift, int Bits)[] Digits = [(20, 11), (10, 10), (0, 10)];
 
-    /// <summary>Writes the indices of the greatest |x|, in ascending order; infinities and NaN are greater than all numbers.</summary>
+    /// <summary>
+    /// Writes the indices of the largest |x| in ascending order. Infinities and NaN rank above all finite values.
+    /// </summary>
     /// <param name="offset">Added to each index.</param>
     /// <param name="indices">int32[k], filled completely; k is at most n.</param>
     public static void Find(ReadOnlySpan<float> x, int offset, Span<int> indices)
@@ -44,7 +46,7 @@ internal static class TopSelection
             least |= digit << shift;
         }
 
-        // "wanted" is now how many of those that equal the least are taken.
+        // "wanted" is now the number of values equal to the threshold that must be selected.
         Take(x, least, wanted, offset, indices);
     }
 
@@ -52,7 +54,8 @@ internal static class TopSelection
     {
         ReadOnlySpan<int> keys = MemoryMarshal.Cast<float, int>(x);
 
-        // Two tables in turns: neighbours are often alike, and the second would wait for the first.
+        // Alternate between two histograms. Neighbouring values often share a bucket, and the second increment would stall on
+        // the first.
         Span<int> others = stackalloc int[counts.Length];
         others.Clear();
         int i = 0;
@@ -73,7 +76,7 @@ internal static class TopSelection
         }
     }
 
-    /// <summary>Counts by the next digit those whose digits before are those of the least.</summary>
+    /// <summary>Builds the histogram of the next digit over the values whose higher digits equal the threshold's.</summary>
     private static void CountWithin(ReadOnlySpan<float> x, int least, int above, int shift, Span<int> counts)
     {
         ref int first = ref MemoryMarshal.GetReference(MemoryMarshal.Cast<float, int>(x));

@@ -2,17 +2,24 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Compression;
 
-/// <summary>The centre's half of compression: makes an update into what the server will read, and remembers what it lost by that.</summary>
+/// <summary>
+/// The site's side of compression: replaces an update with the values that the server will decode, and saves the compression
+/// error.
+/// </summary>
 internal static class UpdateCompressor
 {
-    /// <summary>Under what name a centre remembers what its updates have lost so far.</summary>
+    /// <summary>The name under which a site stores its accumulated compression error.</summary>
     public const string Residual = "residual";
 
     /// <summary>Compresses an update.</summary>
-    /// <param name="update">float32[d]; becomes what the server reads, not longer than the task's clip bound.</param>
-    /// <param name="memory">Gives what was lost before, where the task asks for error feedback; what is lost now counts once this update has been counted.</param>
-    /// <param name="coded">The update as it travels; null where its values travel one by one.</param>
-    /// <returns>Why there is none, as a sentence; null where there is.</returns>
+    /// <param name="update">
+    /// float32[d]. It is overwritten with the values that the server will decode, whose norm is within the task's clip bound.
+    /// </param>
+    /// <param name="memory">
+    /// Holds the residual for error feedback. The new residual takes effect once this update has been counted.
+    /// </param>
+    /// <param name="coded">The encoded update; null if its values are sent individually.</param>
+    /// <returns>The reason why compression failed, or null on success.</returns>
     public static string? Apply(TrainingTask task, UpdateParts parts, Span<float> update, ICentreMemory memory, out CodedUpdate? coded)
     {
         coded = null;
@@ -47,19 +54,22 @@ internal static class UpdateCompressor
         return null;
     }
 
-    /// <summary>What this update should say: the change, and all that those before it left out.</summary>
+    /// <summary>Adds the residual of earlier updates to this one, and returns a copy of the result.</summary>
     private static float[] AddResidual(float[]? residual, Span<float> values)
     {
         if (residual?.Length == values.Length)
         {
-            // Of another length it is that of another model.
+            // A residual of a different length would belong to a different model.
             TensorPrimitives.Add(values, residual, values);
         }
 
         return values.ToArray();
     }
 
-    /// <summary>Puts in the update's place what the server will read. Rounding may have made it longer than the clip bound, which then takes a little off all of it.</summary>
+    /// <summary>
+    /// Replaces the update with the values that the server will decode. If rounding has pushed the norm above the clip bound,
+    /// the update is scaled down slightly.
+    /// </summary>
     private static void Settle(UpdateCompression compression, CodedUpdate? coded, double? clipNorm, Span<float> update, Span<float> values)
     {
         for (double room = 4 * compression.Values.RoundingError(); ; room *= 2)

@@ -1,17 +1,18 @@
 namespace FedActors.Core.Compression;
 
-/// <summary>Writes an update in fewer bytes: what travels is selected, rotated block by block, and turned into levels.</summary>
+/// <summary>Compresses an update: selects the values to send, rotates them block by block, and quantises them.</summary>
 /// <remarks>
-/// Rotated blocks: S. Vargaftik et al., "EDEN: communication-efficient and robust distributed mean estimation for federated learning", ICML 2022, Algorithm 1,
-/// with a block's randomised Hadamard transform, twice, in the place of a uniform rotation; with one bit a value that is S. Vargaftik et al., "DRIVE: one-bit
-/// distributed mean estimation", NeurIPS 2021, Algorithm 1. Selection: D. Alistarh et al., "The convergence of sparsified gradient methods", NeurIPS 2018; with signs
-/// it is F. Sattler et al., "Robust and communication-efficient federated learning from non-i.i.d. data", IEEE TNNLS 2020, Algorithm 1, with a mean for each block.
+/// Rotated blocks: S. Vargaftik et al., "EDEN: communication-efficient and robust distributed mean estimation for federated
+/// learning", ICML 2022, Algorithm 1, with two randomised Hadamard transforms per block instead of a uniform rotation. With one
+/// bit per value, this is S. Vargaftik et al., "DRIVE: one-bit distributed mean estimation", NeurIPS 2021, Algorithm 1.
+/// Selection: D. Alistarh et al., "The convergence of sparsified gradient methods", NeurIPS 2018. With signs, this is F.
+/// Sattler et al., "Robust and communication-efficient federated learning from non-i.i.d. data", IEEE TNNLS 2020, Algorithm 1,
+/// with one mean per block.
 /// </remarks>
 internal static class UpdateEncoder
 {
-    /// <summary>Encodes an update.</summary>
-    /// <param name="update">float32[d]; what is not finite stays so for whoever reads the result.</param>
-    /// <param name="seed">Names all that is drawn: rounding and rotations.</param>
+    /// <param name="update">float32[d]. Non-finite values are still non-finite after decoding.</param>
+    /// <param name="seed">The random seed for stochastic rounding and rotations.</param>
     public static CodedUpdate Encode(CodePlan plan, ReadOnlySpan<float> update, ulong seed)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(update.Length, plan.Parts.Length);
@@ -40,7 +41,7 @@ internal static class UpdateEncoder
         return coded;
     }
 
-    /// <summary>The greatest values of each vector, side by side.</summary>
+    /// <summary>Returns the largest values of each vector, concatenated.</summary>
     private static float[] Select(CodePlan plan, ReadOnlySpan<float> update, Span<int> indices)
     {
         for (int vector = 0; vector < plan.Parts.Vectors; vector++)

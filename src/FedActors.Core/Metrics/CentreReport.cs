@@ -1,41 +1,48 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>What a site says of a run's model: how good it is on the examples that the site keeps for testing, and how good its own one is.</summary>
-/// <param name="Round">The round that made the global model, 1 or more.</param>
-/// <param name="Accuracy">The global model's, in [0, 1]; null where the site does not say it.</param>
-/// <param name="Loss">The global model's; null as above.</param>
-/// <param name="PersonalAccuracy">That of the site's own model, made from the global one; null too where the strategy gives it none.</param>
+/// <summary>A site's evaluation of a run's global model, and of its personal model, on its held-out examples.</summary>
+/// <param name="Round">The round that produced the global model; at least 1.</param>
+/// <param name="Accuracy">The global model's accuracy, in [0, 1]; null if the site does not disclose it.</param>
+/// <param name="Loss">The global model's loss; null if the site does not disclose it.</param>
+/// <param name="PersonalAccuracy">
+/// The accuracy of the site's personal model; null if it is not disclosed or the strategy has no personal models.
+/// </param>
 public sealed record CentreReport(int Round, double? Accuracy = null, double? Loss = null, double? PersonalAccuracy = null, double? PersonalLoss = null)
 {
-    /// <summary>What the global model answers to these examples, added up; null where the site does not say it.</summary>
+    /// <summary>
+    /// The global model's aggregated predictions on the held-out examples; null if the site does not disclose them.
+    /// </summary>
     [JsonIgnore]
     public PackedScores? Scores { get; init; }
 
-    /// <summary>How many test rows the figures were measured on; null if the site does not say.</summary>
+    /// <summary>The number of test rows behind the figures; null if the site does not disclose it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Rows { get; init; }
 
-    /// <summary>A script's metrics of the global model; null for none.</summary>
+    /// <summary>A script's metrics for the global model; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
-    /// <summary><see cref="Scores"/> in JSON, if they have a confusion matrix or are of a regression.</summary>
+    /// <summary>The JSON form of <see cref="Scores"/>, if they include a confusion matrix or describe a regression.</summary>
     [JsonInclude, JsonPropertyName("scores"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal PackedScores? WholeScores { get => Scores?.Detail == ScoreDetail.Histograms ? null : Scores; init => Scores ??= value; }
 
-    /// <summary><see cref="Scores"/> in JSON otherwise. Seeds of earlier releases skip this key; under the other they would refuse the report.</summary>
+    /// <summary>
+    /// The JSON form of <see cref="Scores"/> with histograms only. Seed nodes of earlier releases skip this key, but would
+    /// refuse such scores under "scores".
+    /// </summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal PackedScores? Histograms { get => Scores?.Detail == ScoreDetail.Histograms ? Scores : null; init => Scores ??= value; }
 
     public bool IsEmpty => this == new CentreReport(Round) { Rows = Rows };
 
-    /// <summary>What cannot be, as a sentence; null where it can.</summary>
+    /// <summary>Returns a validation error, or null if the report is valid.</summary>
     public string? Validate() =>
-        Round < 1 ? $"round is {Round}; wanted is 1 or more."
+        Round < 1 ? $"round is {Round}; expected 1 or more."
         : new[] { Accuracy, PersonalAccuracy }.Any(share => share is not (null or (>= 0 and <= 1))) ? "an accuracy is not between 0 and 1."
         : new[] { Loss, PersonalLoss }.Any(loss => loss is { } value && !double.IsFinite(value)) ? "a loss is not finite."
-        : Rows is < 1 or > 1L << 40 ? $"rows is {Rows}; wanted is 1 to 2^40."
-        : Scores is not null && Scores.Open() is null ? "the scores are none that a model could have."
+        : Rows is < 1 or > 1L << 40 ? $"rows is {Rows}; expected 1 to 2^40."
+        : Scores is not null && Scores.Open() is null ? "the scores are malformed or inconsistent."
         : NamedMetrics.Validate(Metrics) is { } flaw ? $"{flaw}."
         : null;
 }

@@ -1,15 +1,18 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>One centre of a run that has ended: how often it took part, how good the last model is for it, and what it was worth.</summary>
+/// <summary>
+/// One site's row in the summary of a finished run: its participation, the last model's results on its data, and its
+/// contribution.
+/// </summary>
 internal sealed record CentreRow
 {
     public required int Centre { get; init; }
 
-    /// <summary>The site's name; null within one process.</summary>
+    /// <summary>The site's name; null in single-process runs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Name { get; init; }
 
-    /// <summary>The round whose model was measured, where each site measures in its own time; else null.</summary>
+    /// <summary>The round of the evaluated model, if sites evaluate asynchronously; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Round { get; init; }
 
@@ -19,34 +22,36 @@ internal sealed record CentreRow
 
     public required int Counted { get; init; }
 
-    /// <summary>How often it was still at work when a round closed.</summary>
+    /// <summary>The number of rounds that closed while the site was still working.</summary>
     public required int Late { get; init; }
 
-    /// <summary>How often it was lost, left or declined.</summary>
+    /// <summary>The number of rounds in which the site was lost, left or declined.</summary>
     public required int Vanished { get; init; }
 
-    /// <summary>How many of its updates failed admission.</summary>
+    /// <summary>The number of the site's updates that failed validation.</summary>
     public required int Refused { get; init; }
 
-    /// <summary>Accuracy of the last model on its own examples, in [0, 1]; null where not measured.</summary>
+    /// <summary>The last model's accuracy on the site's examples, in [0, 1]; null if not measured.</summary>
     public double? Accuracy { get; init; }
 
-    /// <summary>Loss of the last model on its own examples; null where not measured.</summary>
+    /// <summary>The last model's loss on the site's examples; null if not measured.</summary>
     public double? Loss { get; init; }
 
-    /// <summary>How many test rows a site measured on; null if it does not say.</summary>
+    /// <summary>The number of test rows that the site evaluated; null if it does not disclose it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? TestRows { get; init; }
 
-    /// <summary>What else is known of the last model on these examples, as a whole; null where it is not.</summary>
+    /// <summary>The last model's other overall metrics on the site's examples; null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
-    /// <summary>A script's metrics of the last model on these examples, by name; null for none.</summary>
+    /// <summary>A script's metrics for the last model on the site's examples, by name; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
 
-    /// <summary>Accuracy of the centre's own model on the same examples; null where the strategy gives it none.</summary>
+    /// <summary>
+    /// The accuracy of the site's personal model on the same examples; null if the strategy has no personal models.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? PersonalAccuracy { get; init; }
 
@@ -54,16 +59,19 @@ internal sealed record CentreRow
     public double? PersonalLoss { get; init; }
 
     /// <summary>
-    /// By how much its updates lowered the loss on the test examples, each against its own round without it; null where not asked for.
+    /// The total reduction in test loss from the site's updates, each compared with its round without that update; null unless
+    /// requested.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? LossGain { get; init; }
 
-    /// <summary>By how much its updates raised the accuracy on the test examples; null where not asked for, or where there is none.</summary>
+    /// <summary>
+    /// The total gain in test accuracy from the site's updates; null unless requested, or if the model has no accuracy.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? AccuracyGain { get; init; }
 
-    /// <summary>The row of a centre that has not been measured.</summary>
+    /// <summary>Creates a site's row with participation counts but no metrics.</summary>
     public static CentreRow Of(int centre, long examples, Participation part) => new()
     {
         Centre = centre,

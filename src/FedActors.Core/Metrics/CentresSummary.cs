@@ -1,26 +1,29 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>Who took part in a run, and whom its last model serves how well.</summary>
+/// <summary>The sites' participation in a run, and the last model's performance at each site.</summary>
 internal sealed record CentresSummary
 {
-    /// <summary>With more centres than this none has a row of its own.</summary>
+    /// <summary>Per-site rows are omitted if there are more sites than this.</summary>
     public const int RowsMax = 10_000;
 
     public required int Centres { get; init; }
 
-    /// <summary>How many of them had at least one update counted.</summary>
+    /// <summary>The number of sites with at least one counted update.</summary>
     public required int TookPart { get; init; }
 
     public required int CountedLeast { get; init; }
 
     public required int CountedMost { get; init; }
 
-    /// <summary>On which examples of its own each centre was measured: test, those it keeps from training, or train; null where none was.</summary>
+    /// <summary>
+    /// The examples on which each site was evaluated: "test" for held-out examples, "train" for training examples, or null if
+    /// no site was evaluated.
+    /// </summary>
     public string? MeasuredOn { get; init; }
 
     public Spread? Accuracy { get; init; }
 
-    /// <summary>The same of the centres' own models; null where the strategy gives them none.</summary>
+    /// <summary>The spread of the personal models' accuracy; null if the strategy has no personal models.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Spread? PersonalAccuracy { get; init; }
 
@@ -29,19 +32,25 @@ internal sealed record CentresSummary
 
     public Spread? Loss { get; init; }
 
-    /// <summary>How the area under the curve differs between centres; null where it is not known.</summary>
+    /// <summary>The spread of the AUC across sites; null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Spread? Auc { get; init; }
 
-    /// <summary>How the last model does on the examples of all centres together; null where that is not known.</summary>
+    /// <summary>The last model's metrics on the pooled examples of all sites; null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
-    /// <summary>How many centres' examples <see cref="Metrics"/> is about: in a running run some have judged an earlier model so far. Null where that is not known.</summary>
+    /// <summary>
+    /// The number of sites included in <see cref="Metrics"/>; null if unknown. During a run, some sites may only have evaluated
+    /// an earlier model.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MetricsCentres { get; init; }
 
-    /// <summary>Their names; null if they added up under masks, and within one process.</summary>
+    /// <summary>
+    /// The names of the sites included in <see cref="Metrics"/>; null if their scores were summed under masks, and in
+    /// single-process runs.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? MetricsSites { get; init; }
 
@@ -49,23 +58,28 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
 
-    /// <summary>The count behind each of them.</summary>
+    /// <summary>The count behind each of the named metrics.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetricCounts { get; init; }
 
-    /// <summary>The round that made the model that they are of: the exported one, once sites have evaluated it.</summary>
+    /// <summary>
+    /// The round of the model that the named metrics describe. It is the exported model once sites have evaluated that.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? NamedMetricsRound { get; init; }
 
-    /// <summary>How many sites evaluated it.</summary>
+    /// <summary>The number of sites that contributed to the named metrics.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? NamedMetricsSites { get; init; }
 
-    /// <summary>Null unless a cluster's model is nearly perfect.</summary>
+    /// <summary>A warning about probable label leakage; null unless a cluster's model is nearly perfect.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
 
-    /// <summary>For a cluster's regression on tables: that it is not the pooled fit, and how to get that. Otherwise null.</summary>
+    /// <summary>
+    /// For a cluster's regression on tables, a note that the result is not the pooled fit and how to get that fit; otherwise
+    /// null.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Approximate { get; init; }
 
@@ -73,29 +87,33 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ExportedRound { get; init; }
 
-    /// <summary>The round that made the model that <see cref="Metrics"/> is about; null where that is not known.</summary>
+    /// <summary>The round of the model that <see cref="Metrics"/> describes; null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MetricsRound { get; init; }
 
     /// <summary>
-    /// Where sites only say together how good the last model is: its accuracy, or its R2, at the worst one is this or up to a twentieth more; null where each says its own, or none does.
+    /// A lower bound, within 0.05, on the last model's accuracy or R2 at the worst site. Set only if sites disclose their
+    /// scores as a masked sum.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? WorstFrom { get; init; }
 
-    /// <summary>Whether the centres' own models were measured and no global one, because there is none.</summary>
+    /// <summary>Whether only personal models were evaluated, because there is no global model.</summary>
     [JsonIgnore]
     public bool IsOfCentresOnly => Loss is null && Accuracy is null && (PersonalLoss ?? PersonalAccuracy) is not null;
 
-    /// <summary>Rounds whose updates are in no centre's gain, because they could not be measured; null where no gains were asked for.</summary>
+    /// <summary>
+    /// The number of rounds that are missing from the sites' gains because they could not be evaluated; null unless gains were
+    /// requested.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RoundsMissed { get; init; }
 
-    /// <summary>The centres by number; empty where there are too many.</summary>
+    /// <summary>The sites, ordered by number; empty if there are too many.</summary>
     public IReadOnlyList<CentreRow> Rows { get; init; } = [];
 
-    /// <summary>Who took part.</summary>
-    /// <param name="known">What the rounds tell of them.</param>
+    /// <summary>Creates a summary with participation counts only.</summary>
+    /// <param name="known">The sites' participation history.</param>
     public static CentresSummary Of(int centres, ParticipationBook known)
     {
         int[] counted = [.. known.Centres.Values.Select(centre => centre.Counted).Where(count => count > 0)];
@@ -126,17 +144,17 @@ internal sealed record CentresSummary
     };
 }
 
-/// <summary>How a measure differs between centres, each with one vote.</summary>
-/// <param name="Variance">The mean squared distance from it: 0 where the model serves all alike.</param>
-/// <param name="WorstCentre">Whose is the worst; the first of several.</param>
-/// <param name="BestCentre">Whose is the best; the first of several.</param>
+/// <summary>The distribution of a metric across sites, each weighted equally.</summary>
+/// <param name="Variance">The variance of the metric; 0 if the model performs equally at all sites.</param>
+/// <param name="WorstCentre">The site with the worst value; the first one in a tie.</param>
+/// <param name="BestCentre">The site with the best value; the first one in a tie.</param>
 /// <remarks>The measures of fairness of T. Li et al., "Fair resource allocation in federated learning", ICLR 2020, section 4.</remarks>
 internal sealed record Spread(double Worst, double Best, double Mean, double Variance, int WorstCentre, int BestCentre)
 {
-    /// <summary>Over how many centres; 0 where a seed of an earlier release has not said it.</summary>
+    /// <summary>The number of sites; 0 if a seed node of an earlier release did not report it.</summary>
     public int Centres { get; init; }
 
-    /// <summary>The spread of what was measured; null where nothing was.</summary>
+    /// <summary>Returns the spread of the measured values, or null if there are none.</summary>
     /// <param name="isMoreBetter">True for accuracies, false for losses.</param>
     public static Spread? Of(IEnumerable<(int Centre, double? Value)> measured, bool isMoreBetter)
     {

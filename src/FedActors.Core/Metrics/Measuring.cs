@@ -1,11 +1,11 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>The value of a model by one of the built-in measures.</summary>
+/// <summary>Computes a model's value for one of the built-in measures.</summary>
 internal static class Measuring
 {
-    /// <summary>Measures a model.</summary>
-    /// <param name="known">What the evaluator has found of it already; null where nothing.</param>
-    /// <returns>A finite number; null where there is none, as of a model that has diverged.</returns>
+    /// <summary>Evaluates a model by the given measure.</summary>
+    /// <param name="known">An existing evaluation of the model, or null.</param>
+    /// <returns>A finite number, or null if there is none, for example because the model has diverged.</returns>
     public static double? Of(this ModelMeasure measure, IEvaluator evaluator, ReadOnlyMemory<float> model, Evaluation? known = null)
     {
         double? value = measure switch

@@ -2,51 +2,64 @@ using System.Numerics;
 
 namespace FedActors.Core.Metrics;
 
-/// <summary>How good a model's answers to a set of examples are; follows from <see cref="ScoreCounts"/>.</summary>
+/// <summary>A model's metrics on a set of examples, computed from <see cref="ScoreCounts"/>.</summary>
 internal sealed record ModelMetrics
 {
     public required long Examples { get; init; }
 
-    /// <summary>The mean loss of an example; null where nobody says.</summary>
+    /// <summary>The mean loss per example; null if it was not reported.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Loss { get; init; }
 
-    /// <summary>The share of examples whose class is right; null for values, as all that follows down to calibration.</summary>
+    /// <summary>
+    /// The fraction of examples classified correctly. This and the other classification metrics are null for regression.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Accuracy { get; init; }
 
-    /// <summary>The area under the receiver's operating curve: of two classes, or the mean over classes of one against the rest; null where one class only is there.</summary>
+    /// <summary>
+    /// The area under the ROC curve; with more than two classes, the mean of the one-versus-rest areas. Null if only one class
+    /// is present.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Auc { get; init; }
 
-    /// <summary>The mean over the classes that are there; a class that the model never tells counts as 0.</summary>
+    /// <summary>
+    /// The mean precision over the classes that are present. A class that the model never predicts counts as 0.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Precision { get; init; }
 
-    /// <summary>The mean over the classes that are there: balanced accuracy.</summary>
+    /// <summary>The mean recall over the classes that are present, also known as balanced accuracy.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Recall { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? F1 { get; init; }
 
-    /// <summary>Expected calibration error: by how much confidence and the share of right answers are apart, on average over examples.</summary>
+    /// <summary>The expected calibration error: the mean gap between confidence and accuracy, weighted by examples.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? CalibrationError { get; init; }
 
-    /// <summary>The mean distance from the true value; null for classes, as the two that follow.</summary>
+    /// <summary>The mean absolute error. This and the other regression metrics are null for classification.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? MeanAbsoluteError { get; init; }
 
-    /// <summary>The mean squared distance from the true value.</summary>
+    /// <summary>The mean squared error.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? MeanSquaredError { get; init; }
 
-    /// <summary>The share of the true values' variance that the model explains, below 0 where their mean would do better; null where they do not vary.</summary>
+    /// <summary>
+    /// The fraction of the true values' variance that the model explains. Negative if predicting their mean would be better;
+    /// null if they are constant.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? R2 { get; init; }
 
-    /// <summary>How many examples the rarest class has of those that are there: what is said of classes rests on so few. Null for values.</summary>
+    /// <summary>
+    /// The number of examples in the rarest class present, which limits the reliability of per-class metrics. Null for
+    /// regression.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? RarestClassExamples { get; init; }
 
@@ -54,26 +67,28 @@ internal sealed record ModelMetrics
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsApproximate { get; init; }
 
-    /// <summary>Class by class; null for values, and where only the whole is told.</summary>
+    /// <summary>The per-class metrics; null for regression, or if only overall metrics are disclosed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ClassMetrics>? Classes { get; init; }
 
-    /// <summary>The confusion matrix: for each true class how many examples the model took for which class; null as above.</summary>
+    /// <summary>
+    /// The confusion matrix, indexed by true class and then predicted class; null for regression, or if it is not disclosed.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<IReadOnlyList<long>>? Confusion { get; init; }
 
-    /// <summary>The same without what is said class by class.</summary>
+    /// <summary>These metrics without the per-class details.</summary>
     [JsonIgnore]
     public ModelMetrics Whole => this with { Classes = null, Confusion = null };
 
-    /// <summary>What follows from these counts.</summary>
-    /// <param name="names">What the data call the classes; null where nobody says.</param>
-    /// <exception cref="ArgumentException">No example is counted.</exception>
+    /// <summary>Computes the metrics from the counts.</summary>
+    /// <param name="names">The class names in the data; null if unknown.</param>
+    /// <exception cref="ArgumentException">The counts contain no examples.</exception>
     public static ModelMetrics Of(ScoreCounts counts, IReadOnlyList<string>? names = null)
     {
         if (counts.Examples < 1)
         {
-            throw new ArgumentException("No example is counted; add one or more.", nameof(counts));
+            throw new ArgumentException("The counts contain no examples; add at least one.", nameof(counts));
         }
 
         return counts.Classes == 0 ? OfValues(counts) : counts.HasConfusion ? OfClasses(counts, names) : OfHistograms(counts);
@@ -122,7 +137,7 @@ internal sealed record ModelMetrics
         };
     }
 
-    /// <summary>Mann and Whitney's statistic; two examples in one bin count as equal.</summary>
+    /// <summary>Computes the AUC as the Mann-Whitney statistic. Two examples in the same bin count as a tie.</summary>
     private static double? AucOf(ScoreCounts counts, int scored)
     {
         ReadOnlySpan<long> own = counts.HistogramOf(scored, isOfClass: true), others = counts.HistogramOf(scored, isOfClass: false);
@@ -161,7 +176,10 @@ internal sealed record ModelMetrics
         };
     }
 
-    /// <summary>In whole numbers up to the last division: the variance of values far from 0 is the small difference of two large sums.</summary>
+    /// <summary>
+    /// Computes R2 in integers until the final division, because the variance of values far from 0 is a small difference of two
+    /// large sums.
+    /// </summary>
     private static double? R2Of(ScoreCounts counts, int output)
     {
         BigInteger sum = WideSum.Scaled(counts.ValueSum(output, 2)), one = WideSum.Scaled(Unit());

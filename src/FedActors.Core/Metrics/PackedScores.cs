@@ -1,12 +1,15 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary><see cref="ScoreCounts"/> as they travel and are stored: most of them are 0, and take next to nothing.</summary>
+/// <summary>
+/// The compact form of <see cref="ScoreCounts"/> for transfer and storage. Most counts are zero and take almost no space.
+/// </summary>
 /// <param name="Sums">
-/// The sums in base64. Each is a whole number of 7 bits a byte, the lowest first, the sign in the lowest bit; after a 0 comes how many more zeros follow it.
+/// The sums in base64. Each is a zigzag-encoded varint (7 bits per byte, lowest first). A zero is followed by the number of
+/// further zeros.
 /// </param>
 public sealed record PackedScores(int Classes, int Outputs, string Sums)
 {
-    /// <summary>No vector of more sums travels: that of about a hundred classes.</summary>
+    /// <summary>The maximum number of sums that are sent, enough for about a hundred classes.</summary>
     public const int SumsMax = 50_100;
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -39,10 +42,11 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
         };
     }
 
-    /// <summary>The counts again; null where they are none that a model could have.</summary>
+    /// <summary>Unpacks the counts. Returns null if they are malformed or inconsistent.</summary>
     public ScoreCounts? Open()
     {
-        // What is claimed is not believed before it is bounded: each class has a row of the confusion matrix, each output some sums.
+        // Bound the untrusted sizes before allocating: each class needs a row of the confusion matrix, and each output several
+        // sums.
         bool isOfClasses = Classes is >= 2 and <= 223 && Outputs == 0, isOfValues = Classes == 0 && Outputs is >= 1 and <= 800;
         if (!(isOfClasses || isOfValues) || Sums.Length > SumsMax * 14)
         {
@@ -67,7 +71,7 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
             }
         }
 
-        // Counts of answers are none below 0; of values only the sums may be, and there is an example at least.
+        // Classification counts must not be negative, although regression sums may be. There must be at least one example.
         if (written != sums.Length || read != length || sums[0] < 0 || (isOfClasses && sums.Any(sum => sum is < 0 or > 1L << 60)))
         {
             return null;
@@ -105,7 +109,7 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
     }
 }
 
-/// <summary>How much disclosure control has left of a site's scores.</summary>
+/// <summary>The level of detail that remains in a site's scores after disclosure control.</summary>
 public enum ScoreDetail
 {
     Exact,
@@ -113,12 +117,13 @@ public enum ScoreDetail
     /// <summary>The confusion matrix is exact; neighbouring bins and confidence levels are merged.</summary>
     Merged,
 
-    /// <summary>Only the merged histograms are left.</summary>
+    /// <summary>Only the merged histograms remain.</summary>
     Histograms,
 }
 
-/// <summary>What a model answers to the examples of several sites, none of which says its own part.</summary>
+/// <summary>A model's aggregated predictions over several sites, none of which discloses its own part.</summary>
 /// <param name="WorstFrom">
-/// The accuracy of the model, or its R2, at the worst site is this or up to one step of <see cref="ScoreDigits.Steps"/> more; null where no site says its step.
+/// A lower bound, within one of <see cref="ScoreDigits.Steps"/> steps, on the model's accuracy or R2 at the worst site; null if
+/// no site discloses its step.
 /// </param>
 public sealed record SummedScores(ScoreCounts Counts, int Sites, double? WorstFrom);

@@ -1,11 +1,11 @@
 namespace FedActors.Core.Metrics;
 
 /// <summary>The scripts' test metrics of one model, over several sites.</summary>
-/// <param name="Round">The round that made the model; 0 for the first one.</param>
-/// <param name="Sites">How many sites evaluated it.</param>
+/// <param name="Round">The round that produced the model; 0 for the initial model.</param>
+/// <param name="Sites">The number of sites that evaluated the model.</param>
 internal sealed record PooledMetrics(int Round, int Sites, IReadOnlyList<NamedMetric> Metrics)
 {
-    /// <summary>What the sites found of the model that a round started from; null if they evaluated nothing.</summary>
+    /// <summary>Returns the sites' metrics for the round's starting model, or null if they evaluated nothing.</summary>
     public static PooledMetrics? Of(int round, RoundMetrics? metrics) =>
         metrics is { TestedSites: { } sites } ? new PooledMetrics(round - 1, sites, [.. metrics.Named.Tested()]) : null;
 

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>Adds up the scores of several reports. Used by one thread at a time.</summary>
+/// <summary>Sums the scores of several reports. Not thread-safe.</summary>
 internal sealed class ReportPool
 {
     private ScoreCounts? _sum;
@@ -15,10 +15,12 @@ internal sealed class ReportPool
         return pool.Metrics(classNames);
     }
 
-    /// <returns>False if the report has no scores, or those of another kind of model than the reports before it.</returns>
+    /// <returns>
+    /// False if the report has no scores, or if they belong to a different kind of model than the earlier reports.
+    /// </returns>
     public bool Add(CentreReport report) => Add(report, 1);
 
-    /// <summary>Takes out a report that was added.</summary>
+    /// <summary>Subtracts a report that was added earlier.</summary>
     public void Remove(CentreReport report) => Add(report, -1);
 
     /// <summary>The figures over the rows of all reports; null if there are none.</summary>

@@ -1,6 +1,8 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>The sites' losses and accuracies as one figure each. Means are taken in the given order, so they repeat bit for bit.</summary>
+/// <summary>
+/// Averages the sites' losses and accuracies. Means are computed in the given order, so they are reproducible bit for bit.
+/// </summary>
 internal static class RoundMeans
 {
     public static RoundMetrics Of(IEnumerable<UpdateNote> notes, CloseResult result)

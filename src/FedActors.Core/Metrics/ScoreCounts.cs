@@ -1,25 +1,30 @@
 namespace FedActors.Core.Metrics;
 
 /// <summary>
-/// What a model's answers to a set of examples add up to: counts and sums from which <see cref="ModelMetrics"/> follow. They are whole numbers, so that the
-/// counts of several sites, added in any order and masked or not, are exactly those of all their examples.
+/// The aggregated predictions of a model on a set of examples, from which <see cref="ModelMetrics"/> are computed. All values
+/// are integers, so the sum of several sites' counts, masked or not, equals the counts of their pooled examples.
 /// </summary>
 /// <remarks>
-/// For classes: the confusion matrix; how often each class was given which probability, by examples that are of it and others; and what came true of each
-/// level of confidence. For values: sums of the errors and of the true values, with their squares.
+/// For classification: the confusion matrix, histograms of each class's predicted probability for positive and negative
+/// examples, and the accuracy at each confidence level. For regression: the sums of the errors and of the true values, and of
+/// their squares.
 /// </remarks>
 public sealed class ScoreCounts
 {
-    /// <summary>With more classes than this nothing is counted but what <see cref="Evaluation"/> has.</summary>
+    /// <summary>The maximum number of classes. With more, only the figures in <see cref="Evaluation"/> are computed.</summary>
     public const int ClassesMax = 1000;
 
-    /// <summary>Levels of confidence, equally wide, as in C. Guo et al., "On calibration of modern neural networks", ICML 2017.</summary>
+    /// <summary>
+    /// The number of equally wide confidence levels, as in C. Guo et al., "On calibration of modern neural networks", ICML
+    /// 2017.
+    /// </summary>
     internal const int ConfidenceLevels = 15;
 
     /// <summary>A confidence p counts as round(p 2^30).</summary>
     internal const double ConfidenceUnit = 1 << 30;
 
-    // Bins are equally wide in log(p / (1 - p)), from -16 to 16: of rare events all probabilities are small, and still differ.
+    // Bins are equally wide in log(p / (1 - p)), from -16 to 16, so that the small probabilities of rare events stay
+    // distinguishable.
     private const int BinsMax = 1000, BinsMin = 40, BinsOfAll = 20_000;
     private const double LogitMax = 16;
 
@@ -33,7 +38,7 @@ public sealed class ScoreCounts
 
     public int Classes { get; }
 
-    /// <summary>How many values the model gives for each example; 0 where it tells classes.</summary>
+    /// <summary>The number of regression outputs per example; 0 for classification.</summary>
     public int Outputs { get; }
 
     public long Examples => Classes == 0 ? _sums[0] : Math.Max(InConfusion, Sum(_sums.AsSpan(Classes * Classes, 2 * Bins)));
@@ -47,17 +52,17 @@ public sealed class ScoreCounts
     /// <summary>The flat vector of sums; vectors of the same model may be added element by element.</summary>
     public ReadOnlySpan<long> Sums => _sums;
 
-    /// <summary>How many bins the probabilities of one class fall into.</summary>
+    /// <summary>The number of histogram bins per class.</summary>
     internal int Bins => Math.Clamp(BinsOfAll / Classes, BinsMin, BinsMax);
 
-    /// <summary>The classes whose probabilities are counted: of two the second says it all.</summary>
+    /// <summary>The number of classes with probability histograms. In binary classification, the second class suffices.</summary>
     internal int ScoredClasses => Classes == 2 ? 1 : Classes;
 
     private long InConfusion => Sum(_sums.AsSpan(0, Classes * Classes));
 
     private int ConfidencesAt => (Classes * Classes) + (ScoredClasses * 2 * Bins);
 
-    /// <summary>Counts of a model that tells classes, all zero.</summary>
+    /// <summary>Creates empty counts for a classifier.</summary>
     public static ScoreCounts ForClasses(int classes)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(classes, 2);
@@ -72,16 +77,22 @@ public sealed class ScoreCounts
     }
 
     /// <summary>Counts one example of a known class.</summary>
-    /// <param name="probabilities">What the model gives each class, in [0, 1]; the greatest is its answer, and a tie is a wrong one.</param>
-    /// <exception cref="ArgumentException">The class is none, or the probabilities are not one for each class.</exception>
+    /// <param name="probabilities">
+    /// The predicted probability of each class, in [0, 1]. The largest is the prediction, and a tie counts as wrong.
+    /// </param>
+    /// <exception cref="ArgumentException">
+    /// The class is out of range, or there is not exactly one probability per class.
+    /// </exception>
     public void Add(int truth, ReadOnlySpan<double> probabilities)
     {
-        ThrowUnless(Classes > 0 && probabilities.Length == Classes, $"There are {probabilities.Length} probabilities; {Classes} classes are counted.");
-        ThrowUnless(truth >= 0 && truth < Classes, $"The true class is {truth}; 0 to {Classes - 1} are counted.");
+        ThrowUnless(Classes > 0 && probabilities.Length == Classes, $"There are {probabilities.Length} probabilities; expected "
+            + $"one for each of {Classes} classes.");
+        ThrowUnless(truth >= 0 && truth < Classes, $"The true class is {truth}; expected 0 to {Classes - 1}.");
         int answer = 0;
         for (int i = 0; i < probabilities.Length; i++)
         {
-            ThrowUnless(probabilities[i] is >= 0 and <= 1, $"The probability of class {i} is {probabilities[i]}; it must lie in 0 to 1.");
+            ThrowUnless(probabilities[i] is >= 0 and <= 1, $"The probability of class {i} is {probabilities[i]}; it must be "
+                + "from 0 to 1.");
             answer = probabilities[i] > probabilities[answer] || (probabilities[i] == probabilities[answer] && answer == truth) ? i : answer;
         }
 
@@ -98,16 +109,20 @@ public sealed class ScoreCounts
         level[2] += (long)Math.Round(probabilities[answer] * ConfidenceUnit);
     }
 
-    /// <summary>Counts one example whose values are known.</summary>
-    /// <exception cref="ArgumentException">There are more or fewer values than <see cref="Outputs"/>, or one is beyond float32.</exception>
+    /// <summary>Counts one regression example.</summary>
+    /// <exception cref="ArgumentException">
+    /// The number of values differs from <see cref="Outputs"/>, or a value is not finite.
+    /// </exception>
     public void Add(ReadOnlySpan<float> truth, ReadOnlySpan<float> predicted)
     {
-        ThrowUnless(Outputs > 0 && truth.Length == Outputs && predicted.Length == Outputs, $"There are {truth.Length} true values and {predicted.Length} predicted ones; {Outputs} are counted.");
+        ThrowUnless(Outputs > 0 && truth.Length == Outputs && predicted.Length == Outputs,
+            $"There are {truth.Length} true values and {predicted.Length} predicted ones; expected {Outputs} of each.");
         _sums[0]++;
         for (int i = 0; i < truth.Length; i++)
         {
             double value = truth[i], error = predicted[i] - value;
-            ThrowUnless(double.IsFinite(error), $"The model gives {predicted[i]} where {truth[i]} is true; both must be finite.");
+            ThrowUnless(double.IsFinite(error), $"The model predicts {predicted[i]} and the true value is {truth[i]}; both must "
+                + "be finite.");
             WideSum.Add(ValueSum(i, 0), Math.Abs(error));
             WideSum.Add(ValueSum(i, 1), error * error);
             WideSum.Add(ValueSum(i, 2), value);
@@ -115,8 +130,8 @@ public sealed class ScoreCounts
         }
     }
 
-    /// <summary>Adds what was counted elsewhere, of the same kind of model.</summary>
-    /// <exception cref="ArgumentException">It has another length.</exception>
+    /// <summary>Adds the sums of another set of counts for the same kind of model.</summary>
+    /// <exception cref="ArgumentException">The sums have a different length.</exception>
     public void Add(ReadOnlySpan<long> sums)
     {
         ThrowUnless(sums.Length == _sums.Length, $"There are {sums.Length} sums; these counts have {_sums.Length}.");
@@ -126,19 +141,28 @@ public sealed class ScoreCounts
         }
     }
 
-    /// <summary>How many examples of a class the model took for each class.</summary>
+    /// <summary>Returns the confusion matrix row of a true class: the number of its examples assigned to each class.</summary>
     internal Span<long> ConfusionRow(int truth) => _sums.AsSpan(truth * Classes, Classes);
 
-    /// <summary>How many examples of that class, or of all others, were given which probability of it, the smallest first.</summary>
+    /// <summary>
+    /// Returns the histogram of a class's predicted probability, in ascending order, over its own examples or over all others.
+    /// </summary>
     internal Span<long> HistogramOf(int scored, bool isOfClass) => _sums.AsSpan((Classes * Classes) + (((2 * scored) + (isOfClass ? 0 : 1)) * Bins), Bins);
 
-    /// <summary>Whether that sum is more than a count, and may exceed the number of examples by far.</summary>
+    /// <summary>
+    /// Whether the element is a sum of values instead of a count, and may therefore far exceed the number of examples.
+    /// </summary>
     internal bool IsWide(int at) => Classes == 0 ? at > 0 : at >= ConfidencesAt && (at - ConfidencesAt) % 3 == 2;
 
-    /// <summary>How many answers had this confidence, how many of them were right, and the sum of their confidences.</summary>
+    /// <summary>
+    /// Returns a confidence level's three cells: the number of predictions, the number of correct ones, and the sum of their
+    /// confidences.
+    /// </summary>
     internal Span<long> ConfidenceLevel(int level) => _sums.AsSpan(ConfidencesAt + (3 * level), 3);
 
-    /// <summary>Of one output: sums of the errors' magnitudes and squares, and of the true values and their squares.</summary>
+    /// <summary>
+    /// Returns one of an output's four sums: absolute errors, squared errors, true values and squared true values.
+    /// </summary>
     internal Span<long> ValueSum(int output, int which) => _sums.AsSpan(1 + (((4 * output) + which) * WideSum.Length), WideSum.Length);
 
     internal static long Sum(ReadOnlySpan<long> counts)

@@ -3,23 +3,24 @@ using System.Numerics;
 namespace FedActors.Core.Metrics;
 
 /// <summary>
-/// <see cref="ScoreCounts"/> as a vector of float32 that sites add up as they add up updates, masked too. Each count is written in digits of 12 bits, so that the sums of up to
-/// <see cref="SitesMax"/> sites are whole numbers that float32 holds, and nothing is rounded.
+/// Encodes <see cref="ScoreCounts"/> as a float32 vector that sites can sum like an update, with or without masks. Each count
+/// is split into 12-bit digits, so sums over up to <see cref="SitesMax"/> sites are integers that float32 represents exactly.
 /// </summary>
 /// <remarks>
-/// The vector begins with 1, how many classes there are, and how many values the model gives for an example: what does not belong together shows in the sums. Then come
-/// the sites by <see cref="ModelMetrics.Accuracy"/> or <see cref="ModelMetrics.R2"/> in equal steps from 0 to 1, for how good the model is at the worst one.
+/// The vector starts with 1, the number of classes and the number of outputs, so that incompatible parts are detected in the
+/// sum. Next is a histogram of the sites by <see cref="ModelMetrics.Accuracy"/> or <see cref="ModelMetrics.R2"/>, in equal
+/// steps from 0 to 1, which bounds the model's quality at the worst site.
 /// </remarks>
 public static class ScoreDigits
 {
-    /// <summary>So many sites may add up theirs.</summary>
+    /// <summary>The maximum number of sites whose vectors can be summed exactly.</summary>
     public const int SitesMax = 1 << (Float32Bits - DigitBits);
 
     public const int Steps = 20;
 
     private const int DigitBits = 12, Float32Bits = 24, DigitsOfCounts = 3, DigitsOfSums = 6, HeadLength = 3 + Steps;
 
-    /// <summary>No element of a site's vector is greater.</summary>
+    /// <summary>The maximum value of an element in a site's vector.</summary>
     public const int ElementMax = (1 << DigitBits) - 1;
 
     public static int LengthFor(int classes, int outputs)
@@ -28,7 +29,7 @@ public static class ScoreDigits
         return HeadLength + Enumerable.Range(0, counts.Sums.Length).Sum(at => DigitsAt(counts, at));
     }
 
-    /// <summary>Writes a site's part.</summary>
+    /// <summary>Encodes one site's counts.</summary>
     public static void Write(ScoreCounts counts, bool tellsStep, Span<float> part)
     {
         part.Clear();
@@ -53,8 +54,8 @@ public static class ScoreDigits
         }
     }
 
-    /// <summary>Reads what the parts add up to.</summary>
-    /// <returns>Null where nobody has given a part, or the parts do not belong together.</returns>
+    /// <summary>Decodes the sum of the sites' vectors.</summary>
+    /// <returns>Null if no site contributed, or if the vectors are incompatible.</returns>
     public static SummedScores? Read(ReadOnlySpan<float> sums)
     {
         int sites = (int)sums[0], classes = sites < 1 ? 0 : (int)sums[1] / sites, outputs = sites < 1 ? 0 : (int)sums[2] / sites;
@@ -89,18 +90,20 @@ public static class ScoreDigits
 }
 
 /// <summary>
-/// A sum of float64 values that loses no bit: their digits are added up in whole numbers, 32 binary places to each, so that the order
-/// does not matter and sums of sites, masked or not, are the sum of all.
+/// An exact sum of float64 values, held as integer digits of 32 bits each. The order of addition does not matter, so the sites'
+/// sums, masked or not, add up to the exact total.
 /// </summary>
-/// <remarks>U. Kulisch's long accumulator, with carries left where they are: there is room for 2^31 values.</remarks>
+/// <remarks>U. Kulisch's long accumulator, without carry propagation. It can hold 2^31 values.</remarks>
 internal static class WideSum
 {
-    /// <summary>How many whole numbers a sum takes: from 2^-192, which squares of float32 values hardly reach, to 2^288.</summary>
+    /// <summary>
+    /// The number of digits in a sum. They cover 2^-192, which squares of float32 values rarely reach, to 2^288.
+    /// </summary>
     public const int Length = 15;
 
     private const int PlacesBelowOne = 192, PlacesEach = 32, MantissaBits = 52, ExponentBias = 1075;
 
-    /// <summary>Adds a value below 2^288 in magnitude; what it has below 2^-192 is dropped.</summary>
+    /// <summary>Adds a value below 2^288 in magnitude. Bits below 2^-192 are dropped.</summary>
     public static void Add(Span<long> sum, double value)
     {
         long bits = BitConverter.DoubleToInt64Bits(value);

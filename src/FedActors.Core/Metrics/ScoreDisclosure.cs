@@ -1,18 +1,24 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>Limits test figures so that none rests on fewer rows than a threshold, and no withheld count follows from the others.</summary>
+/// <summary>
+/// Applies disclosure control to test metrics: no figure is based on fewer rows than the threshold, and no withheld count can
+/// be derived from the others.
+/// </summary>
 /// <remarks>
-/// A count is small if it lies in 1 to <c>cellMin - 1</c>. Histograms and confidence levels are merged until none is small. A confusion
-/// matrix with a small cell is withheld whole, because its margins would give single cells away. Accuracy and loss are means over all
-/// test rows and stay, even if few rows are wrong, unless they tell the class of those rows.
+/// A count is small if it is from 1 to <c>cellMin - 1</c>. Histogram bins and confidence levels are merged until none is small.
+/// A confusion matrix with a small cell is withheld entirely, because its margins would reveal individual cells. Accuracy and
+/// loss are means over all test rows and are kept even if few rows are wrong, unless they reveal the class of those rows.
 /// </remarks>
 internal static class ScoreDisclosure
 {
-    // With a handful of rows per class, merging leaves one bin and an AUC of 0.5. No figure is better than that one.
+    // The largest AUC error that merging may cause. With a handful of rows per class, merging yields one bin and a misleading
+    // AUC of 0.5, so the scores are withheld.
     private const double AucErrorMax = 0.05;
 
-    /// <summary>What may be disclosed of a report. It is empty if the report has too few rows, or does not say how many.</summary>
-    /// <param name="report">As measured: the rules need its rows and scores, so apply them before a policy removes either.</param>
+    /// <summary>Returns the disclosable part of a report. It is empty if the report has too few rows or no row count.</summary>
+    /// <param name="report">
+    /// The unfiltered report. The rules need its rows and scores, so apply them before a policy removes either.
+    /// </param>
     public static CentreReport Limit(CentreReport report, int cellMin)
     {
         if (cellMin <= 1)
@@ -38,13 +44,17 @@ internal static class ScoreDisclosure
     }
 
     /// <summary>
-    /// Whether an accuracy gives away a small cell of one class. It can if all rows are of one class, or the model gives one answer to all.
+    /// Whether an accuracy reveals a small cell of one class. That is possible if all rows have one class, or the model always
+    /// predicts one class.
     /// </summary>
     public static bool TellsCell(ScoreCounts counts, double? accuracy, int cellMin) =>
         counts.HasConfusion && accuracy is { } share && (long)Math.Round(share * counts.Examples) is var right
         && (IsSmall(right, cellMin) || IsSmall(counts.Examples - right, cellMin)) && IsOneSided(counts);
 
-    /// <summary>What may be disclosed of these counts beside their exact accuracy; null for nothing. They are not changed.</summary>
+    /// <summary>
+    /// Returns the part of these counts that may be disclosed together with their exact accuracy, or null for nothing. The
+    /// input is not modified.
+    /// </summary>
     public static ScoreCounts? Limit(ScoreCounts counts, int cellMin)
     {
         if (cellMin <= 1 || counts.Classes == 0)
@@ -55,11 +65,11 @@ internal static class ScoreDisclosure
         int[] classes = [.. Enumerable.Range(0, counts.Classes)];
         if (!counts.HasConfusion)
         {
-            // Limited before: without the matrix nothing can be merged further.
+            // These counts were already limited. Without the confusion matrix, nothing can be merged further.
             return HasSmall(counts.Sums, cellMin) ? null : counts;
         }
 
-        // The size of a rare class would follow from the number of rows and the sizes of the others.
+        // The size of a rare class could be derived from the number of rows and the sizes of the other classes.
         if (classes.Any(truth => IsSmall(ScoreCounts.Sum(counts.ConfusionRow(truth)), cellMin)))
         {
             return null;
@@ -84,7 +94,7 @@ internal static class ScoreDisclosure
             || classes.Sum(truth => counts.ConfusionRow(truth)[one]) == rows);
     }
 
-    /// <summary>Whether the histograms and the number of wrong answers leave only one value for a small count of one class.</summary>
+    /// <summary>Whether the histograms and the number of errors together determine a small count of one class.</summary>
     private static bool RevealsErrors(ScoreCounts exact, ScoreCounts merged, int cellMin)
     {
         int[] classes = [.. Enumerable.Range(0, exact.Classes)];
@@ -97,7 +107,10 @@ internal static class ScoreDisclosure
                 >= Math.Min(bounds[truth].Most, wrong - (least - bounds[truth].Least)));
     }
 
-    /// <summary>How many rows of a class the model can have missed: all with a probability below 1/classes, and none above 1/2.</summary>
+    /// <summary>
+    /// Bounds the number of misclassified rows of a class: it includes all with a probability below 1/classes and none above
+    /// 1/2.
+    /// </summary>
     private static (long Least, long Most) MissedBounds(ScoreCounts merged, int truth)
     {
         (int scored, bool isOfClass) = merged.Classes == 2 ? (0, truth == 1) : (truth, true);
@@ -108,7 +121,10 @@ internal static class ScoreDisclosure
             MostBefore(rising, merged.BinOf(0.5), isAtMedians));
     }
 
-    /// <summary>The groups before a bin, and as many rows of the next group as can lie before that group's own bin.</summary>
+    /// <summary>
+    /// Returns the maximum number of rows before a bin: all earlier groups, plus the rows of the next group that may lie before
+    /// that group's bin.
+    /// </summary>
     private static long MostBefore(long[] histogram, int bin, bool isAtMedians)
     {
         long next = Math.Max(0, histogram.Skip(bin).FirstOrDefault(count => count > 0) - 1);

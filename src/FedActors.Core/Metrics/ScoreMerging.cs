@@ -1,10 +1,10 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>Merges neighbouring cells of <see cref="ScoreCounts"/> into groups of a least size (microaggregation).</summary>
+/// <summary>Merges neighbouring cells of <see cref="ScoreCounts"/> into groups of a minimum size (microaggregation).</summary>
 internal static class ScoreMerging
 {
     /// <param name="exact">No class may have fewer than <paramref name="cellMin"/> rows, unless it has none.</param>
-    /// <param name="keepsConfusion">If false, the confusion matrix and the confidence levels are left out.</param>
+    /// <param name="keepsConfusion">If false, the confusion matrix and the confidence levels are omitted.</param>
     public static ScoreCounts Merge(ScoreCounts exact, int cellMin, bool keepsConfusion)
     {
         ScoreCounts merged = ScoreCounts.ForClasses(exact.Classes);
@@ -35,13 +35,14 @@ internal static class ScoreMerging
         return merged;
     }
 
-    /// <summary>Of a class's two histograms, the one with more rows has each group at the group's median.</summary>
+    /// <summary>Whether this is the larger of a class's two histograms, whose groups are placed at their medians.</summary>
     public static bool IsAtMedians(ScoreCounts counts, int scored, bool isOfClass) =>
         isOfClass == ScoreCounts.Sum(counts.HistogramOf(scored, isOfClass: true)) > ScoreCounts.Sum(counts.HistogramOf(scored, isOfClass: false));
 
     private static List<Group> GroupsOf(ScoreCounts exact, int scored, bool isOfClass, int cellMin, bool keepsConfusion)
     {
-        // With two classes the matrix cuts each histogram in two. A group across the cut would show a small count as a difference.
+        // With two classes, the confusion matrix splits each histogram in two. A group across the split would reveal a small
+        // count as a difference.
         long belowCut = keepsConfusion && exact.Classes == 2 ? exact.ConfusionRow(isOfClass ? 1 : 0)[0] : 0;
         List<(int Bin, long Rows)> below = [], above = [];
         ReadOnlySpan<long> histogram = exact.HistogramOf(scored, isOfClass);
@@ -89,13 +90,16 @@ internal static class ScoreMerging
         return ranks;
     }
 
-    /// <summary>Puts each group into the bin of its range that keeps the AUC closest. Medians would overstate it for a rare class.</summary>
+    /// <summary>
+    /// Places each group in the bin of its range that best preserves the AUC. Medians would overstate the AUC of a rare class.
+    /// </summary>
     private static void PlaceByRank(List<Group> groups, long[] exactRanks, long[] mergedRanks, Span<long> histogram)
     {
         double owed = 0;
         double[] shares = [.. groups.Select(group => group.Bins.Sum(bin => (double)bin.Rows * exactRanks[bin.Bin]))];
 
-        // Each group makes up for the error of those before it. In the second pass, the first groups make up for the last ones.
+        // Each group compensates for the error of the groups before it. In the second pass, the first groups compensate for the
+        // last ones.
         for (int pass = 0; pass < 2; pass++)
         {
             histogram.Clear();
@@ -112,7 +116,10 @@ internal static class ScoreMerging
         }
     }
 
-    /// <summary>Closes a group of levels once neither its right nor its wrong answers are few, nor those of the levels left.</summary>
+    /// <summary>
+    /// Merges confidence levels. A group ends once the correct and wrong counts of both the group and the remaining levels are
+    /// not small.
+    /// </summary>
     private static void MergeLevels(ScoreCounts exact, int cellMin, ScoreCounts merged)
     {
         IEnumerable<int> levels = Enumerable.Range(0, ScoreCounts.ConfidenceLevels);
@@ -135,7 +142,10 @@ internal static class ScoreMerging
 
     private sealed record Group(List<(int Bin, long Rows)> Bins)
     {
-        /// <summary>Not the mean: if a model has few distinct scores, the mean tells how many rows have each.</summary>
+        /// <summary>
+        /// The group's median bin. The mean is not used because, with few distinct scores, it would reveal how many rows have
+        /// each score.
+        /// </summary>
         public int Median
         {
             get

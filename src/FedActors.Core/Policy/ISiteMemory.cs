@@ -1,43 +1,58 @@
 namespace FedActors.Core.Edges;
 
-/// <summary>What a site remembers of runs beyond the death of its process, so that an aggregator cannot lead it back. Safe for many threads.</summary>
+/// <summary>
+/// A site's record of its runs. It survives restarts, so that an aggregator cannot roll the site back. Thread-safe.
+/// </summary>
 public interface ISiteMemory
 {
-    /// <summary>What is known of a run; null for one that this site has never taken part in.</summary>
+    /// <summary>Returns the record of a run, or null if this site has never taken part in it.</summary>
     SeenRun? Find(string runId);
 
     /// <summary>
-    /// Notes that this site begins a round, before anything is fetched or trained. The round that was begun last, asked again, is the same one.
+    /// Records that this site starts a round, before anything is fetched or trained. A repeat of the last started round is not
+    /// counted again.
     /// </summary>
-    /// <param name="perDayMax">So many rounds may be begun on one day, all runs together; null for any number.</param>
-    /// <param name="model">The model it is to start from; null where that is not remembered.</param>
-    /// <param name="isLinked">Whether its task says which record it goes on from.</param>
-    /// <returns>False where today's are used up, or where it cannot be written down that one more is.</returns>
+    /// <param name="perDayMax">The maximum number of rounds per day, over all runs; null for no limit.</param>
+    /// <param name="model">The round's starting model; null if it is not recorded.</param>
+    /// <param name="isLinked">Whether the task identifies the record that it continues from.</param>
+    /// <returns>False if today's limit has been reached, or if the new count could not be saved.</returns>
     bool Begin(string runId, RoundNumber round, int? perDayMax, Sha256Digest? model = null, bool isLinked = false);
 
-    /// <summary>What this site's taking part has cost so far, over all runs.</summary>
+    /// <summary>The privacy cost of this site's participation so far, over all runs.</summary>
     SpentPrivacy Spent { get; }
 
-    /// <summary>Notes that an update is about to leave whose sum will be released with noise on it.</summary>
+    /// <summary>
+    /// Records the privacy cost of an update that is about to be sent, and whose sum will be released with noise.
+    /// </summary>
     /// <param name="inverseSquare">1 / z^2 of the noise.</param>
-    /// <returns>False where it cannot be written down.</returns>
+    /// <returns>False if the cost could not be recorded.</returns>
     bool Spend(double inverseSquare);
 
-    /// <summary>Why this site opens no further sum of that round, in the words by which the aggregator knows it; null where it may.</summary>
-    /// <param name="model">The model that its update starts from, in whatever run; null where that is not known.</param>
+    /// <summary>
+    /// Returns the reason why this site will not help unmask that round again, in the wording that the aggregator matches, or
+    /// null if it may.
+    /// </summary>
+    /// <param name="model">The update's starting model, in any run; null if unknown.</param>
     string? RevealFlaw(string runId, RoundNumber round, Sha256Digest? model);
 
-    /// <summary>Notes that this site is about to give its word that a round's hidden sum is opened.</summary>
-    /// <param name="model">The model that its update starts from; null where that is not remembered.</param>
-    /// <param name="inverseSquare">1 / z^2 of the noise on the sum; 0 where nothing hides whether this site took part.</param>
-    /// <returns>False where that was done as often as it may be, or where it cannot be written down.</returns>
+    /// <summary>Records that this site is about to authorise the unmasking of a round's sum.</summary>
+    /// <param name="model">The update's starting model; null if it is not recorded.</param>
+    /// <param name="inverseSquare">1 / z^2 of the noise on the sum; 0 if the run has no client-level privacy.</param>
+    /// <returns>False if the reveal limit has been reached, or if the reveal could not be recorded.</returns>
     bool Reveal(string runId, RoundNumber round, Sha256Digest? model = null, double inverseSquare = 0);
 
-    /// <summary>Notes that this site is about to answer masked queries on a subject among these sites. The same sites again cost nothing.</summary>
-    /// <returns>False if it has answered in as many other cohorts as it may, or if that cannot be written down.</returns>
+    /// <summary>
+    /// Records that this site is about to answer masked queries on a subject in this cohort. Repeating a known cohort does not
+    /// count towards the limit.
+    /// </summary>
+    /// <returns>
+    /// False if the site has already answered in the maximum number of cohorts, or if this one could not be recorded.
+    /// </returns>
     internal bool AdmitCohort(Sha256Digest subject, IEnumerable<ClientId> cohort) => false;
 
-    /// <summary>Notes that a round of a run that this site takes part in is committed; without effect for other runs and for earlier rounds.</summary>
-    /// <returns>How that contradicts what was told before, as a sentence, the first time; else null.</returns>
+    /// <summary>
+    /// Records that a round is committed. Has no effect for earlier rounds, or for runs that this site does not take part in.
+    /// </summary>
+    /// <returns>A description of the first contradiction with what the aggregator reported earlier; otherwise null.</returns>
     string? Commit(string runId, ClientMessage.RoundCommitted committed);
 }

@@ -1,18 +1,24 @@
 namespace FedActors.Core.Policy;
 
-/// <summary>How much a site demands of what hides its update, whatever the run's configuration says.</summary>
+/// <summary>A site's minimum requirements for secure aggregation, regardless of the run's configuration.</summary>
 public sealed record MaskStrength
 {
-    /// <summary>The share of a cohort that may collude with the aggregator without seeing an update, 0 to below 1.</summary>
+    /// <summary>
+    /// The fraction of a cohort that must be able to collude with the aggregator without learning an update, in [0, 1).
+    /// </summary>
     public double CollusionMin { get; init; }
 
-    /// <summary>The fewest centres with which this one shares masks; all others are enough in any case.</summary>
+    /// <summary>
+    /// The minimum number of neighbours with which this site shares masks. A complete graph always satisfies it.
+    /// </summary>
     public int NeighboursMin { get; init; }
 
-    /// <summary>The fewest centres that together can give back a secret of this one, or open a sum.</summary>
+    /// <summary>The minimum number of sites needed to reconstruct one of this site's secrets or to decrypt a sum.</summary>
     public int ThresholdMin { get; init; }
 
-    /// <summary>What is weaker than demanded, with what is allowed instead; null where nothing is.</summary>
+    /// <summary>
+    /// Returns the first parameter that is weaker than required, with the allowed value, or null if there is none.
+    /// </summary>
     public (string Found, string Allowed)? Judge(SecAggSetting setting) => Judge(MaskPlan.Of(setting));
 
     internal (string Found, string Allowed)? Judge(MaskPlan setting)
@@ -31,14 +37,15 @@ public sealed record MaskStrength
 
         if (setting.IsMasked && setting.Degree < Math.Min(NeighboursMin, setting.CohortMax - 1))
         {
-            return ($"each centre shares masks with {setting.Degree} others", $"{NeighboursMin} or more");
+            return ($"each site shares masks with {setting.Degree} others", $"{NeighboursMin} or more");
         }
 
-        return setting.Threshold >= ThresholdMin ? null : ($"{setting.Threshold} centres together open what is hidden", $"{ThresholdMin} or more");
+        return setting.Threshold >= ThresholdMin ? null : ($"{setting.Threshold} sites together can unmask an "
+            + "update", $"{ThresholdMin} or more");
     }
 }
 
-/// <summary>The part of a <see cref="SecAggSetting"/> that decides how strong its masks are.</summary>
+/// <summary>The parameters of a <see cref="SecAggSetting"/> that determine the strength of its masks.</summary>
 internal sealed record MaskPlan(int CohortMax, int ColludersMax, int Degree, int Threshold, int SurvivorsMin, bool IsMasked)
 {
     public static MaskPlan Of(SecAggSetting setting) =>

@@ -1,44 +1,46 @@
 namespace FedActors.Core.Policy;
 
-/// <summary>Which measurements leave a site, and how blurred.</summary>
+/// <summary>Controls which metrics a site discloses, and how much noise it adds to them.</summary>
 public sealed record MetricsPolicy
 {
-    // Noise is drawn on a grid so fine that rounding to it tells nothing, in whole numbers, because the digits of noise in floating point
-    // tell what it was added to (Mironov 2012).
+    // Noise is drawn as integers on a fine grid, because the low bits of floating-point noise reveal the value that it was
+    // added to (Mironov 2012).
     private const int GridPerBound = 1 << 12;
 
     private static readonly MetricsPolicy s_everything = new() { Allowed = SiteMetrics.All, Bound = double.PositiveInfinity };
 
     public SiteMetrics Allowed { get; init; }
 
-    /// <summary>Losses above this leave as this; positive. Accuracies have the bound 1. Where it is infinite, all that is measured leaves as it is.</summary>
+    /// <summary>
+    /// The positive cap on reported losses. Accuracies are capped at 1. If it is infinite, all metrics are reported unchanged.
+    /// </summary>
     public double Bound { get; init; } = 100;
 
     /// <summary>
-    /// Standard deviation of the Gaussian noise on each loss and accuracy, as a share of its bound, 0 to 1000: 0 for none. Counts of examples,
-    /// of steps and of answers leave as they are or not at all.
+    /// The standard deviation of the Gaussian noise on each loss and accuracy, as a fraction of its bound, 0 to 1000. Counts of
+    /// examples, steps and predictions get no noise: they are disclosed exactly or not at all.
     /// </summary>
     public double Noise { get; init; }
 
-    /// <summary>The fewest rows on which a count or measurement may rest; 1 sets no limit.</summary>
+    /// <summary>The disclosure threshold: the minimum number of rows behind a count or metric. 1 sets no limit.</summary>
     internal int CellMin { get; init; } = 1;
 
-    /// <summary>That of a site; without a policy everything leaves.</summary>
+    /// <summary>Returns a site's metrics policy. A site without a policy discloses everything.</summary>
     public static MetricsPolicy Of(SitePolicy? policy) => policy?.Metrics ?? s_everything;
 
-    /// <summary>What is left of it where a run promises to hear no more than that.</summary>
+    /// <summary>Returns this policy restricted to the metrics that the run is allowed to receive.</summary>
     public MetricsPolicy Within(SiteMetrics promised) => this with { Allowed = Allowed & promised };
 
     public bool Allows(SiteMetrics metric) => Allowed.HasFlag(metric);
 
-    /// <summary>As how many examples so many may be announced.</summary>
+    /// <summary>Returns the example count that the site may announce: the true count, or at most 1 if it is withheld.</summary>
     public long Release(long examples) => Allows(SiteMetrics.Examples) && examples >= CellMin ? examples : Math.Min(1, examples);
 
-    // Both build what leaves from what is allowed: a field that is not named here stays at the site.
+    // Rebuilds the note from the allowed fields. A field that is not listed here stays at the site.
 
     public UpdateNote Release(UpdateNote note, ISecretRandomness? secrets) => For(note.Examples).Released(note, secrets);
 
-    /// <summary>What is left of it for measurements on so many rows.</summary>
+    /// <summary>Returns the policy for metrics over that many rows. Below the disclosure threshold, it allows nothing.</summary>
     internal MetricsPolicy For(long rows) => CellMin > 1 && rows < CellMin ? Within(SiteMetrics.None) : this;
 
     private UpdateNote Released(UpdateNote note, ISecretRandomness? secrets) => new(
@@ -65,7 +67,7 @@ public sealed record MetricsPolicy
         _ => SiteMetrics.NamedMetrics,
     });
 
-    /// <summary>Whether a metric rests on too small a count, or is one.</summary>
+    /// <summary>Whether a metric is based on a count below the disclosure threshold, or is such a count itself.</summary>
     internal bool IsSmall(NamedMetric metric) => CellMin > 1
         && (metric.Kind == MetricKind.Sum ? double.IsInteger(metric.Total) && metric.Total > 0 && metric.Total < CellMin
             : metric.Count < CellMin);
@@ -74,7 +76,10 @@ public sealed record MetricsPolicy
         ?.Where(metric => Allows(metric) && !IsSmall(metric) && (Noise == 0 || metric.Kind != MetricKind.Sum))
         .Select(metric => Blur(metric, secrets)).OrNull();
 
-    /// <summary>Without <see cref="SiteMetrics.Examples"/> the count is 1, so that sites weigh the same.</summary>
+    /// <summary>
+    /// Caps a metric and adds noise. Without <see cref="SiteMetrics.Examples"/> its count becomes 1, so that all sites weigh
+    /// the same.
+    /// </summary>
     private NamedMetric Blur(NamedMetric metric, ISecretRandomness? secrets)
     {
         if (metric.Kind == MetricKind.Sum || metric.Count == 0)
@@ -86,7 +91,7 @@ public sealed record MetricsPolicy
         bool isLoss = metric.Name == "loss" || metric.Kind == MetricKind.Perplexity;
         bool isShare = metric.Name is "accuracy" or "dice" or "micro-f1";
 
-        // The range of any other metric is unknown, so it is cut only where noise needs a bound.
+        // The range of any other metric is unknown, so it is clamped only if noise requires a bound.
         double told = Noise == 0 ? (isLoss ? Math.Min(mean, Bound) : mean)
             : isLoss || isShare || metric.Kind == MetricKind.RootMean ? Blur(SiteMetrics.None, mean, isShare ? 1 : Bound, secrets)!.Value
             : Blur(SiteMetrics.None, mean + Bound, 2 * Bound, secrets)!.Value - Bound;
@@ -105,7 +110,7 @@ public sealed record MetricsPolicy
         Metrics = Release(report.Metrics, secrets),
     };
 
-    /// <summary>Losses and errors have the bound of losses, everything else that of accuracies.</summary>
+    /// <summary>Losses and errors use the loss bound; all other measures use the bound 1.</summary>
     private double? Blur(ModelMeasure measure, double value, ISecretRandomness? secrets) =>
         measure.IsMoreBetter() ? Blur(SiteMetrics.TestAccuracy, value, 1, secrets) : Blur(SiteMetrics.TestLoss, value, Bound, secrets);
 
@@ -121,7 +126,7 @@ public sealed record MetricsPolicy
             return measured;
         }
 
-        // What is not a number counts as the worst there is.
+        // NaN is treated as the upper bound.
         double clipped = measured >= 0 ? Math.Min(measured, bound) : double.IsNaN(measured) ? bound : 0;
         if (Noise == 0)
         {

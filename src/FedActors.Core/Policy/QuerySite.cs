@@ -1,8 +1,8 @@
 namespace FedActors.Core.Queries;
 
-/// <summary>What a site has approved of a computation. Its client declines every task that differs.</summary>
+/// <summary>The terms of a computation that a site has approved. Its client declines every task that differs from them.</summary>
 /// <param name="Subject">
-/// Names what is studied, whatever the run is called and whoever takes part. Masked sums on one subject over different cohorts
-/// disclose their difference, so a site helps with only a few.
+/// Identifies the study independently of the run's name and cohort. Masked sums on one subject over different cohorts reveal
+/// their difference, so a site takes part in only a few.
 /// </param>
 internal sealed record QuerySite(bool IsMasked, Sha256Digest Subject);

@@ -1,72 +1,89 @@
 namespace FedActors.Core.Policy;
 
-/// <summary>What a site remembers of a run it has taken part in.</summary>
-/// <param name="Committed">The last round it has seen committed; 0 for none yet.</param>
-/// <param name="NextModel">The model that round made, where the aggregator said so; null where it did not.</param>
-/// <param name="Revealed">The last round for which it revealed shares that unmask a sum; 0 for none yet.</param>
+/// <summary>A site's record of a run that it has taken part in.</summary>
+/// <param name="Committed">The last round that the site saw committed; 0 if none.</param>
+/// <param name="NextModel">The model that this round produced; null if the aggregator did not report it.</param>
+/// <param name="Revealed">The last round for which the site revealed unmasking shares; 0 if none.</param>
 public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, RoundNumber Revealed = default, int Reveals = 0)
 {
     /// <summary>
-    /// How often a site reveals shares for one round: once, and once more for an aggregator that died between the sum and the commit. Each pair of sums
-    /// over different survivors tells the difference between them.
+    /// The maximum number of times a site reveals shares for one round: once normally, and once more if the aggregator fails
+    /// before the commit. Two sums over different survivors reveal their difference.
     /// </summary>
     public const int RevealsMax = RevealLimit.Max;
 
-    /// <summary>Hash of that round's record, where the aggregator said it.</summary>
+    /// <summary>The hash of the last committed round's record, if the aggregator reported it.</summary>
     public Sha256Digest? Record { get; init; }
 
-    /// <summary>The last round that this site began; 0 for none yet.</summary>
+    /// <summary>The last round that this site started; 0 if none.</summary>
     public RoundNumber Begun { get; init; }
 
     public Sha256Digest? BegunModel { get; init; }
 
-    /// <summary>Whether its tasks have said which record they go on from; then each must.</summary>
+    /// <summary>
+    /// Whether the run's tasks have identified the record that they continue from. If so, all later tasks must too.
+    /// </summary>
     public bool IsLinked { get; init; }
 
-    /// <summary>How the aggregator contradicted itself, as a sentence; null while it has not. It is never forgiven by what comes later.</summary>
+    /// <summary>
+    /// A description of how the aggregator contradicted itself; null if it has not. Once set, it is never cleared.
+    /// </summary>
     public string? Flaw { get; init; }
 
-    /// <summary>How a site says that it opens no sum of that round any more, in the words by which the aggregator knows it.</summary>
+    /// <summary>Returns the message, matched by the aggregator, with which a site refuses to unmask that round again.</summary>
     public static string SpentWords(RoundNumber round) => RevealLimit.ReachedFor(round);
 
-    /// <summary>How it says so where the sums that were opened start from the same model, whatever their runs were called.</summary>
+    /// <summary>The refusal message for sums that start from the same model, even in differently named runs.</summary>
     public static string SpentModelWords => RevealLimit.ReachedForModel;
 
-    /// <summary>Whether shares may be revealed for that round once more; for one before the last, they may not.</summary>
+    /// <summary>
+    /// Whether shares may be revealed for that round again. They never may for a round before the last revealed one.
+    /// </summary>
     public bool MayReveal(RoundNumber round) => round.CompareTo(Revealed) > 0 || (round == Revealed && Reveals < RevealsMax);
 
-    /// <summary>Why the task does not go on from here; null where it does. Rounds that this site did not see are passed over.</summary>
+    /// <summary>
+    /// Returns a refusal if the task does not continue from the recorded state, or null. Rounds that this site did not see are
+    /// skipped.
+    /// </summary>
     public PolicyRefusal? Judge(ClientMessage.TrainTask task)
     {
         if (Flaw is not null)
         {
-            return new PolicyRefusal("chain", $"{Flaw}. If the run was begun anew on purpose, give it another name, or delete the file memory.json in this node's state");
+            return new PolicyRefusal("chain", $"{Flaw}. If the run was restarted on purpose, give it another name, or delete "
+                + "the file memory.json in this node's state");
         }
 
         if (task.Key.Round.CompareTo(Committed) <= 0)
         {
             return new PolicyRefusal("chain",
-                $"Round {task.Key.Round} is asked, and round {Committed} was seen committed: the run was led back. If it was begun anew on purpose, give it another name, or delete the file memory.json in this node's state");
+                $"The task is for round {task.Key.Round}, but round {Committed} was already committed: the run was rolled back. "
+                + "If it was restarted on purpose, give it another name, or delete the file memory.json in this node's state");
         }
 
         if (IsLinked && task.After is null)
         {
-            return new PolicyRefusal("chain", $"Round {task.Key.Round} is asked without a word of the record it goes on from; earlier tasks of the run had it");
+            return new PolicyRefusal("chain", $"The task for round {task.Key.Round} does not identify the record that it "
+                + "continues from, although earlier tasks of the run did");
         }
 
-        // The first model is the configuration's, which may change for as long as nothing is committed.
+        // The initial model comes from the configuration, which may change until the first round is committed.
         if (task.TrainedFor == Begun && Begun.Value > 1 && BegunModel is { } asked && asked != task.TrainedFrom)
         {
-            return new PolicyRefusal("chain", $"Round {Begun} is asked to start from model {task.TrainedFrom.Short}; it was asked to start from {asked.Short} before");
+            return new PolicyRefusal("chain", $"The task for round {Begun} starts from model {task.TrainedFrom.Short}, but an "
+                + $"earlier task for that round started from {asked.Short}");
         }
 
         return task.Key.Round == Committed.Next && NextModel is { } model && task.Model != model
-            ? new PolicyRefusal("chain", $"Round {task.Key.Round} is asked to start from model {task.Model.Short}; round {Committed} was seen to make {model.Short}")
+            ? new PolicyRefusal("chain", $"The task for round {task.Key.Round} starts from model {task.Model.Short}, but round "
+                + $"{Committed} produced {model.Short}")
             : null;
     }
 
-    /// <summary>What is known after a commit was told: each must go on from the one before, and none may be told in two ways. Rounds that this site did not see are passed over.</summary>
-    /// <param name="committed">What was told; a receipt tells the round and its record too.</param>
+    /// <summary>
+    /// Returns the state after a reported commit. Each commit must follow the previous one, and a round must not be reported in
+    /// two ways. Rounds that this site did not see are skipped.
+    /// </summary>
+    /// <param name="committed">The reported commit. A receipt also reports a round and its record.</param>
     public SeenRun After(ClientMessage.RoundCommitted committed)
     {
         int later = committed.Round.CompareTo(Committed);
@@ -87,23 +104,26 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
             Committed = committed.Round,
             NextModel = committed.NextModel,
             Record = committed.Record,
-            Flaw = Flaw ?? (isBroken ? $"The record of round {committed.Round} follows {committed.Previous!.Value.Short}; the record of round {Committed} was seen to be {Record!.Value.Short}" : null),
+            Flaw = Flaw ?? (isBroken ? $"The record of round {committed.Round} follows {committed.Previous!.Value.Short}, but "
+                + $"the record of round {Committed} was {Record!.Value.Short}" : null),
         };
     }
 
     private SeenRun? Contradiction(string what, Sha256Digest? seen, Sha256Digest? told) => seen is { } first && told is { } second && first != second
-        ? this with { Flaw = Flaw ?? $"Round {Committed} was told with {what} {first.Short} and with {second.Short}" }
+        ? this with { Flaw = Flaw ?? $"Round {Committed} was reported with {what} {first.Short} and with {second.Short}" }
         : null;
 }
 
 /// <summary>
-/// What sums with a site's updates in them have told of whether it took part, over all runs. Releases with Gaussian noise of the multipliers z tell together as much as
-/// one whose 1 / z^2 is the sum of theirs.
+/// The total privacy loss of a site over all runs. Gaussian releases with multipliers z compose into one release whose 1 / z^2
+/// is the sum of theirs.
 /// </summary>
-/// <param name="InverseSquares">The sum of 1 / z^2; 0 for nothing. No credit is taken for rounds without this site.</param>
+/// <param name="InverseSquares">
+/// The sum of 1 / z^2; 0 if nothing was spent. No amplification is claimed for rounds without this site.
+/// </param>
 public readonly record struct SpentPrivacy(double InverseSquares)
 {
-    /// <summary>The epsilon at that delta, exact.</summary>
+    /// <summary>Returns the exact epsilon at that delta.</summary>
     /// <param name="delta">Above 0 and below 1.</param>
     public double Epsilon(double delta) => InverseSquares == 0 ? 0 : GaussianMechanism.Epsilon(1 / Math.Sqrt(InverseSquares), delta);
 

@@ -1,25 +1,25 @@
 namespace FedActors.Core.Policy;
 
-/// <summary>A site's memory within this process, and what one that outlives it is built on.</summary>
-/// <param name="state">What was remembered before; null for nothing.</param>
-/// <param name="save">Makes a changed state durable, false where it could not; null where nothing need be.</param>
+/// <summary>The in-memory implementation of <see cref="ISiteMemory"/>, with an optional callback for persistence.</summary>
+/// <param name="state">The previously saved state; null if there is none.</param>
+/// <param name="save">Makes a changed state durable and returns whether it succeeded; null for no persistence.</param>
 internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, Func<SiteState, bool>? save = null) : ISiteMemory
 {
-    /// <summary>How many runs are remembered; of more, the one that was begun first is forgotten.</summary>
+    /// <summary>The maximum number of recorded runs. Beyond it, the oldest run is forgotten.</summary>
     public const int RunsMax = 256;
 
-    /// <summary>How many openings of masked sums are remembered by their starting models, over all runs.</summary>
+    /// <summary>The maximum number of unmasked sums that are recorded by starting model, over all runs.</summary>
     public const int OpeningsMax = 1024;
 
     private readonly Lock _gate = new();
     private SiteState _state = state ?? SiteState.Empty;
 
-    // Runs take turns with being the last begun, and a task that is repeated must not count as a further round.
+    // The last round started today, by run. Concurrent runs alternate, and a repeated task must not count as another round.
     private readonly Dictionary<string, RoundNumber> _begunToday = [];
 
     /// <summary>
-    /// Whether the site may have spent so much in all; null for any amount. Tasks are checked before they train, but another run may
-    /// spend in the meantime.
+    /// Whether a total privacy cost is within the site's budget; null for no limit. Tasks are checked before training, but
+    /// another run may spend budget in the meantime.
     /// </summary>
     public Func<SpentPrivacy, bool>? Affords { get; init; }
 
@@ -119,13 +119,17 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
                 runs[index] = noted;
             }
 
-            // Honest runs share their first model, often all zeros. A trained one is that of a single run, and what calls it a first model leads this site back.
+            // Honest runs often share an initial model, such as all zeros, so it is not recorded. A trained model is unique to
+            // one run, so presenting it as an initial model is a rollback.
             IReadOnlyList<Sha256Digest> opened = model is { } start && (round.Value > 1 || _state.Opened.Contains(start)) ? [.. _state.Opened.Append(start).TakeLast(OpeningsMax)] : _state.Opened;
             return Change(_state with { Runs = [.. runs.TakeLast(RunsMax)], Spent = _state.Spent.With(inverseSquare), Opened = opened }, mustBeSaved: true);
         }
     }
 
-    /// <remarks>A cohort takes two entries among the openings, however many rounds it answers: its own, and one that counts for the subject.</remarks>
+    /// <remarks>
+    /// A cohort uses two entries in the list of unmasked sums, however many rounds it answers: one for itself and one for the
+    /// subject.
+    /// </remarks>
     bool ISiteMemory.AdmitCohort(Sha256Digest subject, IEnumerable<ClientId> cohort)
     {
         var own = Sha256Digest.Of(Encoding.UTF8.GetBytes($"{subject} {string.Join(' ', cohort.Order())}"));
@@ -177,7 +181,7 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
         bool isSaved = save?.Invoke(next) ?? true;
         if (isSaved || !mustBeSaved)
         {
-            // What the disk did not take still holds for as long as this process lives.
+            // A state that could not be saved still applies for the lifetime of this process.
             _state = next;
         }
 
@@ -185,15 +189,15 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     }
 }
 
-/// <summary>All that a site remembers.</summary>
-/// <param name="Day">The day that rounds were begun last.</param>
-/// <param name="Runs">The runs it took part in, in the order in which it began them; at most <see cref="SiteMemory.RunsMax"/>.</param>
+/// <summary>The persistent state of a site's memory.</summary>
+/// <param name="Day">The day on which a round was last started.</param>
+/// <param name="Runs">The site's runs, in the order in which it joined them; at most <see cref="SiteMemory.RunsMax"/>.</param>
 internal sealed record SiteState(
     DateOnly Day, int BegunToday, (string RunId, RoundNumber Round) LastBegun, IReadOnlyList<(string RunId, SeenRun Seen)> Runs, SpentPrivacy Spent = default)
 {
     /// <summary>
-    /// The trained models that the updates in opened sums started from, one entry for each opening, the last at the end; at most
-    /// <see cref="SiteMemory.OpeningsMax"/>. First models are not among them.
+    /// The starting model of each unmasked sum, oldest first; at most <see cref="SiteMemory.OpeningsMax"/>. Initial models are
+    /// not included.
     /// </summary>
     public IReadOnlyList<Sha256Digest> Opened { get; init; } = [];
 

@@ -3,42 +3,44 @@ using System.IO.Enumeration;
 namespace FedActors.Core.Policy;
 
 /// <summary>
-/// What a site takes part in, decided at the site before anything is fetched or trained. A policy allows only what it names: without
-/// <see cref="Runs"/> it allows no run. Pure but for <see cref="ISiteMemory"/>.
+/// The rules that decide which tasks a site accepts. They are checked at the site before anything is fetched or trained. A
+/// policy is an allow-list: without <see cref="Runs"/> it allows no run. It is pure except for <see cref="ISiteMemory"/>.
 /// </summary>
 public sealed record SitePolicy
 {
-    /// <summary>Names of the runs allowed, with * for any characters and ? for one.</summary>
+    /// <summary>Patterns of the allowed run names, with * for any characters and ? for one.</summary>
     public IReadOnlyList<string> Runs { get; init; } = [];
 
     /// <summary>
-    /// Models that a run may be joined at: its task must start from one of them, or the site must have taken part in the run before. Empty
-    /// allows any.
+    /// The models at which the site may join a run. A task must start from one of them unless the site has already taken part
+    /// in the run. Empty allows any.
     /// </summary>
     public IReadOnlyList<Sha256Digest> Models { get; init; } = [];
 
-    /// <summary>How many parameters a model may have; empty allows any number.</summary>
+    /// <summary>The allowed parameter counts of a model; empty allows any.</summary>
     public IReadOnlyList<int> Dimensions { get; init; } = [];
 
-    /// <summary>The fewest updates among which one of this site may be released.</summary>
+    /// <summary>The minimum number of updates in any released sum that includes this site's update.</summary>
     public int CohortMin { get; init; } = 1;
 
-    /// <summary>Whose presence must be hidden at least.</summary>
+    /// <summary>The minimum unit that differential privacy must protect.</summary>
     public PrivacyUnit PrivacyRequired { get; init; }
 
-    /// <summary>The most epsilon a run may be allowed to spend; null for any, and for runs that promise none.</summary>
+    /// <summary>The maximum epsilon budget of a run; null allows any, including runs without differential privacy.</summary>
     public double? EpsilonMax { get; init; }
 
-    /// <summary>The most epsilon that all runs together may spend on this site's taking part, at <see cref="TotalDelta"/>; null for any.</summary>
+    /// <summary>
+    /// The maximum epsilon that all runs together may spend on this site, at <see cref="TotalDelta"/>; null for no limit.
+    /// </summary>
     public double? TotalEpsilonMax { get; init; }
 
-    /// <summary>The delta at which <see cref="TotalEpsilonMax"/> is meant, above 0 and below 1.</summary>
+    /// <summary>The delta at which <see cref="TotalEpsilonMax"/> applies, in (0, 1).</summary>
     public double TotalDelta { get; init; } = 1e-5;
 
-    /// <summary>The greatest clip bound; null for any, and for none.</summary>
+    /// <summary>The maximum clip bound; null allows any, including no clipping.</summary>
     public double? ClipMax { get; init; }
 
-    /// <summary>The smallest noise multiplier; null for any, and for none.</summary>
+    /// <summary>The minimum noise multiplier; null allows any, including no noise.</summary>
     public double? NoiseMin { get; init; }
 
     public bool EncryptionRequired { get; init; }
@@ -47,7 +49,7 @@ public sealed record SitePolicy
 
     public bool ReceiptsRequired { get; init; }
 
-    /// <summary>How many rounds this site may begin on one day; null for any number.</summary>
+    /// <summary>The maximum number of rounds that this site starts per day; null for no limit.</summary>
     public int? RoundsPerDay { get; init; }
 
     public MetricsPolicy Metrics { get; init; } = new();
@@ -61,13 +63,14 @@ public sealed record SitePolicy
     /// <summary>Patterns of the kinds of analysis that a run may compute.</summary>
     internal IReadOnlyList<string> Analyses { get; init; } = [];
 
-    /// <summary>The first rule that the task breaks; null where it keeps them all. Which rounds were begun is not changed.</summary>
-    /// <param name="dimension">d of this site's model; null where it is not known.</param>
+    /// <summary>Returns the first rule that the task violates, or null. It does not record the round as started.</summary>
+    /// <param name="dimension">The number of parameters in this site's model; null if unknown.</param>
     public PolicyRefusal? Judge(ClientMessage.TrainTask task, int? dimension, ISiteMemory memory)
     {
         if (task.Terms is not { } terms)
         {
-            return new PolicyRefusal("terms", "the task does not say what its run promises; upgrade the seeds, or remove the policy");
+            return new PolicyRefusal("terms", "the task does not state its run's terms; upgrade the seed nodes, or remove the "
+                + "policy");
         }
 
         MaskPlan? masks = task.Masked is { } masked ? MaskPlan.Of(masked.Setting)
@@ -77,7 +80,10 @@ public sealed record SitePolicy
             ?? JudgeTransport(terms, task.HidesUpdate || task.IsKept, masks);
     }
 
-    /// <summary>The first rule that a run breaks by its promises alone, before there is a task. Models and rounds per day are judged by task.</summary>
+    /// <summary>
+    /// Returns the first rule that a run's terms violate, before any task exists. Models and rounds per day are checked per
+    /// task.
+    /// </summary>
     internal PolicyRefusal? JudgePromises(RunTerms terms, LocalTraining local, bool isMasked, MaskPlan? masks, ISiteMemory memory)
     {
         var task = new ClientMessage.TrainTask(default, default, 0, local, TimeSpan.Zero, Terms: terms);
@@ -99,14 +105,14 @@ public sealed record SitePolicy
     {
         if (task.Masked is { } masked && masked.Setting.RunId != terms.RunId)
         {
-            return Refusal("runs", terms, $"its masks are those of run {masked.Setting.RunId}", "one name for both");
+            return Refusal("runs", terms, $"its masks belong to run {masked.Setting.RunId}", "only masks of the same run");
         }
 
-        // The first round starts from the first model, which a run may change for as long as nothing is committed.
+        // Round 1 starts from the initial model, which a run may change until its first commit, so it is always checked.
         bool isFollowed = memory.Find(terms.RunId) is not null && task.Key.Round.Value > 1;
         if (Models.Count > 0 && !Models.Contains(task.Model) && !isFollowed)
         {
-            return Refusal("models", terms, $"it begins here with model {task.Model}", string.Join(", ", Models));
+            return Refusal("models", terms, $"this site would join it at model {task.Model}", string.Join(", ", Models));
         }
 
         return Dimensions.Count > 0 && !(dimension is { } known && Dimensions.Contains(known))
@@ -114,7 +120,7 @@ public sealed record SitePolicy
             : null;
     }
 
-    /// <summary>The cohort may be large and the sum still one site's own: what counts is how few may be in it.</summary>
+    /// <summary>Checks the smallest possible sum. Even in a large cohort, a sum could contain only this site's update.</summary>
     private PolicyRefusal? JudgeCohort(RunTerms terms, MaskPlan? masks)
     {
         int least = Math.Min(Math.Min(terms.Cohort, terms.UploadsMin), masks?.SurvivorsMin ?? int.MaxValue);
@@ -126,7 +132,7 @@ public sealed record SitePolicy
     {
         PrivacyTerms? privacy = terms.Privacy;
         ExamplePrivacy? own = task.Local.ExamplePrivacy;
-        // Without noise there is a clip bound and no privacy.
+        // A clip bound without noise gives no privacy.
         PrivacyUnit unit = privacy is { NoiseMultiplier: > 0 } ? privacy.Unit : own is { NoiseMultiplier: > 0 } ? PrivacyUnit.Example : PrivacyUnit.None;
         if (unit < PrivacyRequired)
         {
@@ -135,8 +141,9 @@ public sealed record SitePolicy
 
         if (privacy?.Mechanism == PrivacyMechanism.Distributed && !asksForNoise)
         {
-            // The noise is said to be the sites' own, and this one is not asked for any.
-            return Refusal("privacy-required", terms, "its noise is distributed, and this task asks for none", "noise that is drawn here");
+            // The run claims that the sites add the noise, but this site is not asked to add any.
+            return Refusal("privacy-required", terms, "it claims distributed noise, but this task requests none",
+                "only tasks that make it add its share of the noise");
         }
 
         if (!(EpsilonMax is not { } epsilon || privacy?.EpsilonMax <= epsilon))
@@ -147,7 +154,7 @@ public sealed record SitePolicy
         double multiplier = MultiplierOf(task, privacy);
         if (EpsilonMax is { } most && OneRound(multiplier, terms.Cohort, privacy!) is var one && one > most)
         {
-            // A bound that the first round breaks is only a word.
+            // A budget that the first round already exceeds cannot be honoured.
             return Refusal("epsilon-max", terms, $"one round costs epsilon {one:0.####} at its noise multiplier of {multiplier:0.####}", $"at most {EpsilonMax} for a run");
         }
 
@@ -159,11 +166,13 @@ public sealed record SitePolicy
         return NoiseMin is not { } noise || multiplier >= noise ? null : Refusal("noise-min", terms, $"its noise multiplier is {multiplier:R}", $"at least {noise:R}");
     }
 
-    /// <summary>What this site's part in one release of the task's round costs: 1 / z^2, or 0 where nothing hides whether it took part.</summary>
+    /// <summary>
+    /// Returns this site's privacy cost for one release of the task's round: 1 / z^2, or 0 without client-level privacy.
+    /// </summary>
     internal static double CostOf(ClientMessage.TrainTask task) =>
         task.Terms?.Privacy is { Unit: PrivacyUnit.Client } privacy && MultiplierOf(task, privacy) is > 0 and var multiplier ? 1 / (multiplier * multiplier) : 0;
 
-    /// <summary>Runs may each keep their bounds and spend more together than this site allows.</summary>
+    /// <summary>Checks the total budget. Runs can each stay within their own budgets and together exceed the site's.</summary>
     private PolicyRefusal? JudgeTotal(ClientMessage.TrainTask task, RunTerms terms, ISiteMemory memory)
     {
         if (TotalEpsilonMax is not { } most)
@@ -176,7 +185,7 @@ public sealed record SitePolicy
             $"after this round all runs together would have spent {(cost == 0 ? "epsilon without a bound" : $"epsilon {after:0.####}")} on this site", $"at most {most} at delta {TotalDelta}");
     }
 
-    /// <summary>What one round costs at that noise, by what the run says of its population.</summary>
+    /// <summary>Returns the epsilon of one round at that noise multiplier, using the run's stated population size.</summary>
     private static double OneRound(double multiplier, int cohort, PrivacyTerms privacy)
     {
         if (!(multiplier > 0 && privacy is { Delta: > 0 and < 1 }))
@@ -188,7 +197,10 @@ public sealed record SitePolicy
         return new RdpAccountant().Epsilon([new PrivacyEvent.SampledGaussian(Math.Min(multiplier, 1e6), rate, 1)], privacy.Delta);
     }
 
-    /// <summary>What is said of the noise; where the sites draw it, no more than what the fewest honest survivors would draw as this one is asked to.</summary>
+    /// <summary>
+    /// Returns the stated noise multiplier. With distributed noise, it is capped at what the minimum number of honest survivors
+    /// would add with this task's share.
+    /// </summary>
     private static double MultiplierOf(ClientMessage.TrainTask task, PrivacyTerms? privacy)
     {
         double said = privacy?.NoiseMultiplier ?? task.Local.ExamplePrivacy?.NoiseMultiplier ?? 0;
@@ -208,7 +220,7 @@ public sealed record SitePolicy
     };
 }
 
-/// <summary>Why a site does not take a task.</summary>
-/// <param name="Rule">The rule's name: all that the aggregator is told.</param>
-/// <param name="Detail">What was found and what the site allows, as a sentence for its own log.</param>
+/// <summary>The reason why a site refuses a task.</summary>
+/// <param name="Rule">The name of the violated rule. This is all that the aggregator learns.</param>
+/// <param name="Detail">What was found and what the site allows, for the site's own log.</param>
 public sealed record PolicyRefusal(string Rule, string Detail);

@@ -23,7 +23,7 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         return $"policy: {refusal.Rule}";
     }
 
-    /// <summary>Only what both the site's policy and the run's promises name leaves beside the update.</summary>
+    /// <summary>Discloses only the metrics that both the site's policy and the run's terms allow.</summary>
     public UpdateNote Disclose(ClientMessage.TrainTask task, UpdateNote note)
     {
         UpdateNote disclosed = site.Metrics.Within(task.MayBeTold).Release(note, site.Secrets);
@@ -35,8 +35,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
     }
 
     /// <summary>
-    /// Records the privacy cost of an update before it leaves, once per attempt and session. A hidden update is recorded later,
-    /// by <see cref="Reveal"/>.
+    /// Records the privacy cost of an update before it is sent, once per attempt and session. A masked update is recorded
+    /// later, by <see cref="Reveal"/>.
     /// </summary>
     public string? Release(ClientMessage.TrainTask task)
     {
@@ -56,8 +56,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         if (run is not null && committed is not null && site.Memory?.Commit(run, committed) is { } contradiction)
         {
             effects.Add(new ClientEffect.Report(
-                $"policy, rule chain: the aggregator of run {run} has told two stories, "
-                + $"and no further task of it is taken. {contradiction}."));
+                $"policy, rule chain: the aggregator of run {run} has reported conflicting histories, so no further task of "
+                + $"that run is accepted. {contradiction}."));
         }
     }
 
@@ -70,8 +70,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         site.Memory?.Reveal(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom, SitePolicy.CostOf(task)) != false
             ? null
         : Validate(task)
-            ?? $"secure aggregation: this centre reveals no shares for round {task.TrainedFor}, "
-                + "because it could not record that, or its node.policy.total-epsilon-max is used up";
+            ?? $"secure aggregation: this site reveals no shares for round {task.TrainedFor}, because it could not record the "
+                + "reveal or its node.policy.total-epsilon-max is used up";
 
     /// <summary>Records that the site is about to answer masked queries among these sites. Returns why it must not, or null.</summary>
     public string? AdmitCohort(ClientId[] cohort) => site.Memory?.AdmitCohort(site.Queries!.Subject, cohort) != false ? null
@@ -79,7 +79,7 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
             + "Sums over different sites disclose their difference; run it with the same sites as before";
 
     /// <summary>
-    /// The task must continue the chain of records that this site has seen. If it does, its round counts as begun.
+    /// Checks that the task continues the chain of records that this site has seen, and if so records its round as started.
     /// </summary>
     private PolicyRefusal? FollowChain(ClientMessage.TrainTask task, List<ClientEffect> effects)
     {
@@ -102,7 +102,7 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
                 "rounds-per-day", $"run {run}: today's {perDay} rounds are used up, or could not be counted");
         }
 
-        // The first call kept nothing if the site has only now joined the run.
+        // The first call recorded nothing if the site has only just joined the run.
         Remember(run, last, effects);
         return null;
     }

@@ -1,26 +1,28 @@
 namespace FedActors.Core.Policy;
 
-/// <summary>What a site brings to protect its data. <see cref="CreateClient"/> makes a client that applies all of it.</summary>
+/// <summary>A site's data protection components. <see cref="CreateClient"/> creates a client that applies all of them.</summary>
 internal sealed record SiteSecurity
 {
-    /// <summary>Where keys, masks and noise come from; null for a site that takes no masked task.</summary>
+    /// <summary>The randomness for keys, masks and noise; null if the site accepts no masked tasks.</summary>
     public ISecretRandomness? Secrets { get; init; }
 
     /// <summary>
-    /// The site's identity and how it verifies others; null for a site that takes no masked task and signs no receipt.
+    /// The site's identity and its means of verifying others; null if the site accepts no masked tasks and signs no receipts.
     /// </summary>
     public ISiteTrust? Trust { get; init; }
 
-    /// <summary>What the site takes part in; null for anything.</summary>
+    /// <summary>The site's policy; null accepts every task.</summary>
     public SitePolicy? Policy { get; init; }
 
-    /// <summary>What the site remembers of runs; required with a policy.</summary>
+    /// <summary>The site's record of its runs; required if there is a policy.</summary>
     public ISiteMemory? Memory { get; init; }
 
     /// <summary>The number of parameters of the site's model, for its policy; null if unknown.</summary>
     public int? Dimension { get; init; }
 
-    /// <summary>What may leave beside updates. A node narrows its policy's list by its disclosure threshold.</summary>
+    /// <summary>
+    /// The metrics that may be sent with updates. A node also applies its disclosure threshold to the policy's list.
+    /// </summary>
     public MetricsPolicy Metrics { get => field ?? MetricsPolicy.Of(Policy); init; }
 
     /// <summary>The computation that the site has approved; null for training.</summary>

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// A computation as the aggregator's work. A record names the next query as its next model, and the state as its server vectors.
-/// The last record names the result and no state.
+/// Runs a computation as the aggregator's work. Each record stores the next query as its next model, and the state as its
+/// server vectors. The last record stores the result and no state.
 /// </summary>
 internal sealed class QueryAggregation(
     string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states)
@@ -23,7 +23,8 @@ internal sealed class QueryAggregation(
         if (last is null)
         {
             _present = At(source.Start());
-            _ = _present.Query ?? throw new MalformedInputException($"run {runId}", "the computation asks the sites nothing.");
+            _ = _present.Query ?? throw new MalformedInputException($"run {runId}", "the computation has no query for the "
+                + "sites.");
             return;
         }
 

@@ -2,8 +2,10 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Regions;
 
-/// <summary>The aggregator's work in a region: it hands its sum up, and takes the models that the parent run sends.</summary>
-/// <param name="modelAfter">Reads the model that a record leads to, or the initial one.</param>
+/// <summary>
+/// The aggregator's work in a region: it sends the region's sum to the parent run, and receives the parent's models.
+/// </summary>
+/// <param name="modelAfter">Loads the model that a record produced, or the initial model if the record is null.</param>
 internal sealed class RegionAggregation(
     string runId, ISumWork sums, Func<RoundRecord?, ModelVector> modelAfter, RegionBridge parent, IModelStore models,
     IClosedRounds closedRounds, IReceiptStore? receiptStore) : IAggregation
@@ -14,10 +16,10 @@ internal sealed class RegionAggregation(
     // The last model from the parent run, and the one before it.
     private (Sha256Digest Digest, ModelVector Model) _given, _before;
 
-    // The digest of a sum of no updates, for the many rounds that a region may have to catch up with.
+    // The cached digest of an empty sum, for the many missed rounds that a region may have to catch up on.
     private (int Exponent, Sha256Digest Digest)? _empty;
 
-    // The digest of the sum that was handed up last.
+    // The digest of the last sum sent to the parent run.
     private (RoundNumber Round, int Attempt, Sha256Digest Digest) _handedUp;
 
     public ISumWork Sum => sums;
@@ -35,7 +37,7 @@ internal sealed class RegionAggregation(
 
     public Sha256Digest StoreModel() => models.Put(_model!);
 
-    /// <summary>What the region has handed up last, whoever led it then.</summary>
+    /// <summary>Returns the last round that the region sent to the parent run, under any leader.</summary>
     public ClosedRound? FindClosed()
     {
         RoundRecord? record = closedRounds.Find(runId);
@@ -44,7 +46,9 @@ internal sealed class RegionAggregation(
         return record is null ? null : new ClosedRound(record, receipts is null ? null : new RoundReceipts(receipts));
     }
 
-    /// <remarks>No tensor is summed apart: a region sends its ring, which must hold the whole sum.</remarks>
+    /// <remarks>
+    /// Buffer tensors are not summed separately, because a region sends its ring, which must hold the whole sum.
+    /// </remarks>
     public void OpenSum(RoundEffect.OpenSum attempt) => sums.Open(attempt, Dimension, buffers: []);
 
     public void Notify(RoundEffect.Notice notice)
@@ -64,7 +68,7 @@ internal sealed class RegionAggregation(
         _ => throw IAggregation.Unknown(job),
     };
 
-    /// <summary>The round ends with the model that the parent run has made, which is stored already.</summary>
+    /// <summary>Ends the round with the parent run's new model, which is already stored.</summary>
     public CloseResult Close(RoundPlan plan, Func<IClosedSum> total)
     {
         _next = _given.Model;
@@ -116,7 +120,8 @@ internal sealed class RegionAggregation(
     }
 
     /// <summary>
-    /// What a region sends where the run above looks at single updates: no longer than the longest of its centres'.
+    /// Returns the mean update, which a region sends if the parent run inspects individual updates. Its norm is at most the
+    /// largest of its sites' norms.
     /// </summary>
     private static float[] MeanOf(IClosedSum sum)
     {

@@ -1,9 +1,8 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// Where a region's two halves meet. From above it is a client, whose training is one round of the region; from below it is an
-/// aggregator, whose next models come from above. Both belong to the process that leads the region: another leader has another
-/// bridge. Safe for many threads.
+/// Connects a region's two roles. To the parent run it is a client, whose training is one round of the region. To its sites it
+/// is an aggregator, whose next models come from the parent run. Each leader of the region has its own bridge. Thread-safe.
 /// </summary>
 internal sealed class RegionBridge : ITrainingService
 {
@@ -14,7 +13,7 @@ internal sealed class RegionBridge : ITrainingService
     private Question? _question;
     private RoundNumber _counted;
 
-    /// <summary>Joins the halves; what was said before is heard now.</summary>
+    /// <summary>Connects the two sides, and delivers any size that was announced earlier.</summary>
     public void Connect(IInbox<RunInput> aggregator, IInbox<ClientInput> client)
     {
         lock (_lock)
@@ -27,13 +26,13 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
-    // The client above asks.
+    // Requests from the region's client in the parent run.
 
     public void Start(TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo)
     {
         lock (_lock)
         {
-            // What was heard of an attempt that has failed since does not hold.
+            // The task's value overrides the local one, which may stem from an attempt that has since failed.
             _counted = task.Region!.LastCounted ?? _counted;
             RegionTask region = task.Region with { LastCounted = _counted, ExamplesMax = _size!.Examples };
             _question = new Question(key, region, replyTo);
@@ -41,7 +40,7 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
-    /// <summary>The run above waits no longer: what the region has by now is its sum.</summary>
+    /// <summary>The parent run's time limit has expired, so the region closes its round with the updates that it has.</summary>
     public void Finish(TaskKey key)
     {
         lock (_lock)
@@ -53,7 +52,7 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
-    /// <summary>That round above has this region's sum in it, unless its attempt fails.</summary>
+    /// <summary>Records that the parent's round includes this region's sum, unless that attempt fails.</summary>
     public void Settle(ClientId client, RoundNumber round)
     {
         lock (_lock)
@@ -74,13 +73,13 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
-    /// <summary>The run above is over.</summary>
-    /// <param name="last">The model that it ends with, and so does the region's.</param>
+    /// <summary>Ends the region's run because the parent run has ended.</summary>
+    /// <param name="last">The parent run's final model, which also becomes the region's.</param>
     /// <param name="counted">
-    /// The last round above with a sum of this region in it; null where the seeds there do not say it, and what this leader has
-    /// heard holds.
+    /// The last parent round that includes a sum from this region. If the parent does not report it, this is null and the local
+    /// value is used.
     /// </param>
-    /// <param name="reason">A sentence that says why.</param>
+    /// <param name="reason">A description of why the run ended.</param>
     public void End(RoundNumber rounds, Sha256Digest digest, ModelVector last, RoundNumber? counted, string reason)
     {
         lock (_lock)
@@ -91,7 +90,9 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
-    /// <summary>The computation above is over. Its result stays there.</summary>
+    /// <summary>
+    /// Ends the region's run because the parent's computation has ended. The result is stored only in the parent run.
+    /// </summary>
     public void EndQueries(string reason)
     {
         lock (_lock)
@@ -101,9 +102,9 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
-    // The region's aggregator answers.
+    // Replies from the region's aggregator.
 
-    /// <summary>Says what the region's centres are.</summary>
+    /// <summary>Reports the region's example count and size to the parent run.</summary>
     public void Announce(long examples, RegionSize size)
     {
         lock (_lock)
@@ -115,7 +116,7 @@ internal sealed class RegionBridge : ITrainingService
 
     public void Answer(RegionTask task, LocalUpdate.Ready sum) => Answer(task, key => new ClientInput.Trained(key, sum));
 
-    /// <summary>There is no sum for that task.</summary>
+    /// <summary>Reports that the region will not deliver a sum for that task.</summary>
     public void Decline(RegionTask task, string reason) => Answer(task, key => new ClientInput.TrainingFailed(key, reason));
 
     private void Answer(RegionTask task, Func<TaskKey, ClientInput> answer)

@@ -1,12 +1,12 @@
 namespace FedActors.Core.Regions;
 
-/// <summary>What a <see cref="RegionSchedule"/> asks of its <see cref="RegionAggregation"/>.</summary>
+/// <summary>The effects that a <see cref="RegionSchedule"/> requests from its <see cref="RegionAggregation"/>.</summary>
 internal static class RegionEffect
 {
-    /// <summary>Tell the parent run this region's size.</summary>
+    /// <summary>Report this region's size to the parent run.</summary>
     public sealed record Announce(long Examples, RegionSize Size) : RoundEffect.Notice;
 
-    /// <summary>Tell the parent run that there will be no sum for that task.</summary>
+    /// <summary>Report to the parent run that there will be no sum for that task.</summary>
     public sealed record DeclineTask(RegionTask Task, string Reason) : RoundEffect.Notice;
 
     /// <summary>Send the sum of the round that was just committed to the parent run, as the answer to that task's query.</summary>
@@ -28,6 +28,6 @@ internal static class RegionEffect
     }
 }
 
-/// <summary>The parent run asks this region for a round; with nulls, it withdraws its task.</summary>
+/// <summary>The parent run's request for a round of this region. Null values withdraw the current task.</summary>
 /// <param name="Model">The model to start from.</param>
 internal sealed record ParentTask(RegionTask? Task, ModelVector? Model) : RunInput;

@@ -1,10 +1,10 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// The schedule of a region in a computation: it passes each query of the parent run to its sites and hands their sum up. A site
-/// checks that a round starts from what the last record names, so a round in which nobody is asked first commits the new query.
+/// The schedule of a region in a computation: it forwards each query of the parent run to its sites and returns their sum.
+/// Sites check that a round starts from the last record's next model, so an empty round first commits the new query.
 /// </summary>
-/// <remarks>The same query always has the same sum. A new leader therefore recalls nothing, and asks its sites again.</remarks>
+/// <remarks>The same query always has the same sum, so a new leader restores no state and queries its sites again.</remarks>
 internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) : QuerySchedule(run, queries)
 {
     private RegionTask? _task;
@@ -65,7 +65,8 @@ internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) 
     }
 
     /// <summary>
-    /// A region joins once it has all its sites. While it lacks one it announces no examples, so that the parent run names it.
+    /// A region joins once all its sites are present. While one is missing it announces no examples, so that the parent run
+    /// reports the region as missing.
     /// </summary>
     public override void OnStepEnded(Instant now)
     {
@@ -96,11 +97,11 @@ internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) 
             Run.Effects.Add(new RegionEffect.TakeModel(task.Model, asked.Model!));
         }
 
-        // A withdrawn task is mostly asked again, so the open round continues until another query comes.
+        // A withdrawn task is usually sent again, so the open round continues until a different query arrives.
         if (asked.Task is { } next && Run.Round is { Phase: RoundPhase.Collecting } open
             && (next.End is not null || next.Model != open.Plan.Model))
         {
-            Run.StepRound(now, new RoundInput.Abandon("the run above has gone on without it"));
+            Run.StepRound(now, new RoundInput.Abandon("the parent run has continued without it"));
         }
     }
 

@@ -3,10 +3,10 @@ namespace FedActors.Core.Regions;
 /// <summary>
 /// How a region's round ends: its sum goes to the parent run, and the model that the parent sends next is its result.
 /// </summary>
-/// <param name="Task">What the parent run asks; null for a round that the region missed.</param>
+/// <param name="Task">The parent run's task; null for a round that the region missed.</param>
 internal sealed record RegionRound(RegionTask? Task) : IRoundEnding
 {
-    /// <summary>Digest of the model that the parent run has made of this round; null until it is known.</summary>
+    /// <summary>The digest of the parent run's resulting model for this round; null until it is known.</summary>
     public Sha256Digest? NextModel { get; init; }
 
     public ClosedRound? Closed { get; init; }
@@ -41,7 +41,9 @@ internal sealed record RegionRound(RegionTask? Task) : IRoundEnding
         }
     }
 
-    /// <summary>The notes of the region's sites as one; digest, count and weight come from their sum.</summary>
+    /// <summary>
+    /// Combines the notes of the region's sites into one. The digest, count and weight are added later from their sum.
+    /// </summary>
     private static UpdateNote NoteOf(RoundPlan plan, RoundSlots slots)
     {
         UpdateNote[] notes = [.. slots.Where(outcome => outcome == SlotOutcome.Counted).Select(slot => slots.NoteOf(slot)!)];

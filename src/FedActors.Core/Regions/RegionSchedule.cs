@@ -1,12 +1,12 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// The schedule of a region: its parent run asks for each round and makes the models. A round of the region hands its sum up, and
-/// ends with the model that the parent run sends next.
+/// The schedule of a region: its parent run requests each round and computes the models. A region's round sends its sum to the
+/// parent, and ends when the parent sends the next model.
 /// </summary>
 internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : SynchronousSchedule(run)
 {
-    // The share of the parent round's remaining time that the region's round may take; the rest is for sending its sum.
+    // The fraction of the parent round's remaining time that the region's round may use. The rest is for uploading its sum.
     private const double TimeShare = 0.8;
 
     private RegionTask? _task;
@@ -14,13 +14,13 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     private bool _isModelStored;
     private ClosedRound? _closed;
 
-    // What the parent run was last told, and the state that it was computed from.
+    // The size last reported to the parent run, and the state that it was computed from.
     private RegionSize? _size;
     private long _examples;
     private (long Changes, bool IsPaused) _announcedFor;
     private RoundOptions _announcedWith = run.Options;
 
-    /// <summary>The time within which a region begins a task, once its sites are back.</summary>
+    /// <summary>The time within which a region starts a task, allowing for its sites to reconnect.</summary>
     private TimeSpan BeginMax => Run.Options.ReconnectGrace + Run.Options.ReconveneMax + Run.Options.RetryDelay;
 
     public override void OnStarted(Instant now, RunInput.Start start) => _closed = start.Closed;
@@ -36,11 +36,11 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
     }
 
-    // The parent run sends a task and its model.
+    // Receiving a task and its model from the parent run.
 
     private void OnTask(Instant now, ParentTask asked)
     {
-        // A pending retry was for the task before.
+        // Any pending retry belongs to the previous task.
         Run.CancelRetry();
         (_task, _isModelStored) = (asked.Task, false);
         if (asked.Task is { } task)
@@ -51,7 +51,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
         else if (Run.Round is { } open && RegionRound.Of(open.Plan).NextModel is null)
         {
-            Run.StepRound(now, new RoundInput.Abandon("the run above does not wait for it any longer"));
+            Run.StepRound(now, new RoundInput.Abandon("the parent run no longer waits for it"));
         }
     }
 
@@ -80,11 +80,11 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         bool isHandedUp = open.Phase == RoundPhase.Closing;
         if (!before.AsksTheSameAs(task))
         {
-            // A parent attempt that had counted the sum may have failed since; the same round is then asked again.
+            // A parent attempt that counted the sum may have failed since. The parent then requests the same round again.
             bool hasCounted = isHandedUp && task.Round != before.Round && task.LastCounted == before.Round;
             Run.StepRound(now, hasCounted
                 ? new RoundInput.NextGiven(task.Model)
-                : new RoundInput.Abandon("the run above has gone on without it"));
+                : new RoundInput.Abandon("the parent run has continued without it"));
         }
         else if (isHandedUp)
         {
@@ -92,7 +92,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
     }
 
-    // Rounds have the numbers of the parent's rounds.
+    // Starting a round. The region's rounds use the parent's round numbers.
 
     public override void StartRound(Instant now)
     {
@@ -104,7 +104,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         RoundNumber round = Run.Committed.Next;
         if (Run.Committed == RoundNumber.Initial)
         {
-            // A region's first model is the first one that it is sent.
+            // A region's initial model is the first one that it receives.
             Run.Model = HandedUpFor(round)?.Record.Model ?? task.Model;
         }
 
@@ -126,21 +126,22 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
     }
 
-    /// <summary>Why there can be no round for the task, as a sentence; null if there can.</summary>
+    /// <summary>Returns the reason why no round can be started for the task, or null if one can.</summary>
     private string? Validate(RegionTask task, Instant now) =>
         Run.Committed.Next != task.Round || Run.Model != task.Model
-            ? $"round {task.Round} is asked to start from model {task.Model.Short}, and this region has gone on from round "
-                + $"{Run.Committed} with {Run.Model.Short}; a run that was begun anew needs another name"
+            ? $"the task for round {task.Round} starts from model {task.Model.Short}, but this region is at round "
+                + $"{Run.Committed} with model {Run.Model.Short}; a restarted run needs another name"
         : task.Order is not null && (task.Masked is not null) != masksUpdates
-            ? $"the run above {(masksUpdates ? "takes sums in the clear" : "masks sums")}, and this region "
-                + $"{(masksUpdates ? "masks updates" : "does not mask updates")}; aggregation.encryption must be the same for both"
+            ? $"the parent run {(masksUpdates ? "takes sums in the clear" : "masks sums")}, and this region "
+                + $"{(masksUpdates ? "masks updates" : "does not mask updates")}; aggregation.encryption must be the same for "
+                + "both"
         : now >= _until ? "there is no time left for a round of this region"
         : null;
 
-    /// <summary>The region's round within the bounds that the parent run has set.</summary>
+    /// <summary>Restricts the region's plan to the bounds that the parent run has set.</summary>
     private RoundPlan AsAsked(RoundPlan plan, RegionTask task)
     {
-        // Sites that have joined since the region announced its size have no room in the parent's sum.
+        // The parent's sum has no capacity for sites that joined after the region announced its size.
         long examplesMax = task.Order?.ExamplesMax ?? task.ExamplesMax, weightMax = task.Order?.WeightMax ?? long.MaxValue;
         var slots = new List<PlannedSlot>(plan.Slots.Count);
         foreach (PlannedSlot slot in plan.Slots)
@@ -170,7 +171,9 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         };
     }
 
-    /// <summary>A parent round that this region missed, or whose sum an earlier aggregator handed up. Nobody is asked.</summary>
+    /// <summary>
+    /// Plans an empty round for a parent round that this region missed, or whose sum an earlier aggregator sent.
+    /// </summary>
     private RoundPlan PlanMissed(RoundNumber round, RegionTask next, Instant now) => new()
     {
         Round = round,
@@ -186,11 +189,11 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         Local = next.Local,
     };
 
-    /// <summary>What an earlier aggregator handed up for that round, if the parent run has counted it.</summary>
+    /// <summary>Returns the round that an earlier aggregator sent to the parent run, if the parent has counted it.</summary>
     private ClosedRound? HandedUpFor(RoundNumber round) =>
         _closed?.Record.Round == round && _task!.LastCounted == round ? _closed : null;
 
-    // The region has no sum for a task.
+    // Declining a task for which the region has no sum.
 
     public override void OnFailed(Instant now, RoundMachine failed)
     {
@@ -209,7 +212,9 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
     }
 
-    /// <summary>The parent run does not wait for a region that has not begun; it continues with the others.</summary>
+    /// <summary>
+    /// Declines a task that the region has not started in time, so that the parent run continues with the other sites.
+    /// </summary>
     private void DeclineIfNotBegun()
     {
         if (_task is not { End: null } || (Run.Round is { } open && RegionRound.Of(open.Plan).Task is not null))
@@ -226,7 +231,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
 
         int needed = Math.Max(Run.Options.UploadsMin, Run.Options.MembersMin);
         Decline(Run.IsPaused ? "the region is paused"
-            : $"{Run.Roster.Available().Length} of the region's centres are free; {needed} are needed");
+            : $"{Run.Roster.Available().Length} of the region's sites are free; {needed} are needed");
     }
 
     private void Decline(string reason)
@@ -238,7 +243,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
     }
 
-    // The parent run is told the region's size once its sites are there, and whenever it changes.
+    // Reporting the region's size to the parent run: once its sites have joined, and after every change.
 
     public override void OnStepEnded(Instant now)
     {
@@ -259,9 +264,9 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         Announce(examples, Run.IsPaused ? 0 : SlotsFor(examples.Length));
     }
 
-    /// <param name="examples">Those of each site.</param>
+    /// <param name="examples">The example count of each site.</param>
     /// <param name="asked">
-    /// How many sites a round would ask; with 0 the parent run sends no task until a round can begin again.
+    /// The number of sites that a round would select. With 0, the parent run sends no task until a round can start again.
     /// </param>
     private void Announce(long[] examples, int asked)
     {

@@ -1,14 +1,14 @@
 namespace FedActors.Core.Robust;
 
 /// <summary>
-/// Krum chooses n - 2f updates, one after the other; then each coordinate is the mean of the n - 4f of their values that lie closest to their
-/// median.
+/// Selects n - 2f updates by applying Krum repeatedly. Each coordinate is then the mean of the n - 4f selected values closest
+/// to their median.
 /// </summary>
 /// <remarks>
-/// E. M. El Mhamdi, R. Guerraoui, S. Rouault, "The hidden vulnerability of distributed learning in Byzantium", ICML 2018, section 4. Of two
-/// values equally far from the median the greater one is left out.
+/// E. M. El Mhamdi, R. Guerraoui, S. Rouault, "The hidden vulnerability of distributed learning in Byzantium", ICML 2018,
+/// section 4. If two values are equally far from the median, the larger one is dropped.
 /// </remarks>
-/// <param name="Attackers">f: how many updates may be an attacker's, one or more.</param>
+/// <param name="Attackers">f: the number of malicious updates to tolerate; at least 1.</param>
 internal sealed record Bulyan(int Attackers) : IRobustRule
 {
     public string Name => "bulyan";
@@ -17,7 +17,7 @@ internal sealed record Bulyan(int Attackers) : IRobustRule
 
     public string UpdatesMinReason => $"4f + 3 for f = {Attackers}";
 
-    /// <summary>4f + 3: the fewest updates with which Bulyan bears f attackers.</summary>
+    /// <summary>Returns 4f + 3, the minimum number of updates with which Bulyan tolerates f attackers.</summary>
     public static int UpdatesFor(int attackers) => (4 * attackers) + 3;
 
     public void Combine(KeptUpdates updates, double[] aggregate)
@@ -27,7 +27,9 @@ internal sealed record Bulyan(int Attackers) : IRobustRule
         updates.Only(chosen).ByColumn(aggregate, MeanAroundMedian);
     }
 
-    /// <summary>In rising order the values closest to the median stand side by side: only where they begin is to be found.</summary>
+    /// <summary>
+    /// In sorted order, the values closest to the median are contiguous, so only the start of that window must be found.
+    /// </summary>
     private void MeanAroundMedian(SortedColumns sorted, Span<double> result)
     {
         int kept = sorted.Count - (2 * Attackers);

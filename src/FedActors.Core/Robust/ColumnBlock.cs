@@ -1,6 +1,8 @@
 namespace FedActors.Core.Robust;
 
-/// <summary>A stretch of columns of several updates: looked at where they lie in memory, read into a buffer where they do not.</summary>
+/// <summary>
+/// A range of columns of several updates. Updates in memory are accessed in place; others are read into a buffer.
+/// </summary>
 internal sealed class ColumnBlock : IDisposable
 {
     private readonly IUpdateSource[] _rows;

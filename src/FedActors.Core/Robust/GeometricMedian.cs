@@ -1,21 +1,23 @@
 namespace FedActors.Core.Robust;
 
-/// <summary>The point whose distances to all updates have the least sum, found by the smoothed Weiszfeld algorithm.</summary>
+/// <summary>The point that minimises the sum of distances to all updates, computed by the smoothed Weiszfeld algorithm.</summary>
 /// <remarks>
-/// K. Pillutla, S. Kakade, Z. Harchaoui, "Robust aggregation for federated learning", IEEE Transactions on Signal Processing 2022, Algorithm 2,
-/// with equal weights alpha. Every iterate is a mean z = sum beta_k w_k with shares beta that add up to 1, and for these
-/// ||z - w_k||^2 = sum_j beta_j d_jk^2 - 1/2 sum_ij beta_i beta_j d_ij^2: the iterations need the distances between updates only, and the
-/// updates are read twice however many there are.
+/// K. Pillutla, S. Kakade, Z. Harchaoui, "Robust aggregation for federated learning", IEEE Transactions on Signal Processing
+/// 2022, Algorithm 2, with equal weights alpha. Every iterate is a mean z = sum beta_k w_k with weights beta that sum to 1, so
+/// ||z - w_k||^2 = sum_j beta_j d_jk^2 - 1/2 sum_ij beta_i beta_j d_ij^2. The iterations therefore need only the pairwise
+/// distances, and the updates are read twice for any number of iterations.
 /// </remarks>
-/// <param name="Iterations">How many steps, one or more; the paper's clients are asked 3 to 4 times, here a step costs next to nothing.</param>
-/// <param name="Smoothing">nu, positive: a distance below it counts as nu.</param>
+/// <param name="Iterations">
+/// The number of iterations; at least 1. The paper uses 3 to 4 because each needs a round trip, but here they are almost free.
+/// </param>
+/// <param name="Smoothing">nu: the positive lower bound on distances.</param>
 internal sealed record GeometricMedian(int Iterations, double Smoothing) : IRobustRule
 {
     public string Name => "geometric-median";
 
     public int UpdatesMin => 3;
 
-    public string UpdatesMinReason => "of two updates each moves their median as it likes";
+    public string UpdatesMinReason => "with two updates, either one can move the median arbitrarily";
 
     public void Combine(KeptUpdates updates, double[] aggregate)
     {
@@ -45,7 +47,7 @@ internal sealed record GeometricMedian(int Iterations, double Smoothing) : IRobu
             spread += shares[k] * squares[k];
         }
 
-        // Of an update that lies at the mean itself rounding may leave less than nothing.
+        // Rounding can make the squared distance slightly negative for an update at the mean.
         return [.. squares.Select(square => Math.Sqrt(Math.Max(0, square - (spread / 2))))];
     }
 }

@@ -1,25 +1,27 @@
 namespace FedActors.Core.Aggregation.Robust;
 
 /// <summary>
-/// How the updates of a round become one vector although some of them may be meant to do harm. One small file per published rule. Every
-/// update has one vote: how many examples a centre has is only its own word.
+/// Combines a round's updates into one vector while tolerating malicious updates. All updates have equal weight, because a
+/// site's example count cannot be verified.
 /// </summary>
 public interface IRobustRule
 {
     string Name { get; }
 
-    /// <summary>The fewest updates with which it can do what it promises; a round's quorum must be as many.</summary>
+    /// <summary>
+    /// The minimum number of updates for which the rule's guarantee holds. A round's quorum must be at least this.
+    /// </summary>
     int UpdatesMin { get; }
 
     string UpdatesMinReason { get; }
 
     bool StartsFromLastChange => false;
 
-    /// <summary>Writes the vector that stands for all updates.</summary>
-    /// <param name="updates">At least <see cref="UpdatesMin"/> of them; n rows of float32[d], all finite.</param>
+    /// <summary>Writes the aggregate of all updates.</summary>
+    /// <param name="updates">At least <see cref="UpdatesMin"/> updates: n rows of float32[d], all finite.</param>
     /// <param name="aggregate">
-    /// float64[d]: zeros, or the model's last change where <see cref="StartsFromLastChange"/>; receives the result, the same bits in any order
-    /// of arrival and at any number of threads.
+    /// float64[d], which receives the result. On entry it holds zeros, or the model's last change if
+    /// <see cref="StartsFromLastChange"/> is set. The result must not depend on the order of arrival or the thread count.
     /// </param>
     void Combine(KeptUpdates updates, double[] aggregate);
 }

@@ -3,10 +3,10 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Robust;
 
-/// <summary>The inner products of all pairs of updates, summed over the columns that are added. For one thread.</summary>
+/// <summary>Accumulates the inner products of all pairs of updates over the columns that are added. Not thread-safe.</summary>
 /// <remarks>
-/// The product of two float32 is exact in float64, so that fused and separate additions give the same bits. Tiles of 4 x 2 rows keep their sums
-/// in sixteen registers, over stretches whose rows stay in the first cache.
+/// The product of two float32 values is exact in float64, so fused and separate additions give identical results. Tiles of 4 x
+/// 2 rows keep their sums in sixteen registers, over column ranges that fit into the L1 cache.
 /// </remarks>
 internal sealed class InnerProducts
 {
@@ -17,7 +17,7 @@ internal sealed class InnerProducts
 
     public InnerProducts(int count)
     {
-        // Rows that are not there are zeros.
+        // Pad with zero rows to a whole number of tiles.
         (_count, _edge) = (count, (count + TileRows - 1) / TileRows * TileRows);
         _wide = new double[_edge * Stretch];
         _products = new double[_edge * _edge];
@@ -85,7 +85,7 @@ internal sealed class InnerProducts
         _products[(i * _edge) + j + 1] += Sum(right);
     }
 
-    /// <summary>In one order on every machine.</summary>
+    /// <summary>Adds the lanes in the same order on every machine.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static double Sum(Vector256<double> lanes) => lanes[0] + lanes[1] + lanes[2] + lanes[3];
 }

@@ -3,17 +3,17 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Aggregation.Robust;
 
 /// <summary>
-/// The updates of a round as a rule sees them: n rows in the order of their slots, walked over block by block on all threads that there are.
-/// Memory is O(block x n) and, for distances, O(n^2) a thread. Sums are made in an order that only n and d decide.
+/// A round's updates as the input of a robust rule: n rows in slot order, processed block by block on all threads. Each thread
+/// uses O(block x n) memory, and O(n^2) for distances. The order of summation depends only on n and d.
 /// </summary>
 public sealed class KeptUpdates
 {
     internal const int BlockLengthMax = 1 << 13;
 
-    // A thread reads 4 MiB at once, and keeps no more than 64 MiB of sums with all others together.
+    // A thread reads 4 MiB at once, and all threads together hold at most 64 MiB of sums.
     private const int BlockLengthMin = 64, BlockCellsMax = 1 << 20, SumCellsMax = 1 << 23, StripsMax = 64;
 
-    // What is sorted or mixed at once stays in the first cache.
+    // These sizes keep the data that is sorted or mixed at once in the L1 cache.
     private const int SortedCellsMax = 1 << 12, MixedLength = 1 << 10;
 
     private readonly IUpdateSource[] _rows;
@@ -38,7 +38,9 @@ public sealed class KeptUpdates
     public KeptUpdates Only(IEnumerable<int> rows) => new([.. rows.Select(row => _rows[row])], _runner, _seed, _round);
 
     /// <summary>||x_i - x_j||^2 for all pairs, float64[n, n]; equal updates are exactly 0 apart. Takes n^2 d / 2 products.</summary>
-    /// <remarks>From inner products in float64: the error is below d 2^-50 of the squared norms.</remarks>
+    /// <remarks>
+    /// The distances are computed from inner products in float64, with an error below d 2^-50 times the squared norms.
+    /// </remarks>
     public double[,] SquaredDistances()
     {
         InnerProducts products = Sum(Count * Count, () => new InnerProducts(Count), (sums, block) => sums.Add(block), (sums, more) => sums.Add(more));
@@ -67,7 +69,7 @@ public sealed class KeptUpdates
         return [.. squares.Select(Math.Sqrt)];
     }
 
-    /// <summary>aggregate = the mean of some updates.</summary>
+    /// <summary>Sets the aggregate to the mean of the given updates.</summary>
     public void Mean(int[] rows, double[] aggregate) => Only(rows).Mix([.. Enumerable.Repeat(1.0 / rows.Length, rows.Length)], aggregate);
 
     /// <summary>aggregate = kept aggregate + sum_i shares_i x_i.</summary>
@@ -85,8 +87,8 @@ public sealed class KeptUpdates
         }
     });
 
-    /// <summary>Makes each element of the aggregate from the values that the updates have there.</summary>
-    /// <param name="rule">Gets some columns at a time, from several threads at once.</param>
+    /// <summary>Computes each element of the aggregate from the updates' sorted values at that index.</summary>
+    /// <param name="rule">Receives a few columns at a time, and is called from several threads concurrently.</param>
     public void ByColumn(double[] aggregate, ColumnRule rule)
     {
         var network = new SortingNetwork(Count);
@@ -101,7 +103,7 @@ public sealed class KeptUpdates
                 int length = Math.Min(width, block.Length - offset);
                 for (int row = 0; row < Count; row++)
                 {
-                    // Adding zero makes negative zeros positive ones.
+                    // Adding zero turns negative zero into positive zero.
                     TensorPrimitives.Add(block[row].Slice(offset, length), 0f, columns.Slice(row * width, length));
                 }
 
@@ -115,7 +117,9 @@ public sealed class KeptUpdates
         });
     }
 
-    /// <summary>Adds independent normal noise to every element; the same for the same run seed and round.</summary>
+    /// <summary>
+    /// Adds independent Gaussian noise to every element. The noise is determined by the run's random seed and the round.
+    /// </summary>
     public void AddNoise(double deviation, double[] aggregate)
     {
         if (deviation == 0)
@@ -135,7 +139,7 @@ public sealed class KeptUpdates
         });
     }
 
-    /// <summary>A sum over all columns: each strip of them has its own, and these are added in order.</summary>
+    /// <summary>Sums over all columns. Each strip of columns has its own partial sum, and these are added in order.</summary>
     private TSums Sum<TSums>(int cells, Func<TSums> open, Action<TSums, ColumnBlock> add, Action<TSums, TSums> merge)
         where TSums : class
     {
@@ -153,7 +157,7 @@ public sealed class KeptUpdates
         return total;
     }
 
-    /// <summary>Cuts the columns into so many strips, or fewer, and goes through the blocks of each in order.</summary>
+    /// <summary>Splits the columns into at most that many strips, and visits the blocks of each strip in order.</summary>
     private void Walk(int strips, Action<int, ColumnBlock> body)
     {
         int blocks = (int)(((long)Dimension + _blockLength - 1) / _blockLength);

@@ -1,11 +1,11 @@
 namespace FedActors.Core.Robust;
 
-/// <summary>The one update that lies closest to its n - f - 2 nearest others.</summary>
+/// <summary>Selects the one update that is closest to its n - f - 2 nearest neighbours.</summary>
 /// <remarks>
-/// P. Blanchard, E. M. El Mhamdi, R. Guerraoui, J. Stainer, "Machine learning with adversaries: Byzantine tolerant gradient descent", NeurIPS
-/// 2017, section 4. Of equal scores the lower slot is taken.
+/// P. Blanchard, E. M. El Mhamdi, R. Guerraoui, J. Stainer, "Machine learning with adversaries: Byzantine tolerant gradient
+/// descent", NeurIPS 2017, section 4. Ties go to the lower slot.
 /// </remarks>
-/// <param name="Attackers">f: how many updates may be an attacker's, one or more.</param>
+/// <param name="Attackers">f: the number of malicious updates to tolerate; at least 1.</param>
 internal sealed record Krum(int Attackers) : IRobustRule
 {
     public string Name => "krum";
@@ -14,7 +14,7 @@ internal sealed record Krum(int Attackers) : IRobustRule
 
     public string UpdatesMinReason => $"2f + 3 for f = {Attackers}";
 
-    /// <summary>2f + 3: the fewest updates among which Krum can tell f attackers from the rest.</summary>
+    /// <summary>Returns 2f + 3, the minimum number of updates with which Krum tolerates f attackers.</summary>
     public static int UpdatesFor(int attackers) => (2 * attackers) + 3;
 
     public void Combine(KeptUpdates updates, double[] aggregate)
@@ -24,13 +24,13 @@ internal sealed record Krum(int Attackers) : IRobustRule
     }
 }
 
-/// <summary>The mean of the m updates with the best scores of Krum, which are computed once.</summary>
+/// <summary>The mean of the m updates with the best Krum scores, which are computed once.</summary>
 /// <remarks>
 /// P. Blanchard, E. M. El Mhamdi, R. Guerraoui, J. Stainer, "Machine learning with adversaries: Byzantine tolerant gradient descent", NeurIPS
 /// 2017, section 6.
 /// </remarks>
-/// <param name="Attackers">f: how many updates may be an attacker's, one or more.</param>
-/// <param name="Chosen">m, from 1 to n - f - 2; null for n - f - 2, the most that are safe.</param>
+/// <param name="Attackers">f: the number of malicious updates to tolerate; at least 1.</param>
+/// <param name="Chosen">m, from 1 to n - f - 2; null for n - f - 2, the largest safe value.</param>
 internal sealed record MultiKrum(int Attackers, int? Chosen = null) : IRobustRule
 {
     public string Name => "multi-krum";
@@ -47,7 +47,7 @@ internal sealed record MultiKrum(int Attackers, int? Chosen = null) : IRobustRul
     }
 }
 
-/// <summary>Scores updates by how close their nearest others are; those that were taken out count no more.</summary>
+/// <summary>Scores updates by the distances to their nearest neighbours, ignoring updates that have been removed.</summary>
 internal sealed class KrumScores
 {
     private readonly double[,] _distances;
@@ -69,7 +69,9 @@ internal sealed class KrumScores
         }
     }
 
-    /// <summary>The sum of the squared distances to the nearest n - f - 2 that are left, or to one where these would be none.</summary>
+    /// <summary>
+    /// Returns the sum of the squared distances to the nearest n - f - 2 remaining updates, and to at least one.
+    /// </summary>
     public double Of(int update)
     {
         int wanted = Math.Max(1, _left - _attackers - 2);
@@ -89,7 +91,7 @@ internal sealed class KrumScores
         return score;
     }
 
-    /// <summary>The update with the least score of those that are left; of equals the first.</summary>
+    /// <summary>Returns the remaining update with the lowest score; the first one in a tie.</summary>
     public int Best() => Enumerable.Range(0, _isOut.Length).Where(update => !_isOut[update]).MinBy(Of);
 
     public int TakeBest()

@@ -1,10 +1,11 @@
 namespace FedActors.Core.Robust;
 
-/// <summary>The mean of updates of which none is longer than S, with normal noise on every coordinate.</summary>
+/// <summary>The mean of updates clipped to norm S, with Gaussian noise on every coordinate.</summary>
 /// <remarks>
-/// Z. Sun, P. Kairouz, A. T. Suresh, H. B. McMahan, "Can you really backdoor federated learning?", 2019, section 3 (norm thresholding and weak
-/// differential privacy). The noise blurs what little a clipped attacker can still write into the model. It follows from the run's seed, which
-/// centres know: it protects no centre's data. An S that is not given is the median of the round's norms.
+/// Z. Sun, P. Kairouz, A. T. Suresh, H. B. McMahan, "Can you really backdoor federated learning?", 2019, section 3 (norm
+/// thresholding and weak differential privacy). The noise masks the remaining influence of a clipped attacker. It is derived
+/// from the run's random seed, which the sites know, so it provides no privacy. If S is not set, the median of the round's
+/// norms is used.
 /// </remarks>
 /// <param name="ClipNorm">S, positive; null for the median of the norms.</param>
 /// <param name="Noise">sigma, zero or more: the noise's standard deviation.</param>
@@ -14,7 +15,7 @@ internal sealed record NormClipping(double? ClipNorm, double Noise) : IRobustRul
 
     public int UpdatesMin => 3;
 
-    public string UpdatesMinReason => "of two updates neither is the exception";
+    public string UpdatesMinReason => "with two updates, an outlier cannot be identified";
 
     public void Combine(KeptUpdates updates, double[] aggregate)
     {
@@ -24,11 +25,11 @@ internal sealed record NormClipping(double? ClipNorm, double Noise) : IRobustRul
     }
 }
 
-/// <summary>What clipping leaves of each update in a mean.</summary>
+/// <summary>Computes each update's weight in a clipped mean.</summary>
 internal static class Clip
 {
     /// <summary>min(1, bound / length) / n for each length; 1 / n for a length of zero.</summary>
-    /// <param name="bound">Positive; null for the median of the lengths, of an even number the lower one.</param>
+    /// <param name="bound">Positive; null for the lower median of the lengths.</param>
     public static double[] Shares(double[] lengths, double? bound)
     {
         double most = bound ?? lengths.Order().ElementAt((lengths.Length - 1) / 2);
@@ -37,23 +38,26 @@ internal static class Clip
 }
 
 /// <summary>
-/// v + mean_i (x_i - v) min(1, tau / ||x_i - v||): from where the last round went, every update pulls with at most the same force.
+/// Computes v + mean_i (x_i - v) min(1, tau / ||x_i - v||), which limits each update's deviation from the last round's change
+/// v.
 /// </summary>
 /// <remarks>
-/// S. P. Karimireddy, L. He, M. Jaggi, "Learning from history for Byzantine robust optimization", ICML 2021, Algorithm 2. v is the model's last
-/// change, which with FedAvg and a server learning rate of 1 is the last aggregate, and is there after a restart too; in the first round it
-/// is zero. The paper's clients send momentum; here they send what a whole round of local training changed. A tau that is not given is the
-/// median of the distances, which fewer than half of the updates cannot move far.
+/// S. P. Karimireddy, L. He, M. Jaggi, "Learning from history for Byzantine robust optimization", ICML 2021, Algorithm 2. v is
+/// the model's last change, which survives a restart and is zero in the first round. With FedAvg and a server learning rate of
+/// 1, it equals the last aggregate. In the paper, clients send momentum; here they send the change from a whole round of local
+/// training. If tau is not set, the median of the distances is used, which a minority of the updates cannot move far.
 /// </remarks>
 /// <param name="Radius">tau, positive; null for the median of the distances.</param>
-/// <param name="Iterations">How often a round clips around what it has found; 1 in the paper.</param>
+/// <param name="Iterations">
+/// The number of clipping iterations per round, each centred on the previous result; 1 in the paper.
+/// </param>
 internal sealed record CenteredClipping(double? Radius, int Iterations) : IRobustRule
 {
     public string Name => "centered-clipping";
 
     public int UpdatesMin => 3;
 
-    public string UpdatesMinReason => "of two updates neither is the exception";
+    public string UpdatesMinReason => "with two updates, an outlier cannot be identified";
 
     public bool StartsFromLastChange => true;
 

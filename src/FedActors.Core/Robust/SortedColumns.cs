@@ -2,7 +2,7 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Aggregation.Robust;
 
-/// <summary>Some columns of a round's updates, the values of each in rising order.</summary>
+/// <summary>Some columns of a round's updates, each sorted in ascending order.</summary>
 public readonly ref struct SortedColumns
 {
     private readonly ReadOnlySpan<float> _values;
@@ -18,12 +18,12 @@ public readonly ref struct SortedColumns
 
     public float this[int rank, int column] => _values[(rank * _width) + column];
 
-    /// <summary>Adds factor times the values of one rank to a result of one element a column.</summary>
+    /// <summary>Adds the values of one rank, times a factor, to a result with one element per column.</summary>
     public void AddTo(Span<double> result, int rank, double factor) =>
         Widened.AddScaled(_values.Slice(rank * _width, result.Length), factor, result);
 
-    /// <summary>result = the mean of the values of some ranks, added in rising order.</summary>
-    /// <param name="end">One above the highest.</param>
+    /// <summary>Sets the result to the mean of a range of ranks, added in ascending order.</summary>
+    /// <param name="end">The exclusive upper rank.</param>
     public void MeanTo(Span<double> result, int first, int end)
     {
         int column = 0;
@@ -54,26 +54,29 @@ public readonly ref struct SortedColumns
     }
 }
 
-/// <summary>Makes one value of each column.</summary>
+/// <summary>Reduces each column to one value.</summary>
 /// <param name="result">float64, zeros: one element for each column.</param>
 public delegate void ColumnRule(SortedColumns sorted, Span<double> result);
 
 /// <summary>Sorts many columns at once: whole rows are compared and exchanged, sixteen columns in a step and without a branch.</summary>
 /// <remarks>
-/// K. E. Batcher, "Sorting networks and their applications", AFIPS 1968; in the form for any number of rows of D. E. Knuth, "The art of computer
-/// programming", volume 3, 5.2.2, Algorithm M.
+/// K. E. Batcher, "Sorting networks and their applications", AFIPS 1968; generalised to any number of rows as in D. E. Knuth,
+/// "The art of computer programming", volume 3, 5.2.2, Algorithm M.
 /// </remarks>
 internal sealed class SortingNetwork
 {
-    /// <summary>Columns come in multiples of this.</summary>
+    /// <summary>The number of columns must be a multiple of this.</summary>
     public const int Lanes = 16;
 
     private readonly (int Upper, int Lower)[] _exchanges;
 
     public SortingNetwork(int rows) => _exchanges = [.. Exchanges(rows)];
 
-    /// <summary>Sorts every column of a block: the least value goes to the first row.</summary>
-    /// <param name="block">float32[rows x width], finite and without negative zeros, which compare as equal to others and would not keep their place.</param>
+    /// <summary>Sorts every column of a block, with the smallest value in the first row.</summary>
+    /// <param name="block">
+    /// float32[rows x width], finite and without negative zeros, which compare equal to zero and would make the order
+    /// ambiguous.
+    /// </param>
     public unsafe void Sort(Span<float> block, int width)
     {
         fixed (float* first = block)

@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace FedActors.Core.Robust;
 
 /// <summary>
-/// A file without a name for the updates that memory has no room for: however the process ends, the system takes it back. The same columns of
-/// all updates lie side by side, so that a rule, which walks over the columns, reads the file from its beginning to its end.
+/// An anonymous temporary file for updates that do not fit into memory. The operating system reclaims it however the process
+/// ends. The same columns of all updates are stored together, so a rule reads the file sequentially.
 /// </summary>
 internal sealed class StackFile : IDisposable
 {
@@ -13,7 +13,7 @@ internal sealed class StackFile : IDisposable
     private readonly FileStream _stream;
     private readonly int _dimension, _rowsMax;
 
-    /// <param name="directory">Where there is room for as many updates as a round may have.</param>
+    /// <param name="directory">A directory with enough space for the maximum number of updates in a round.</param>
     public StackFile(string directory, int dimension, int rowsMax)
     {
         (_dimension, _rowsMax) = (dimension, rowsMax);
@@ -28,7 +28,7 @@ internal sealed class StackFile : IDisposable
         File.Delete(path);
     }
 
-    /// <summary>The place of one update, for one writer and any number of readers.</summary>
+    /// <summary>The storage of one update, for one writer and any number of readers.</summary>
     public Row this[int row] => new(this, row);
 
     public void Dispose() => _stream.Dispose();
@@ -48,7 +48,7 @@ internal sealed class StackFile : IDisposable
                 for (int done = 0; done < bytes.Length;)
                 {
                     int read = RandomAccess.Read(_handle, bytes[done..], PositionOf(offset) + done);
-                    done += read > 0 ? read : throw new IOException("An update that was kept for the close of its round has been cut off.");
+                    done += read > 0 ? read : throw new IOException("The temporary file of the round's updates is truncated.");
                 }
             }
         }

@@ -1,22 +1,23 @@
 namespace FedActors.Core.Robust;
 
-/// <summary>The mean of each coordinate without its floor(beta n) smallest and its floor(beta n) greatest values.</summary>
+/// <summary>The mean of each coordinate without its floor(beta n) smallest and floor(beta n) largest values.</summary>
 /// <remarks>
 /// D. Yin, Y. Chen, K. Ramchandran, P. Bartlett, "Byzantine-robust distributed learning: towards optimal statistical rates", ICML 2018,
 /// Algorithm 1, option II.
 /// </remarks>
-/// <param name="Trim">beta, above 0 and below 1/2: the share of attackers that it bears.</param>
+/// <param name="Trim">beta, in (0, 1/2): the fraction of attackers that the rule tolerates.</param>
 internal sealed record TrimmedMean(double Trim) : IRobustRule
 {
-    // Where beta n is a whole number, its rounding must not make it one less.
+    // A tolerance that keeps floor(beta n) from being one too low when beta n is an integer.
     private const double Rounding = 1e-9;
 
     public string Name => "trimmed-mean";
 
-    /// <remarks>Of fewer updates nothing would be cut off.</remarks>
+    /// <remarks>With fewer updates, nothing would be trimmed.</remarks>
     public int UpdatesMin => (int)Math.Ceiling((1 / Trim) - Rounding);
 
-    public string UpdatesMinReason => $"of fewer a share of {Trim} is not one update, and nothing would be cut off";
+    public string UpdatesMinReason => $"with fewer updates, a fraction of {Trim} is less than one update, so nothing would be "
+        + "trimmed";
 
     public int CutOf(int updates) => (int)Math.Floor((Trim * updates) + Rounding);
 
@@ -27,7 +28,7 @@ internal sealed record TrimmedMean(double Trim) : IRobustRule
     }
 }
 
-/// <summary>The median of each coordinate; of an even number of updates the mean of the two in the middle.</summary>
+/// <summary>The median of each coordinate. With an even number of updates, it is the mean of the two middle values.</summary>
 /// <remarks>
 /// D. Yin, Y. Chen, K. Ramchandran, P. Bartlett, "Byzantine-robust distributed learning: towards optimal statistical rates", ICML 2018,
 /// Algorithm 1, option I.
@@ -36,10 +37,10 @@ internal sealed record Median : IRobustRule
 {
     public string Name => "median";
 
-    /// <remarks>The median of two is their mean, which one of them can put anywhere.</remarks>
+    /// <remarks>The median of two updates is their mean, which either one can move arbitrarily.</remarks>
     public int UpdatesMin => 3;
 
-    public string UpdatesMinReason => "of two updates each moves their median as it likes";
+    public string UpdatesMinReason => "with two updates, either one can move the median arbitrarily";
 
     public void Combine(KeptUpdates updates, double[] aggregate) => updates.ByColumn(aggregate, (sorted, result) =>
     {

@@ -4,10 +4,13 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Robust;
 
 /// <summary>
-/// The updates of a round, each for itself, until a robust rule makes one vector of them. What exceeds a bound of memory lies in a file, so that
-/// memory is O(model) however many updates there are.
+/// Holds a round's individual updates until a robust rule combines them. Updates beyond a memory limit spill to a file, so
+/// memory use is O(model size) for any number of updates.
 /// </summary>
-/// <remarks>One caller at a time. It admits what a <see cref="ModelSum"/> of the same scale admits, and its memory serves every round.</remarks>
+/// <remarks>
+/// Not thread-safe. It accepts the same updates as a <see cref="ModelSum"/> with the same scale, and reuses its memory in every
+/// round.
+/// </remarks>
 internal sealed class UpdateStack : IClosedSum, IDisposable
 {
     public const long MemoryBytesDefault = 256L << 20;
@@ -21,15 +24,15 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
     private StackFile? _file;
     private int _rowsInFile;
 
-    // Kept for the next round: new ones would lie beside the old ones until the runtime collects them.
+    // Reused across rounds. New buffers would coexist with the old ones until the next garbage collection.
     private readonly List<float[]> _copies = [];
     private int _copiesInUse;
     private long _memoryBytes;
     private double[] _aggregate = [];
     private bool _isCombined;
 
-    /// <summary>An empty stack.</summary>
-    /// <param name="directory">Where a file may take as much room as all of them; null for the system's directory for temporary files.</param>
+    /// <summary>Creates an empty stack.</summary>
+    /// <param name="directory">A directory with enough space for all updates; null for the system's temporary directory.</param>
     public UpdateStack(int dimension, int updatesMax, string? directory = null, long memoryBytesMax = MemoryBytesDefault)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(dimension);
@@ -42,7 +45,7 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
 
     public long TotalWeight { get; private set; }
 
-    /// <summary>Whether a rule has made the vector that is read out; the updates themselves are gone then.</summary>
+    /// <summary>Whether a rule has computed the aggregate. The individual updates have then been released.</summary>
     public bool IsCombined => _isCombined;
 
     public void Reset()
@@ -51,11 +54,13 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
         (Count, TotalWeight, _isCombined) = (0, 0, false);
     }
 
-    /// <summary>Keeps an update, or refuses it and leaves everything as it was.</summary>
-    /// <param name="key">Its task: it says its place among the others, whenever it comes.</param>
-    /// <param name="update">float32[d]; one that lies in memory is kept as it is and not written to any more.</param>
-    /// <param name="runner">Lends threads; null for the caller's alone.</param>
-    /// <exception cref="IOException">There is no room for it, or it cannot be read.</exception>
+    /// <summary>Stores an update. A refused update leaves the stack unchanged.</summary>
+    /// <param name="key">The update's task, which determines its position regardless of the order of arrival.</param>
+    /// <param name="update">
+    /// float32[d]. An in-memory update is kept by reference, so the caller must not modify it afterwards.
+    /// </param>
+    /// <param name="runner">Provides worker threads; null to use only the calling thread.</param>
+    /// <exception cref="IOException">There is no space for the update, or it cannot be read.</exception>
     public FoldOutcome Fold(TaskKey key, IUpdateSource update, long weight, float valueMax, IRangeRunner? runner = null)
     {
         Invariant.Require(!_isCombined && weight > 0 && !_rows.ContainsKey(key) && _rows.Count < _updatesMax);
@@ -81,9 +86,11 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
         return outcome;
     }
 
-    /// <summary>Lets a rule make one vector of all updates, and lets go of them.</summary>
-    /// <param name="model">For a rule that starts from the model's last change: the model, float32[d].</param>
-    /// <param name="before">And that of the round before; what an update has beyond the model's parameters has no last change.</param>
+    /// <summary>Combines all updates into one vector with the rule, then releases them.</summary>
+    /// <param name="model">The current model, float32[d]. Needed by rules that start from the model's last change.</param>
+    /// <param name="before">
+    /// The previous round's model. The last change is zero for elements beyond the model's parameters.
+    /// </param>
     public void Combine(
         IRobustRule rule, ulong seed, RoundNumber round, IRangeRunner? runner = null, ReadOnlySpan<float> model = default, ReadOnlySpan<float> before = default)
     {
@@ -105,14 +112,14 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
         Release();
     }
 
-    /// <remarks>The rule's vector stands for the mean of the updates.</remarks>
+    /// <remarks>The rule's aggregate is treated as the mean of the updates.</remarks>
     public void MeanInto(Span<double> destination, int offset, double divisor)
     {
         Invariant.Require(_isCombined);
         TensorPrimitives.Multiply(_aggregate.AsSpan(offset, destination.Length), TotalWeight / divisor, destination);
     }
 
-    /// <remarks>Over count and total weight as little-endian int64, and the rule's vector as float64.</remarks>
+    /// <remarks>The digest covers the count and total weight as little-endian int64, and the aggregate as float64.</remarks>
     public Sha256Digest Digest()
     {
         Invariant.Require(_isCombined);
@@ -135,7 +142,7 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
     {
         _rows.Clear();
 
-        // The file keeps its room on the disk: the next round needs as much, and to give it back takes as long as a median.
+        // The file is not truncated: the next round needs the same space, and freeing it takes as long as computing a median.
         (_memoryBytes, _rowsInFile, _copiesInUse) = (0, 0, 0);
     }
 
@@ -149,7 +156,7 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
         return _copies[_copiesInUse];
     }
 
-    /// <summary>Looks at every value, and puts it down where it does not lie already.</summary>
+    /// <summary>Validates every value, and copies the update to memory or to the file if necessary.</summary>
     private FoldOutcome Admit(IUpdateSource update, float valueMax, float[]? copy, StackFile.Row? filed, IRangeRunner runner)
     {
         int blocks = (int)(((long)Dimension + BlockLength - 1) / BlockLength), parts = Math.Min(blocks, PartsMax);
@@ -163,7 +170,7 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
                 ReadOnlySpan<float> values = update is UpdateVector held ? held.Values.Slice(offset, length)
                     : Read(update, offset, copy is null ? read.AsSpan(0, length) : copy.AsSpan(offset, length));
 
-                // Written so that NaN counts as too great.
+                // The comparison is negated so that NaN counts as out of range.
                 if (!(Math.Abs(TensorPrimitives.MaxMagnitude(values)) <= valueMax))
                 {
                     int count = FixedPointRing.CountOutside(values, valueMax, out int first);

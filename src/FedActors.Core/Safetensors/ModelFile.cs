@@ -2,11 +2,13 @@ namespace FedActors.Core.Safetensors;
 
 internal static class ModelFile
 {
-    // So little is hashed at once in less time than a hash in pieces takes to begin.
+    // Up to this size, hashing in one call is faster than setting up an incremental hash.
     private const int SmallMax = 1 << 12;
 
-    /// <summary>The model's name: SHA-256 of its safetensors file without notes, computed without making the file.</summary>
-    /// <param name="model">float32[d]; every bit counts, the sign of zero and the payload of NaN too.</param>
+    /// <summary>
+    /// Returns the model's identity: the SHA-256 digest of its safetensors file without metadata. No file is written.
+    /// </summary>
+    /// <param name="model">float32[d]. Every bit affects the digest, including the sign of zero and NaN payloads.</param>
     public static Sha256Digest Digest(ModelVector model)
     {
         if (model.Dimension <= SmallMax && SafetensorsWriter.LengthOf(model) <= SmallMax)

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// Which models of a run a store keeps: the first one for good, the last committed ones, and, apart from these, the last that were stored
-/// without being committed.
+/// Decides which of a run's models a store retains: the initial one, the most recent committed ones and, separately, the most
+/// recent uncommitted ones.
 /// </summary>
 internal sealed class RecentModels
 {
@@ -11,9 +11,11 @@ internal sealed class RecentModels
     private readonly int _keptMax;
     private Sha256Digest? _first, _best;
 
-    /// <summary>A run without models, or one that goes on.</summary>
-    /// <param name="keptMax">How many of either kind besides the first, 2 or more.</param>
-    /// <param name="first">The run's first model; null where the first one stored will be it.</param>
+    /// <summary>Creates the retention state for a new or resumed run.</summary>
+    /// <param name="keptMax">
+    /// The number of committed, and of uncommitted, models to retain besides the initial one; at least 2.
+    /// </param>
+    /// <param name="first">The run's initial model; null to use the first model that is stored.</param>
     public RecentModels(int keptMax, Sha256Digest? first = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(keptMax, 2);
@@ -32,7 +34,7 @@ internal sealed class RecentModels
         return _first == digest ? [] : MoveToEnd(_committed, digest);
     }
 
-    /// <summary>A committed model is the best so far: it stays until another one is.</summary>
+    /// <summary>Marks a committed model as the best so far. It is retained until a better one replaces it.</summary>
     public IReadOnlyList<Sha256Digest> Prefer(Sha256Digest digest)
     {
         Sha256Digest? before = _best;

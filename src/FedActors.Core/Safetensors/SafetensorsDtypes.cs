@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace FedActors.Core.Safetensors;
 
-/// <summary>How the element types are written and how large they are.</summary>
+/// <summary>The names and sizes of the element types.</summary>
 internal static class SafetensorsDtypes
 {
     private static readonly ImmutableArray<(string Text, int Bits)> Known =
@@ -30,7 +30,7 @@ internal static class SafetensorsDtypes
     }
 }
 
-/// <summary>The element types of the format, in its own order, by which writers sort (greatest first).</summary>
+/// <summary>The element types, in the format's canonical order. Writers sort tensors by it, in descending order.</summary>
 internal enum SafetensorsDtype
 {
     Bool,

@@ -3,7 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace FedActors.Core.Protocol;
 
 /// <summary>
-/// Why a safetensors file was refused. The names up to <see cref="MetadataIncompleteBuffer"/> are those of the format's library.
+/// The reason why a safetensors file was refused. The names up to <see cref="MetadataIncompleteBuffer"/> match those of the
+/// reference library.
 /// </summary>
 public enum SafetensorsFault
 {
@@ -17,13 +18,13 @@ public enum SafetensorsFault
     /// <summary>Tensors overlap, leave a hole, do not begin at 0, or end before they begin.</summary>
     InvalidOffset,
 
-    /// <summary>A tensor's shape and type take another number of bytes than its offsets.</summary>
+    /// <summary>The size implied by a tensor's shape and type differs from that implied by its offsets.</summary>
     TensorInvalidInfo,
 
-    /// <summary>The size of a tensor cannot be computed in 64 bits.</summary>
+    /// <summary>A tensor's size overflows 64 bits.</summary>
     ValidationOverflow,
 
-    /// <summary>A tensor of a type smaller than a byte does not end at a byte.</summary>
+    /// <summary>A tensor with sub-byte elements does not end on a byte boundary.</summary>
     MisalignedSlice,
 
     /// <summary>The file is shorter or longer than header and tensors together.</summary>
@@ -31,13 +32,15 @@ public enum SafetensorsFault
     DuplicateName,
     TypeNotSupported,
 
-    /// <summary>The tensors are not those of the expected model, or no model of ours can have their shape.</summary>
+    /// <summary>The tensors do not match the expected model, or have a shape that FedActors does not support.</summary>
     ShapeMismatch,
 }
 
-/// <summary>What is wrong with a file: the reason for programs and a sentence for people.</summary>
-/// <param name="message">Names and shapes in it come from the file, so that it can be very long.</param>
-/// <param name="surplus">How many bytes the file has beyond what its head describes; negative where some are missing, 0 where that is not the flaw.</param>
+/// <summary>An invalid safetensors file, with a fault code and a human-readable message.</summary>
+/// <param name="message">The description. It can be very long, because it quotes names and shapes from the file.</param>
+/// <param name="surplus">
+/// The number of bytes beyond the size that the header describes; negative if bytes are missing, and 0 for other faults.
+/// </param>
 public sealed class SafetensorsException(SafetensorsFault fault, string message, long surplus = 0) : Exception(message)
 {
     // Names and shapes come from the file and can be millions of characters long.
@@ -47,16 +50,16 @@ public sealed class SafetensorsException(SafetensorsFault fault, string message,
 
     public long Surplus => surplus;
 
-    /// <summary>The sentence, cut to a length that fits a log line or an answer.</summary>
+    /// <summary>The message, truncated to fit a log line or a reply.</summary>
     public string ShortMessage => ShownText.Shorten(Message, MessageMax, " ...");
 
-    /// <summary>The exception that also says which file it is, its text beginning with the reason's name.</summary>
+    /// <summary>Converts this to an exception that names the file and starts with the fault's name.</summary>
     internal MalformedInputException In(string source) => new(source, $"{Fault}: {ShortMessage}");
 }
 
 internal static class SafetensorsFaults
 {
-    /// <summary>Refuses a file.</summary>
+    /// <summary>Throws a <see cref="SafetensorsException"/> with this fault unless the condition holds.</summary>
     public static void Require(this SafetensorsFault fault, [DoesNotReturnIf(false)] bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] ref MessageUnless found)
     {
         if (!holds)

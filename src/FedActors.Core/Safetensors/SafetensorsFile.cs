@@ -1,14 +1,14 @@
 namespace FedActors.Core.Safetensors;
 
-/// <summary>A model that stays in its file and is read in pieces. It does not own the stream. For one thread at a time.</summary>
+/// <summary>A model that is read from its file in chunks. It does not own the stream. Not thread-safe.</summary>
 internal sealed class SafetensorsFile : IUpdateSource
 {
     private readonly Stream _file;
     private readonly string _sourceName;
     private readonly SafetensorsLayout _layout;
 
-    /// <param name="file">Seekable. Only its header is read here.</param>
-    /// <exception cref="MalformedInputException">It is not a model's file.</exception>
+    /// <param name="file">A seekable stream. The constructor reads only the header.</param>
+    /// <exception cref="MalformedInputException">The stream is not a model file.</exception>
     public SafetensorsFile(Stream file, string sourceName)
     {
         (_file, _sourceName) = (file, sourceName);
@@ -34,7 +34,7 @@ internal sealed class SafetensorsFile : IUpdateSource
         }
     }
 
-    /// <summary>Writes the model as it is stored: float32, in the writer's order, without notes.</summary>
+    /// <summary>Writes the model in its canonical stored form: float32, in the writer's tensor order, without metadata.</summary>
     public void WriteTo(LargeVectors.Sink sink)
     {
         SafetensorsWriter.Layout stored = SafetensorsWriter.LayoutOf(Shape, metadata: null);

@@ -3,7 +3,10 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Safetensors;
 
-/// <summary>float32 values as the shorter floating-point types of a file and back. Rounding is to nearest, ties to even, the same on every machine.</summary>
+/// <summary>
+/// Converts between float32 and the other floating-point types of a file. Rounding is to nearest, ties to even, and is
+/// identical on every machine.
+/// </summary>
 internal static class SafetensorsFloats
 {
     private const int ChunkValues = 1 << 11, Lanes = 8;
@@ -37,7 +40,7 @@ internal static class SafetensorsFloats
         }
     }
 
-    /// <summary>Rounds values in place to those that the type holds, so that they can travel as it without changing again.</summary>
+    /// <summary>Rounds values in place to the given type, so that sending them in that type is lossless.</summary>
     public static void Round(Span<float> values, SafetensorsDtype dtype)
     {
         Span<byte> chunk = stackalloc byte[ChunkValues * sizeof(ushort)];
@@ -81,7 +84,7 @@ internal static class SafetensorsFloats
         }
     }
 
-    /// <summary>The upper half, rounded by the lower; NaN stays NaN.</summary>
+    /// <summary>Rounds to the upper 16 bits. NaN stays NaN.</summary>
     private static Vector256<uint> Upper(Vector256<uint> bits)
     {
         Vector256<uint> rounded = bits + Vector256.Create(0x7FFFu) + ((bits >>> 16) & Vector256<uint>.One);

@@ -2,12 +2,10 @@ using System.Text.Unicode;
 
 namespace FedActors.Core.Safetensors;
 
-/// <summary>
-/// A header that has been checked against the file: its tensors in the order of their bytes, without holes or overlaps.
-/// </summary>
+/// <summary>A header that has been validated against its file. Its tensors are in byte order, without gaps or overlaps.</summary>
 internal sealed class SafetensorsHeader
 {
-    /// <summary>The longest header, in bytes, as in the format's own library.</summary>
+    /// <summary>The maximum header length in bytes, as in the reference library.</summary>
     public const int LengthMax = 100_000_000;
 
     /// <summary>The bytes before the header: its length as little-endian uint64.</summary>
@@ -22,14 +20,14 @@ internal sealed class SafetensorsHeader
 
     public IReadOnlyList<SafetensorsEntry> Entries { get; }
 
-    /// <summary>What the writer noted; empty where it noted nothing.</summary>
+    /// <summary>The file's metadata; empty if it has none.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; }
 
     /// <summary>Where the first tensor's bytes begin in the file.</summary>
     public long DataOffset { get; }
 
-    /// <summary>The header's length as the file states it, checked against the limit and the file.</summary>
-    /// <param name="prefix">The first bytes of the file: 8, or fewer where it has fewer.</param>
+    /// <summary>Reads the header's stated length, and validates it against the limit and the file length.</summary>
+    /// <param name="prefix">The first 8 bytes of the file, or all of them if it is shorter.</param>
     public static int ReadLength(ReadOnlySpan<byte> prefix, long fileLength)
     {
         SafetensorsFault.HeaderTooSmall.Require(
@@ -47,7 +45,7 @@ internal sealed class SafetensorsHeader
         SafetensorsFault.InvalidHeader.Require(Utf8.IsValid(json), $"the header is not UTF-8.");
         SafetensorsHeaderJson.Read(json, out List<SafetensorsEntry> entries, out SortedDictionary<string, string> metadata);
 
-        // The end decides between an empty tensor and its neighbour that begin at the same byte; the name makes the order unique.
+        // The end offset orders an empty tensor before a neighbour with the same start. The name makes the order unique.
         entries.Sort((a, b) => (a.Begin, a.End).CompareTo((b.Begin, b.End)) is not 0 and int order
             ? order
             : string.CompareOrdinal(a.Name, b.Name));
@@ -92,9 +90,9 @@ internal sealed class SafetensorsHeader
 }
 
 /// <summary>
-/// One tensor of a header: its type, its dimensions, and where its bytes lie, counted from the end of the header.
+/// A tensor's entry in a header: its type, its dimensions, and its byte range relative to the end of the header.
 /// </summary>
 internal sealed record SafetensorsEntry(string Name, SafetensorsDtype Dtype, IReadOnlyList<ulong> Shape, ulong Begin, ulong End);
 
-/// <summary>One tensor to be written: what the header says about it, but for the place, which the order decides.</summary>
+/// <summary>A tensor to be written: its header entry without the offsets, which the tensor order determines.</summary>
 internal sealed record SafetensorsTensor(string Name, SafetensorsDtype Dtype, IReadOnlyList<ulong> Shape, ulong ByteLength);

@@ -8,7 +8,7 @@ internal static class SafetensorsHeaderJson
     // Header, tensor, shape: nothing in the format nests deeper.
     private const int DepthMax = 3;
 
-    /// <summary>Reads all entries in the order of the text; memory is proportional to the text.</summary>
+    /// <summary>Reads all entries in document order. Memory use is proportional to the size of the JSON.</summary>
     public static void Read(ReadOnlySpan<byte> json, out List<SafetensorsEntry> entries, out SortedDictionary<string, string> metadata)
     {
         entries = [];
@@ -28,7 +28,7 @@ internal static class SafetensorsHeaderJson
         }
         catch (InvalidOperationException)
         {
-            // The reader's way to say that an escape sequence is half of a surrogate pair.
+            // The JSON reader throws this if an escape sequence is an unpaired surrogate.
             RequireForm(false, $"a text is not valid Unicode.");
         }
     }
@@ -84,7 +84,7 @@ internal static class SafetensorsHeaderJson
         }
 
         SafetensorsDtype? dtype = SafetensorsDtypes.Find(type.GetString()!);
-        RequireForm(dtype is not null, $"tensor '{name}' has the type '{type.GetString()}', which the format does not know.");
+        RequireForm(dtype is not null, $"tensor '{name}' has the unknown type '{type.GetString()}'.");
         return new SafetensorsEntry(name, dtype!.Value, shape, begin, end);
     }
 

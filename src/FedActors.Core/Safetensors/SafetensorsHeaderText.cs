@@ -1,14 +1,14 @@
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// The header's JSON as the format's library writes it: compact, keys in its order, only what JSON demands escaped.
+/// Writes the header's JSON exactly as the reference library does: compact, in its key order, and with minimal escaping.
 /// </summary>
 internal static class SafetensorsHeaderText
 {
-    // Texts that are not valid Unicode have no UTF-8; the encoder refuses them as the caller's mistake.
+    // Throws on invalid Unicode, which has no UTF-8 encoding and indicates a bug in the caller.
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>Greatest type first, then by the bytes of the name.</summary>
+    /// <summary>Orders tensors by descending type, then by the bytes of their names.</summary>
     public static IEnumerable<SafetensorsTensor> InWriterOrder(IReadOnlyList<SafetensorsTensor> tensors) => tensors
         .Select(tensor => (Tensor: tensor, Name: Strict.GetBytes(tensor.Name)))
         .OrderByDescending(pair => pair.Tensor.Dtype)
@@ -16,7 +16,7 @@ internal static class SafetensorsHeaderText
         .Select(pair => pair.Tensor);
 
     /// <summary>The header without padding.</summary>
-    /// <exception cref="ArgumentException">A tensor has the reserved name, or a text is not valid Unicode.</exception>
+    /// <exception cref="ArgumentException">A tensor has the reserved name, or a string is not valid Unicode.</exception>
     public static List<byte> Of(IReadOnlyList<SafetensorsTensor> tensors, IReadOnlyDictionary<string, string>? metadata)
     {
         var text = new List<byte>();
@@ -31,7 +31,8 @@ internal static class SafetensorsHeaderText
         {
             if (tensor.Name == SafetensorsHeaderJson.MetadataKey)
             {
-                throw new ArgumentException($"No tensor can be named {tensor.Name}: the format keeps that name for notes.", nameof(tensors));
+                throw new ArgumentException($"No tensor can be named {tensor.Name}: the format reserves that name for "
+                    + "metadata.", nameof(tensors));
             }
 
             ulong end = begin + tensor.ByteLength;

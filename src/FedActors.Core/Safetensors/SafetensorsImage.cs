@@ -3,21 +3,23 @@ using System.Collections.Immutable;
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// A vector's safetensors file without the file: any stretch of its bytes, made from the values when asked, so that a body can be sent and
-/// sent again from any byte on without a second copy of the model.
+/// A virtual safetensors file of a vector. Any byte range is generated from the values on demand, so an upload can resume at
+/// any byte without a second copy of the model.
 /// </summary>
 internal sealed class SafetensorsImage
 {
-    // 16 KiB of the stack are converted at a time where values travel in two bytes.
+    // Two-byte values are converted 16 KiB at a time, on the stack.
     private const int ConversionValues = 1 << 13;
 
     private readonly byte[] _head;
     private readonly ImmutableArray<Place> _places;
     private readonly int _dimension;
 
-    /// <summary>The file of a vector of that shape.</summary>
-    /// <param name="values">How values are written: as one of the floating-point codes, rounded to nearest.</param>
-    /// <param name="numbers">How many tensors at the end are numbers that are always written as they are.</param>
+    /// <summary>Creates the image for vectors of that shape.</summary>
+    /// <param name="values">The floating-point type in which values are written, rounded to nearest.</param>
+    /// <param name="numbers">
+    /// The number of trailing tensors that hold strategy scalars, which are always written as float32.
+    /// </param>
     public SafetensorsImage(ModelShape shape, ValueCode values, int numbers = 0)
         : this(shape, values.Dtype(), numbers)
     {
@@ -54,18 +56,20 @@ internal sealed class SafetensorsImage
 
     public long Length { get; }
 
-    /// <summary>The file of a masked update: one tensor of elements of the ring, whose bits travel as they are in the place of floats.</summary>
+    /// <summary>Returns the image of a masked update: one tensor of ring elements, each held in the bits of a float.</summary>
     public static SafetensorsImage OfRing(int elements) => new(ModelShape.Flat(elements, SafetensorsLayout.RingTensor), SafetensorsDtype.U32, numbers: 0);
 
-    /// <summary>The file of a region's sum: one tensor of int64, whose bits travel as they are in the place of two floats each.</summary>
-    /// <param name="places">The length of its <see cref="RegionBody"/>.</param>
+    /// <summary>
+    /// Returns the image of a region's sum: one int64 tensor, with each element held in the bits of two floats.
+    /// </summary>
+    /// <param name="places">The length of the sum's <see cref="RegionBody"/>.</param>
     public static SafetensorsImage OfSum(int places) =>
         new(SafetensorsWriter.Describe(ModelShape.Flat(places / RegionBody.PerElement, SafetensorsLayout.SumTensor).Tensors[0], SafetensorsDtype.I64), places);
 
     public IUpdateFile Of(float[] values) => new VectorFile(this, values);
 
-    /// <summary>Writes a stretch of the file.</summary>
-    /// <param name="destination">Filled completely; the stretch lies within the file.</param>
+    /// <summary>Copies a byte range of the file.</summary>
+    /// <param name="destination">The buffer, which is filled completely. The range must lie within the file.</param>
     public void CopyTo(ReadOnlySpan<float> values, long position, Span<byte> destination)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(values.Length, _dimension);
@@ -90,7 +94,7 @@ internal sealed class SafetensorsImage
         }
     }
 
-    /// <summary>Bytes of one tensor, which may begin and end within a value.</summary>
+    /// <summary>Copies a byte range of one tensor. The range may start and end in the middle of a value.</summary>
     private static void CopyBytes(ReadOnlySpan<float> tensor, SafetensorsDtype dtype, long skipped, Span<byte> destination)
     {
         int size = dtype.Bits() / 8;
@@ -102,7 +106,7 @@ internal sealed class SafetensorsImage
             scoped ReadOnlySpan<byte> bytes;
             if (size == sizeof(float))
             {
-                // A span of bytes has at most 2^31 - 1 elements, and no stretch is longer.
+                // Slice first, because a byte span has at most 2^31 - 1 elements.
                 bytes = MemoryMarshal.AsBytes(rest[..(int)Math.Min(rest.Length, ((long)destination.Length / size) + 2)]);
             }
             else

@@ -1,11 +1,11 @@
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// Takes a model's safetensors file piece by piece as it arrives, straight into the model: no second copy, no file. Only float32, which is
-/// how models are stored.
+/// Parses a model's safetensors file as it streams in, directly into the model, without a second copy or a temporary file. It
+/// accepts only float32, in which models are stored.
 /// </summary>
-/// <param name="fileLength">Bytes of the whole file, as the sender says.</param>
-/// <param name="expected">The model's tensors, which the file must have exactly; null takes what the file has.</param>
+/// <param name="fileLength">The file's total length in bytes, as stated by the sender.</param>
+/// <param name="expected">The tensors that the file must contain exactly; null accepts any.</param>
 /// <param name="mappedIn">A directory in which the model is kept as a <see cref="MappedVector"/>; null keeps it in memory.</param>
 internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, string sourceName, string? mappedIn = null)
 {
@@ -20,10 +20,11 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
 
     public bool IsComplete => Position == fileLength && _model is not null;
 
-    public ModelVector Model => IsComplete ? _model! : throw new InvalidOperationException($"{Position} of {fileLength} bytes have come.");
+    public ModelVector Model => IsComplete ? _model! : throw new InvalidOperationException(
+        $"Only {Position} of {fileLength} bytes have arrived.");
 
-    /// <summary>Takes the next bytes.</summary>
-    /// <exception cref="MalformedInputException">They are not the expected model's file.</exception>
+    /// <summary>Consumes the next bytes.</summary>
+    /// <exception cref="MalformedInputException">The bytes are not the expected model's file.</exception>
     public void Add(ReadOnlySpan<byte> bytes)
     {
         try
@@ -36,8 +37,8 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
         }
     }
 
-    /// <summary>Gives back what was taken, as it came, so that a file cut on the way can be kept.</summary>
-    /// <returns>How many bytes were written, perhaps fewer than there are; 0 at <see cref="Position"/>.</returns>
+    /// <summary>Reproduces the bytes received so far, so that an interrupted download can be saved.</summary>
+    /// <returns>The number of bytes written, which may be fewer than are available; 0 at <see cref="Position"/>.</returns>
     public int CopyTo(long from, Span<byte> destination)
     {
         destination = destination[..(int)Math.Min(destination.Length, Position - from)];
@@ -52,7 +53,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
             long within = from - begin, length = (long)tensor.Length * sizeof(float);
             if (within < length)
             {
-                // Counted in values, because a tensor can have more bytes than a span.
+                // Index by values, because a tensor can have more bytes than a span.
                 Span<float> rest = _model![tensor][(int)(within / sizeof(float))..];
                 rest = rest[..(int)Math.Min(rest.Length, ((long)destination.Length / sizeof(float)) + 2)];
                 return Copy(MemoryMarshal.AsBytes(rest)[(int)(within % sizeof(float))..], destination);
@@ -73,7 +74,8 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
 
     private void Take(ReadOnlySpan<byte> bytes)
     {
-        SafetensorsFault.MetadataIncompleteBuffer.Require(bytes.Length <= fileLength - Position, $"more than the stated {fileLength} bytes came.");
+        SafetensorsFault.MetadataIncompleteBuffer.Require(bytes.Length <= fileLength - Position,
+            $"more than the stated {fileLength} bytes arrived.");
         Position += bytes.Length;
         if (_model is null)
         {
@@ -88,7 +90,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
         SafetensorsFault.HeaderTooSmall.Require(Position < fileLength || _model is not null, $"the file has only {fileLength} bytes.");
     }
 
-    /// <summary>The head first in full, because it says where everything goes.</summary>
+    /// <summary>Buffers the complete header first, because it determines where the values go.</summary>
     private ReadOnlySpan<byte> AddHead(ReadOnlySpan<byte> bytes)
     {
         bytes = TakeHead(bytes, SafetensorsHeader.PrefixLength);
@@ -113,7 +115,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
 
     private ReadOnlySpan<byte> TakeHead(ReadOnlySpan<byte> bytes, int upTo)
     {
-        // The buffer grows with what has come, never by what was announced.
+        // The buffer grows with the bytes received, never with the untrusted stated length.
         int count = Math.Clamp(upTo - _head.WrittenCount, 0, bytes.Length);
         _head.Write(bytes[..count]);
         return bytes[count..];
@@ -141,7 +143,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
         Invariant.Require(BitConverter.IsLittleEndian);
         TensorShape tensor = _places![_place].Tensor;
 
-        // Counted in values, because a tensor can have more bytes than a span.
+        // Index by values, because a tensor can have more bytes than a span.
         Span<float> rest = _model![tensor][(int)(_filled / sizeof(float))..];
         int within = (int)(_filled % sizeof(float));
         Span<byte> target = MemoryMarshal.AsBytes(rest[..(int)Math.Min(rest.Length, ((long)bytes.Length / sizeof(float)) + 2)])[within..];

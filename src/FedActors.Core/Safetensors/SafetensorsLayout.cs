@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// Where the parameters of a model lie in a safetensors file that is not held in memory: read from the file's head alone, checked against
-/// the model, and then good for reading any stretch of the flat vector. Safe for many threads.
+/// The positions of a model's parameters in a safetensors file that is not held in memory. It is built from the file's header,
+/// validated against the model, and can then read any range of the flat vector. Thread-safe.
 /// </summary>
 internal sealed class SafetensorsLayout : UpdateLayout
 {
@@ -12,7 +12,7 @@ internal sealed class SafetensorsLayout : UpdateLayout
 
     public const string SumTensor = "sum";
 
-    // 16 KiB of the stack are converted at a time where values take two bytes, and 64 KiB where they take eight.
+    // Values are converted on the stack, 16 KiB at a time for two-byte types and 64 KiB for eight-byte types.
     private const int ConversionValues = 1 << 13;
 
     private readonly ImmutableArray<Place> _places;
@@ -32,9 +32,11 @@ internal sealed class SafetensorsLayout : UpdateLayout
         IsFlat = isFlat;
     }
 
-    /// <summary>Reads a file's head: it must have exactly the model's tensors, each F32 or of the type in which updates travel.</summary>
-    /// <param name="head">As many bytes as <see cref="UpdateLayout.HeadLength"/> said.</param>
-    /// <param name="values">How values travel; where they become levels, F32 is all that is taken.</param>
+    /// <summary>
+    /// Reads a file's header, which must list exactly the model's tensors, each as F32 or in the run's update type.
+    /// </summary>
+    /// <param name="head">The first <see cref="UpdateLayout.HeadLength"/> bytes of the file.</param>
+    /// <param name="values">The run's value encoding. For quantised encodings, only F32 is accepted here.</param>
     public static SafetensorsLayout Read(ReadOnlySpan<byte> head, long fileLength, ModelShape expected, ValueCode values)
     {
         SafetensorsHeader header = ReadHeader(head, fileLength);
@@ -46,7 +48,7 @@ internal sealed class SafetensorsLayout : UpdateLayout
         return Of(header, expected);
     }
 
-    /// <summary>Where the tensors of a file lie that are exactly the model's.</summary>
+    /// <summary>Builds the layout of a file whose tensors are known to match the model.</summary>
     internal static SafetensorsLayout Of(SafetensorsHeader header, ModelShape expected)
     {
         Dictionary<string, SafetensorsEntry> entries = header.Entries.ToDictionary(entry => entry.Name, StringComparer.Ordinal);
@@ -54,7 +56,9 @@ internal sealed class SafetensorsLayout : UpdateLayout
             [.. expected.Tensors.Select(tensor => PlaceOf(tensor, entries[tensor.Name], header.DataOffset))], header.DataOffset, expected.Dimension);
     }
 
-    /// <summary>Reads the head of a hidden update: one tensor of so many elements, four bytes each, which are then read as if they were floats.</summary>
+    /// <summary>
+    /// Reads the header of a masked update: one tensor of four-byte ring elements, whose bits are then read as floats.
+    /// </summary>
     public static SafetensorsLayout ReadRing(ReadOnlySpan<byte> head, long fileLength, int least, int most)
     {
         SafetensorsHeader header = ReadHeader(head, fileLength);
@@ -68,7 +72,7 @@ internal sealed class SafetensorsLayout : UpdateLayout
         return new SafetensorsLayout([new Place(0, (int)elements, header.DataOffset + (long)only.Begin, SafetensorsDtype.U32)], header.DataOffset, (int)elements);
     }
 
-    /// <summary>Reads the head of a region's sum: one tensor of int64, which is then read as a <see cref="RegionBody"/>.</summary>
+    /// <summary>Reads the header of a region's sum: one int64 tensor, which is then read as a <see cref="RegionBody"/>.</summary>
     public static SafetensorsLayout ReadSum(ReadOnlySpan<byte> head, long fileLength, int dimension)
     {
         SafetensorsHeader header = ReadHeader(head, fileLength);
@@ -84,9 +88,9 @@ internal sealed class SafetensorsLayout : UpdateLayout
 
     public override IUpdateSource Open(FileReader file) => new Source(this, file);
 
-    /// <summary>Reads a stretch of the flat vector.</summary>
-    /// <param name="destination">float32, filled completely; the range lies within the vector.</param>
-    /// <param name="file">The file that the head came from.</param>
+    /// <summary>Reads a range of the flat vector.</summary>
+    /// <param name="destination">The buffer, which is filled completely. The range must lie within the vector.</param>
+    /// <param name="file">The file that the header came from.</param>
     public void Read(int offset, Span<float> destination, FileReader file)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
@@ -125,7 +129,7 @@ internal sealed class SafetensorsLayout : UpdateLayout
         }
     }
 
-    /// <summary>The tensor in which that value lies; tensors are never empty.</summary>
+    /// <summary>Returns the index of the tensor that contains that offset. Tensors are never empty.</summary>
     private int IndexOf(int offset)
     {
         int low = 0, high = _places.Length - 1;
@@ -143,7 +147,7 @@ internal sealed class SafetensorsLayout : UpdateLayout
 
     private readonly record struct Place(int Offset, int Length, long Position, SafetensorsDtype Dtype);
 
-    /// <summary>An update read as the flat vector that its tensors make.</summary>
+    /// <summary>Presents an update's tensors as one flat vector.</summary>
     private sealed class Source(SafetensorsLayout layout, FileReader file) : IUpdateSource
     {
         public int Length => layout.Dimension;

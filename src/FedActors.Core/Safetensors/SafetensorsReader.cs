@@ -1,16 +1,19 @@
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// Reads models from safetensors files: F32 as it is, F16 and BF16 widened, F64 rounded to nearest. Whatever the bytes are, it
-/// ends with a model or a <see cref="MalformedInputException"/> whose text begins with the <see cref="SafetensorsFault"/>, and
-/// never allocates by a number that the file's length does not bear out.
+/// Reads models from safetensors files: F32 unchanged, F16 and BF16 widened, F64 rounded to nearest. Any input yields either a
+/// model or a <see cref="MalformedInputException"/> whose text starts with the <see cref="SafetensorsFault"/>. Allocations are
+/// bounded by the file's actual length.
 /// </summary>
 /// <remarks>
-/// The format: Hugging Face, safetensors, README and safetensors/src/tensor.rs. Values are not judged: NaN stays NaN.
+/// For the format, see Hugging Face, safetensors, README and safetensors/src/tensor.rs. Values are not validated: NaN stays
+/// NaN.
 /// </remarks>
 internal static class SafetensorsReader
 {
-    /// <summary>Why a file would be refused as a safetensors file, or <see cref="SafetensorsFault.None"/>.</summary>
+    /// <summary>
+    /// Returns the reason why the bytes are not a valid safetensors file, or <see cref="SafetensorsFault.None"/>.
+    /// </summary>
     public static SafetensorsFault Check(byte[] file)
     {
         try
@@ -24,7 +27,7 @@ internal static class SafetensorsReader
         }
     }
 
-    /// <summary>Reads a model whose shape the file decides: its tensors in the order of their bytes.</summary>
+    /// <summary>Reads a model, taking its shape from the file's tensors in byte order.</summary>
     public static ModelVector ReadModel(byte[] file, string sourceName)
     {
         using var stream = new MemoryStream(file, writable: false);
@@ -38,8 +41,10 @@ internal static class SafetensorsReader
         return ReadModel(stream, expected, sourceName);
     }
 
-    /// <summary>Reads a model whose shape the file decides: its tensors in the order of their bytes.</summary>
-    /// <param name="file">Seekable, because lengths are checked before anything is allocated; read from its beginning.</param>
+    /// <summary>Reads a model, taking its shape from the file's tensors in byte order.</summary>
+    /// <param name="file">
+    /// A seekable stream, which is read from its start. Lengths are checked before anything is allocated.
+    /// </param>
     public static ModelVector ReadModel(Stream file, string sourceName) => In(sourceName, () =>
     {
         SafetensorsHeader header = ReadHeader(file);
@@ -54,12 +59,12 @@ internal static class SafetensorsReader
         return Filled(new ModelVector(expected), header, file);
     });
 
-    /// <summary>What the writer noted in the file; empty where it noted nothing.</summary>
-    /// <param name="file">Seekable; read from its beginning, and only the header.</param>
+    /// <summary>Returns the file's metadata; empty if it has none.</summary>
+    /// <param name="file">A seekable stream. Only its header is read.</param>
     public static IReadOnlyDictionary<string, string> ReadNotes(Stream file, string sourceName) => ReadHeader(file, sourceName).Metadata;
 
-    /// <summary>Looks at every tensor of a file, also at those that no model of ours can have, such as a counter of whole numbers.</summary>
-    /// <param name="file">Seekable; read from its beginning.</param>
+    /// <summary>Summarises every tensor of a file, including those that cannot be parameters, such as integer counters.</summary>
+    /// <param name="file">A seekable stream, which is read from its start.</param>
     public static IReadOnlyList<TensorSummary> Summarise(Stream file, string sourceName) => In(sourceName, () =>
     {
         SafetensorsHeader header = ReadHeader(file);
@@ -91,14 +96,15 @@ internal static class SafetensorsReader
     {
         if (!file.CanSeek)
         {
-            throw new ArgumentException("A safetensors file is read from a stream that can seek; store a body before reading it.", nameof(file));
+            throw new ArgumentException("Reading a safetensors file requires a seekable stream; store the body before reading "
+                + "it.", nameof(file));
         }
 
         file.Position = 0;
         Span<byte> prefix = stackalloc byte[SafetensorsHeader.PrefixLength];
         int length = SafetensorsHeader.ReadLength(prefix[..file.ReadAtLeast(prefix, prefix.Length, throwOnEndOfStream: false)], file.Length);
 
-        // No longer than the file, as just checked.
+        // The length has just been checked against the file's length.
         var json = new byte[length];
         ReadExactly(file, json);
         return SafetensorsHeader.Read(json, file.Length - SafetensorsHeader.PrefixLength - length);

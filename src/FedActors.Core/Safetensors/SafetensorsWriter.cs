@@ -3,18 +3,19 @@ using System.Buffers.Binary;
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// Writes models as safetensors files, byte for byte as the format's own library would: one model and one set of notes have one
-/// file.
+/// Writes models as safetensors files, byte for byte as the reference library would. The same model and metadata always give
+/// the same file.
 /// </summary>
 /// <remarks>
-/// Where the library leaves the order of notes open, they are sorted. Tensors are written as they lie, without a second copy.
+/// Metadata keys are sorted, because the library leaves their order unspecified. Tensors are written directly, without a second
+/// copy.
 /// </remarks>
 internal static class SafetensorsWriter
 {
-    // The same few shapes are written again and again, each by its own object.
+    // Caches layouts by shape instance, because the same few shapes are written repeatedly.
     private static readonly ConditionalWeakTable<ModelShape, Layout> Plain = [];
 
-    /// <summary>Writes a model.</summary>
+    /// <summary>Writes a model to a stream.</summary>
     /// <param name="model">float32[d], written as F32 tensors under their names.</param>
     public static void Write(Stream destination, ModelVector model, IReadOnlyDictionary<string, string>? metadata = null) =>
         Write(destination.Write, model, metadata);
@@ -43,7 +44,10 @@ internal static class SafetensorsWriter
         }
     }
 
-    /// <summary>The model in a file that this writer made of that shape without metadata, read without parsing; null for any other file.</summary>
+    /// <summary>
+    /// Reads a file that this writer produced for that shape without metadata, skipping the parser. Returns null for any other
+    /// file.
+    /// </summary>
     internal static ModelVector? ReadBack(ReadOnlySpan<byte> file, ModelShape shape)
     {
         Layout layout = LayoutOf(shape, metadata: null);
@@ -67,7 +71,7 @@ internal static class SafetensorsWriter
     internal static Layout LayoutOf(ModelShape shape, IReadOnlyDictionary<string, string>? metadata) =>
         metadata is null ? Plain.GetValue(shape, static shape => new Layout(shape, null)) : new Layout(shape, metadata);
 
-    /// <summary>Length and header as they begin a file, padded with spaces to a multiple of 8 bytes.</summary>
+    /// <summary>Returns the length prefix and the header, padded with spaces to a multiple of 8 bytes.</summary>
     internal static byte[] Head(IReadOnlyList<SafetensorsTensor> tensors, IReadOnlyDictionary<string, string>? metadata)
     {
         List<byte> text = SafetensorsHeaderText.Of(tensors, metadata);
@@ -92,7 +96,7 @@ internal static class SafetensorsWriter
     internal static SafetensorsTensor Describe(TensorShape tensor, SafetensorsDtype dtype) =>
         new(tensor.Name, dtype, [.. tensor.Dimensions.Select(size => (ulong)size)], (ulong)tensor.Length * (ulong)dtype.Bits() / 8);
 
-    /// <summary>How models of one shape are written.</summary>
+    /// <summary>The header and tensor order for models of one shape.</summary>
     internal sealed class Layout
     {
         public Layout(ModelShape shape, IReadOnlyDictionary<string, string>? metadata)
@@ -110,14 +114,14 @@ internal static class SafetensorsWriter
     }
 }
 
-/// <summary>Gives a safetensors file other notes. Its tensors stay as they are, and with them the model's digest.</summary>
+/// <summary>Replaces the metadata of a safetensors file. The tensors, and therefore the model's digest, are unchanged.</summary>
 internal static class SafetensorsNotes
 {
     private const int PieceBytes = 1 << 20;
 
-    /// <summary>Writes a file's tensors under other notes, a piece at a time: a model need not fit the memory.</summary>
-    /// <param name="file">Seekable; read from its beginning.</param>
-    /// <exception cref="MalformedInputException">It is no safetensors file.</exception>
+    /// <summary>Copies a file's tensors with new metadata, in chunks, so that the model need not fit into memory.</summary>
+    /// <param name="file">A seekable stream, which is read from its start.</param>
+    /// <exception cref="MalformedInputException">The stream is not a safetensors file.</exception>
     public static void Rewrite(Stream file, Stream destination, IReadOnlyDictionary<string, string> notes, string sourceName)
     {
         SafetensorsHeader header = SafetensorsReader.ReadHeader(file, sourceName);

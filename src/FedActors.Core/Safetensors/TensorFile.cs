@@ -1,7 +1,7 @@
 namespace FedActors.Core.Safetensors;
 
-/// <summary>A tensor whose values stay where they are until it is written. Floating-point values come as float32.</summary>
-/// <param name="Write">Passes on its bytes in pieces.</param>
+/// <summary>A tensor whose values are read only when it is written. Floating-point values are converted to float32.</summary>
+/// <param name="Write">Writes the tensor's bytes to a sink in chunks.</param>
 internal sealed record StoredTensor(SafetensorsTensor Form, Action<LargeVectors.Sink> Write)
 {
     public string Name => Form.Name;
@@ -20,9 +20,7 @@ internal sealed record StoredTensor(SafetensorsTensor Form, Action<LargeVectors.
     });
 }
 
-/// <summary>
-/// A safetensors file put together from tensors of vectors and of other files, none of which is copied in memory.
-/// </summary>
+/// <summary>A safetensors file assembled from the tensors of vectors and other files, without copying them in memory.</summary>
 internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnlyDictionary<string, string>? Notes = null)
 {
     public long Length => SafetensorsWriter.Head([.. Tensors.Select(tensor => tensor.Form)], Notes).Length
@@ -31,8 +29,8 @@ internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnly
     public static TensorFile Of(ModelVector model) => new([.. model.Shape.Tensors.Select(tensor => new StoredTensor(
         SafetensorsWriter.Describe(tensor, SafetensorsDtype.F32), sink => LargeVectors.Write(model[tensor], sink)))]);
 
-    /// <summary>Reads a file's header. The file is opened again for each piece.</summary>
-    /// <exception cref="MalformedInputException">It is no safetensors file.</exception>
+    /// <summary>Reads a file's header. The file is reopened for each chunk of data.</summary>
+    /// <exception cref="MalformedInputException">The file is not a safetensors file.</exception>
     public static TensorFile Open(string path)
     {
         using FileStream file = File.OpenRead(path);
@@ -60,11 +58,12 @@ internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnly
         }
     }
 
-    /// <summary>Writes the file completely or not at all.</summary>
+    /// <summary>Writes the file atomically.</summary>
     public void Save(string path) => DurableFile.Replace(path, stream => Write(stream.Write), isDurable: false);
 
     /// <summary>
-    /// SHA-256 of the file. Without notes it is the <see cref="ModelFile.Digest"/> of a model with these tensors.
+    /// Returns the file's SHA-256 digest. Without metadata, it equals the <see cref="ModelFile.Digest"/> of a model with these
+    /// tensors.
     /// </summary>
     public Sha256Digest Digest()
     {

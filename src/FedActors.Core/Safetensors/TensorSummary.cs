@@ -2,20 +2,20 @@ using System.Numerics;
 
 namespace FedActors.Core.Safetensors;
 
-/// <summary>What a tensor of any safetensors file holds, for people to look at.</summary>
-/// <param name="Shape">Its dimensions; none for a single value.</param>
+/// <summary>Summary statistics of a tensor in any safetensors file, for display.</summary>
+/// <param name="Shape">The tensor's dimensions; empty for a scalar.</param>
 internal sealed record TensorSummary(string Name, string Type, IReadOnlyList<ulong> Shape)
 {
     private const int ChunkBytes = 1 << 16;
 
     private double _sum;
 
-    /// <summary>Whether its elements can be a model's parameters: floating-point numbers of 16, 32 or 64 bits.</summary>
+    /// <summary>Whether the tensor can hold model parameters: floating-point numbers of 16, 32 or 64 bits.</summary>
     public required bool IsParameter { get; init; }
 
     public required long Count { get; init; }
 
-    /// <summary>How many of them are finite numbers; 0 also for the few types that are shown without their values.</summary>
+    /// <summary>The number of finite elements; 0 for the few types whose values are not read.</summary>
     public long Finite { get; private set; }
 
     public long NotFinite { get; private set; }

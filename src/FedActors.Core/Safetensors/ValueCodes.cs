@@ -1,9 +1,9 @@
 namespace FedActors.Core.Safetensors;
 
-/// <summary>How values that stay floating-point numbers are written.</summary>
+/// <summary>The file types of the floating-point value encodings.</summary>
 internal static class ValueCodes
 {
-    /// <summary>The type of a file's elements; F32 for values that become levels, which have none of their own.</summary>
+    /// <summary>Returns the element type in a file; F32 for quantised encodings, which have no type of their own.</summary>
     public static SafetensorsDtype Dtype(this ValueCode code) => code switch
     {
         ValueCode.Float16 => SafetensorsDtype.F16,
@@ -11,10 +11,10 @@ internal static class ValueCodes
         _ => SafetensorsDtype.F32,
     };
 
-    /// <summary>How many bytes a value takes that stays a floating-point number.</summary>
+    /// <summary>Returns the size in bytes of one floating-point value.</summary>
     public static int Bytes(this ValueCode code) => code.Dtype().Bits() / 8;
 
-    /// <summary>The greatest relative change that rounding makes to a value.</summary>
+    /// <summary>Returns the maximum relative rounding error of a value.</summary>
     public static double RoundingError(this ValueCode code) => code switch
     {
         ValueCode.Float16 => 1.0 / (1 << 11),

@@ -1,12 +1,13 @@
 namespace FedActors.Core.Selection;
 
 /// <summary>
-/// How long each centre is likely to take: as long as last time; where nobody knows yet, as long as the middle one of those who are known would
-/// take for its examples with its cores, and its transfers. A false claim of cores moves a centre that was never asked, and nobody else.
+/// Estimates each site's task duration. A known site is expected to take as long as last time. For a new site, the estimate
+/// uses the median speed of the known sites, its examples and cores, and its transfer time. A false core count affects only
+/// that site, and only until it is first selected.
 /// </summary>
 internal sealed class ExpectedTimes
 {
-    // Whatever a centre says of its link, some of its time was training.
+    // The minimum fraction of a task's time that is attributed to training, whatever link speed the site reports.
     private const double TrainingShareMin = 0.1;
 
     private readonly CohortDraw _draw;
@@ -19,7 +20,7 @@ internal sealed class ExpectedTimes
         _pace = paces.Length == 0 ? 0 : paces[paces.Length / 2];
     }
 
-    /// <summary>In seconds; 0 where nothing is known of anybody.</summary>
+    /// <summary>Returns the expected duration in seconds; 0 if nothing is known about any site.</summary>
     public double Of(int client)
     {
         if (_draw.Known.Of(client).Seconds is { } last)
@@ -31,7 +32,7 @@ internal sealed class ExpectedTimes
         return _draw.LinkSecondsOf(machine) + (_pace * _draw.ExamplesOf(new ClientId(client)) / (machine?.Cores ?? 1));
     }
 
-    /// <summary>Core seconds that an example took.</summary>
+    /// <summary>Returns the site's training time per example, in core-seconds.</summary>
     private double PaceOf(int client, Participation centre)
     {
         Capabilities? machine = _draw.CapabilitiesOf(new ClientId(client));

@@ -1,18 +1,21 @@
 namespace FedActors.Core.Selection;
 
 /// <summary>
-/// Asks those who bring most to the model in the least time: a centre's worth is its examples times its last loss, raised the longer it was
-/// not heard, and lowered where it takes longer than is preferred. A falling share of each cohort goes to centres nobody knows yet.
+/// Selects the sites with the highest utility. A site's utility is its example count times its last loss, increased the longer
+/// it has not been selected, and reduced if it is slower than the preferred duration. A decaying fraction of each cohort goes
+/// to unexplored sites.
 /// </summary>
 /// <remarks>
-/// F. Lai et al., "Oort: efficient federated learning via guided participant selection", OSDI 2021, Algorithm 1 and section 4.4 (fairness);
-/// the preferred duration is a quantile of those seen, and utilities are brought to [0, 1], as in the authors' code. Deviations: the utility
-/// takes the mean loss for the root of the mean squared loss, so that no further number on its data leaves a centre; unknown centres are
-/// drawn by the speed that their machines let expect; and centres counted too often come last instead of never.
+/// F. Lai et al., "Oort: efficient federated learning via guided participant selection", OSDI 2021, Algorithm 1 and section 4.4
+/// (fairness). As in the authors' code, the preferred duration is a quantile of the observed durations, and utilities are
+/// normalised to [0, 1]. Differences from the paper: the utility uses the mean loss instead of the root mean squared loss, so
+/// that sites disclose no further statistic; unexplored sites are sampled by their expected speed; and overused sites are
+/// ranked last instead of excluded.
 /// </remarks>
 internal sealed class OortSampler(OortOptions options) : ICohortSampler
 {
-    // The paper's: utilities above the 95th percentile count as that one, and whoever has 95 % of the last one chosen may be drawn too.
+    // As in the paper, utilities are capped at the 95th percentile, and any site with 95% of the cut-off utility may be
+    // sampled.
     private const double ClipQuantile = 0.95, CutOff = 0.95;
 
     public int[] Sample(ReadOnlySpan<int> available, int slots, CohortDraw draw)
@@ -21,7 +24,7 @@ internal sealed class OortSampler(OortOptions options) : ICohortSampler
         List<int> known = [], unknown = [], spent = [];
         foreach (int client in available)
         {
-            // Whoever was asked and not counted is known too: to be too slow, or to vanish.
+            // A site that was selected but never counted is also explored: it is known to be slow or unreliable.
             Participation centre = draw.Known.Of(client);
             (centre.Asked == 0 ? unknown : options.CountedMax > 0 && centre.Counted > options.CountedMax ? spent : known).Add(client);
         }
@@ -38,7 +41,7 @@ internal sealed class OortSampler(OortOptions options) : ICohortSampler
         ];
     }
 
-    /// <summary>Algorithm 1, lines 9 to 15: the best, and by chance those next to them.</summary>
+    /// <summary>Algorithm 1, lines 9 to 15: samples by utility from the best sites and those close to the cut-off.</summary>
     private IEnumerable<int> Exploit(List<int> known, int count, CohortDraw draw, ExpectedTimes times, SeededRandom random)
     {
         if (count == 0)
@@ -74,8 +77,8 @@ internal sealed class OortSampler(OortOptions options) : ICohortSampler
     }
 
     /// <summary>
-    /// T, in seconds: with the rounds so far, the share of centres that are quick enough grows each time they brought less than those before
-    /// (Algorithm 1, lines 6 to 8); infinite once all are.
+    /// Returns the preferred duration T in seconds. Its quantile rises each time a window of rounds has less utility than the
+    /// one before (Algorithm 1, lines 6 to 8). T is infinite once the quantile reaches 1.
     /// </summary>
     internal double Preferred(ParticipationBook known)
     {

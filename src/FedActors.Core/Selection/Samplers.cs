@@ -2,27 +2,31 @@ using System.Buffers.Binary;
 
 namespace FedActors.Core.Selection;
 
-/// <summary>Draws without replacement where some have better chances.</summary>
+/// <summary>Weighted sampling without replacement.</summary>
 /// <remarks>P. Efraimidis, P. Spirakis, "Weighted random sampling with a reservoir", Information Processing Letters 2006, algorithm A.</remarks>
 internal static class WeightedDraw
 {
-    /// <summary>Draws so many of them, each time in proportion to the weights of those left.</summary>
-    /// <param name="weightOf">Finite, zero or more; whoever has none comes after all others.</param>
+    /// <summary>
+    /// Samples <paramref name="count"/> clients, each with probability proportional to its weight among those remaining.
+    /// </summary>
+    /// <param name="weightOf">Finite and non-negative. Clients with zero weight come last.</param>
     public static int[] Take(SeededRandom random, List<int> clients, Func<int, double> weightOf, int count)
     {
-        // An exponential time with rate w each: the order of arrival is that of drawing by weight.
+        // Give each client an exponential arrival time with rate w. The order of arrival is then a weighted sample.
         (double Time, int Client)[] arrivals = [.. clients.Select(client => (random.NextExponential(1) / Math.Max(weightOf(client), 1e-300), client))];
         return [.. arrivals.OrderBy(arrival => arrival.Time).Take(count).Select(arrival => arrival.Client)];
     }
 }
 
 /// <summary>
-/// Takes every available client with the same probability, each for itself: the sampling that amplification of differential privacy is
-/// proven for. Cohorts differ in size. A secret one may be empty, and is taken so, because another draw would not be the one that is accounted;
-/// where nothing is accounted an empty one is drawn again.
+/// Samples every available client independently with the same probability, as the proof of privacy amplification requires.
+/// Cohort sizes vary. A secret sample may be empty and is used anyway, because resampling would invalidate the accounting.
+/// Without privacy accounting, an empty sample is drawn again.
 /// </summary>
-/// <param name="rate">q in (0, 1]; null takes as many on average as are wanted.</param>
-/// <param name="secrets">Where a secret draw comes from, which then does not depend on the run seed; null draws from the seed and hides nothing.</param>
+/// <param name="rate">q in (0, 1]; null chooses the rate that gives the target cohort size on average.</param>
+/// <param name="secrets">
+/// The randomness for a secret sample; null derives a predictable sample from the run's random seed.
+/// </param>
 /// <remarks>B. McMahan et al., "Learning differentially private recurrent language models", ICLR 2018, Algorithm 1.</remarks>
 internal sealed class PoissonSampler(double? rate = null, ISecretRandomness? secrets = null) : ICohortSampler
 {
@@ -53,12 +57,12 @@ internal sealed class PoissonSampler(double? rate = null, ISecretRandomness? sec
     }
 }
 
-/// <summary>Draws d candidates at random and asks the m whose data the model fits worst, by the last loss that each of them told.</summary>
+/// <summary>Samples d candidates and selects the m with the highest last reported loss.</summary>
 /// <remarks>
-/// Y. J. Cho, J. Wang, G. Joshi, "Towards understanding biased client selection in federated learning", AISTATS 2022, section 3, in the variant
-/// rpow-d: the loss is the one that came with a centre's last update, so that nobody is asked twice; centres that were never counted come first.
-/// Deviations: candidates are drawn uniformly and not by their share of the data, because updates are weighted by examples already; and a
-/// centre that tells no losses counts as the middle one of those that do.
+/// Y. J. Cho, J. Wang, G. Joshi, "Towards understanding biased client selection in federated learning", AISTATS 2022, section
+/// 3, variant rpow-d: the loss comes from a site's last update, so no extra request is needed, and sites that were never
+/// counted come first. Differences from the paper: candidates are sampled uniformly instead of by data size, because updates
+/// are already weighted by examples; and a site that reports no loss gets the median loss.
 /// </remarks>
 internal sealed class PowerOfChoiceSampler(double candidates) : ICohortSampler
 {
@@ -68,20 +72,22 @@ internal sealed class PowerOfChoiceSampler(double candidates) : ICohortSampler
         int[] drawn = UniformSampler.Draw(available, CountOf(slots, candidates, available.Length), random);
         var losses = new ReportedLosses(draw.Known);
 
-        // OrderByDescending is stable: among equals the order of the draw decides, which is random.
+        // OrderByDescending is stable, so ties keep the random order of the sample.
         return [.. drawn.OrderByDescending(client => draw.Known.Of(client).Counted == 0 ? double.PositiveInfinity : losses.Of(client)).Take(slots)];
     }
 
-    /// <summary>d: how many candidates are drawn for so many slots.</summary>
+    /// <summary>Returns d, the number of candidates for that many slots.</summary>
     internal static int CountOf(int slots, double factor, int available) => (int)Math.Clamp(Math.Ceiling(slots * factor), slots, available);
 }
 
-/// <summary>Draws candidates at random and asks those who are likely to be done first. It needs no losses, so that it goes with masks.</summary>
-/// <param name="candidates">Candidates for each one asked, 1 or more; 1 is uniform.</param>
+/// <summary>
+/// Samples candidates and selects those expected to finish first. It needs no losses, so it works with secure aggregation.
+/// </summary>
+/// <param name="candidates">The number of candidates per selected site, at least 1; 1 is uniform sampling.</param>
 /// <remarks>
-/// T. Nishio, R. Yonetani, "Client selection for federated learning with heterogeneous resources in mobile edge", ICC 2019, protocol 2.
-/// Deviation: the paper's clients share one channel and the round takes as many as fit into it one after the other; here they send side by
-/// side, so that the greedy choice is that of the quickest.
+/// T. Nishio, R. Yonetani, "Client selection for federated learning with heterogeneous resources in mobile edge", ICC 2019,
+/// protocol 2. In the paper, clients share one channel and upload in sequence. Here they upload in parallel, so the greedy
+/// choice reduces to selecting the fastest.
 /// </remarks>
 internal sealed class FedcsSampler(double candidates) : ICohortSampler
 {

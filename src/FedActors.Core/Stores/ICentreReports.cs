@@ -1,12 +1,14 @@
 namespace FedActors.Core.Edges;
 
-/// <summary>What sites say of a run's models, the last word of each. Safe for many threads.</summary>
+/// <summary>Stores each site's latest evaluation report for a run. Thread-safe.</summary>
 public interface ICentreReports
 {
-    /// <summary>Keeps what a site says; of an earlier round than its last word it changes nothing.</summary>
-    /// <param name="bestRound">The round of the run's best model, if it keeps one. A report of it replaces any other, and is replaced by no other.</param>
+    /// <summary>Stores a site's report. A report for an earlier round than the stored one is ignored.</summary>
+    /// <param name="bestRound">
+    /// The round of the run's best model, if it tracks one. A report for that round replaces any other and is never replaced.
+    /// </param>
     void Keep(string runId, ClientId client, CentreReport report, int? bestRound = null);
 
-    /// <summary>The last word of each site, in the order of their numbers.</summary>
+    /// <summary>Returns each site's latest report, ordered by site number.</summary>
     IReadOnlyList<(ClientId Client, CentreReport Report)> Of(string runId);
 }

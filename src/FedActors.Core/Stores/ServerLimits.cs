@@ -1,11 +1,12 @@
 namespace FedActors.Core.Stores;
 
 /// <summary>
-/// What a seed lets its peers do. Hostile peers run into these limits; honest ones should never notice. The settings of <c>seed-node.limits</c> have their ranges.
+/// The resource limits that a seed node places on its peers. They stop hostile peers and should never affect honest ones. The
+/// settings in <c>seed-node.limits</c> define their ranges.
 /// </summary>
 internal sealed record ServerLimits
 {
-    /// <summary>The longest body that may be enclosed; in base64 it takes a third of the longest message.</summary>
+    /// <summary>The maximum size of a body that is sent inline. In base64, it fills a third of the largest message.</summary>
     public const int EnclosedBytesTop = 1 << 14;
 
     private const long MiB = 1 << 20;
@@ -44,7 +45,7 @@ internal sealed record ServerLimits
 
     public int ConnectionWindowBytes { get; init; } = (int)(32 * MiB);
 
-    /// <summary>Requests a second of one identity, in the long run.</summary>
+    /// <summary>The sustained request rate allowed per identity.</summary>
     public double RequestsPerSecond { get; init; } = 4000;
 
     public int? RequestsBurst { get; init; }

@@ -1,12 +1,13 @@
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// The server takes the mean of the updates for a gradient and steps with a rate of its own for each parameter: m = beta_1 m + (1 - beta_1) delta,
-/// w(t+1) = w(t) + eta_g m / (sqrt(v) + tau). How v follows delta^2 is what the three strategies differ in.
+/// The server treats the mean update as a pseudo-gradient and uses a separate learning rate for each parameter: m = beta_1 m +
+/// (1 - beta_1) delta, w(t+1) = w(t) + eta_g m / (sqrt(v) + tau). The three subclasses differ in how v is updated from delta^2.
 /// </summary>
 /// <remarks>
-/// S. Reddi, Z. Charles, M. Zaheer, Z. Garrett, K. Rush, J. Konečný, S. Kumar, H. B. McMahan, "Adaptive federated optimization", ICLR 2021, Algorithm 2.
-/// v begins at tau^2, and there is no correction of bias, as in the paper; others begin at 0 or correct.
+/// S. Reddi, Z. Charles, M. Zaheer, Z. Garrett, K. Rush, J. Konečný, S. Kumar, H. B. McMahan, "Adaptive federated
+/// optimization", ICLR 2021, Algorithm 2. As in the paper, v starts at tau^2 and there is no bias correction; some other
+/// implementations differ.
 /// </remarks>
 internal abstract class AdaptiveStrategy : Strategy
 {
@@ -16,7 +17,8 @@ internal abstract class AdaptiveStrategy : Strategy
     {
         _serverRate = settings.ServerRate(serverRate);
         _beta1 = settings.Number("beta1", beta1, 0, 0.9999, "Momentum of the server's steps.");
-        _tau = settings.Number("tau", 1e-3, 1e-9, 1, "How adaptive steps are: smaller is more, and less stable.");
+        _tau = settings.Number("tau", 1e-3, 1e-9, 1, "The degree of adaptivity: smaller values are more adaptive and less "
+            + "stable.");
         ServerVectors = [("first-moment", 0), ("second-moment", (float)(_tau * _tau))];
     }
 
@@ -35,12 +37,16 @@ internal abstract class AdaptiveStrategy : Strategy
         }
     }
 
-    /// <summary>Lets v follow the squares of this round's aggregate.</summary>
+    /// <summary>Updates v from the squares of this round's aggregate.</summary>
     private protected abstract void Accumulate(ReadOnlySpan<double> delta, Span<float> v);
 }
 
-/// <summary>Adagrad at the server: v = v + delta^2, so that rates only ever fall. See <see cref="AdaptiveStrategy"/>.</summary>
-/// <param name="settings"><c>beta1</c>, 0 in the paper; <c>tau</c>, how adaptive: smaller is more.</param>
+/// <summary>
+/// Adagrad at the server: v = v + delta^2, so learning rates only decrease. See <see cref="AdaptiveStrategy"/>.
+/// </summary>
+/// <param name="settings">
+/// <c>beta1</c>, which is 0 in the paper, and <c>tau</c>, for which smaller values are more adaptive.
+/// </param>
 internal sealed class FedAdagrad(IStrategySettings settings) : AdaptiveStrategy(settings, serverRate: 0.1, beta1: 0)
 {
     public override string Name => "fedadagrad";
@@ -57,7 +63,8 @@ internal sealed class FedAdagrad(IStrategySettings settings) : AdaptiveStrategy(
 /// <summary>Adam at the server: v = beta_2 v + (1 - beta_2) delta^2. See <see cref="AdaptiveStrategy"/>.</summary>
 internal sealed class FedAdam(IStrategySettings settings) : AdaptiveStrategy(settings, serverRate: 0.01, beta1: 0.9)
 {
-    private readonly double _beta2 = settings.Number("beta2", 0.99, 0, 0.99999, "How long the size of earlier rounds' updates is remembered.");
+    private readonly double _beta2 = settings.Number("beta2", 0.99, 0, 0.99999, "The decay rate of the average of squared "
+        + "updates; higher values remember earlier rounds for longer.");
 
     public override string Name => "fedadam";
 
@@ -73,7 +80,8 @@ internal sealed class FedAdam(IStrategySettings settings) : AdaptiveStrategy(set
 /// <summary>Yogi at the server: v = v - (1 - beta_2) delta^2 sign(v - delta^2), which forgets large steps more slowly than Adam. See <see cref="AdaptiveStrategy"/>.</summary>
 internal sealed class FedYogi(IStrategySettings settings) : AdaptiveStrategy(settings, serverRate: 0.01, beta1: 0.9)
 {
-    private readonly double _beta2 = settings.Number("beta2", 0.99, 0, 0.99999, "How long the size of earlier rounds' updates is remembered.");
+    private readonly double _beta2 = settings.Number("beta2", 0.99, 0, 0.99999, "The decay rate of the average of squared "
+        + "updates; higher values remember earlier rounds for longer.");
 
     public override string Name => "fedyogi";
 

@@ -3,15 +3,15 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// How a round's training has changed a model's buffers. The server averages them, so they must leave the site as they are,
-/// however a strategy scales the rest of its update.
+/// Tracks how a round's training changed a model's buffers. The server averages buffers directly, so their changes must be sent
+/// unscaled, however a strategy scales the rest of its update.
 /// </summary>
 internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
 {
     private float[][]? _changes;
     private bool _isCarried;
 
-    /// <summary>Notes the buffers of a training that began at the received model.</summary>
+    /// <summary>Records the buffer changes of a training that started from the received model.</summary>
     public void Note(ReadOnlySpan<float> change)
     {
         (_changes, _isCarried) = (new float[buffers.Count][], false);
@@ -21,7 +21,7 @@ internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
         }
     }
 
-    /// <summary>The model with its buffers as the earlier gradient passes have left them.</summary>
+    /// <summary>Returns a copy of the model with the buffer changes of the earlier gradient passes applied.</summary>
     public float[] Carried(ReadOnlySpan<float> model)
     {
         float[] carried = [.. model];
@@ -34,7 +34,7 @@ internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
         return carried;
     }
 
-    /// <summary>Takes the buffers' changes out of a gradient, and adds them to those of the earlier passes.</summary>
+    /// <summary>Moves the buffer changes out of a gradient, and adds them to those of the earlier passes.</summary>
     public void Carry(Span<float> gradient)
     {
         (_changes, _isCarried) = (_isCarried ? _changes! : [.. buffers.Select(buffer => new float[buffer.Length])], true);
@@ -46,7 +46,10 @@ internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
         }
     }
 
-    /// <summary>Writes them into the update. A buffer that the strategy has cleared is meant to stay at the site.</summary>
+    /// <summary>
+    /// Writes the recorded changes into the update. A buffer that the strategy has cleared is skipped, because it must stay at
+    /// the site.
+    /// </summary>
     public void Restore(Span<float> update)
     {
         for (int i = 0; i < _changes?.Length; i++)

@@ -1,13 +1,11 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>The server's step for buffers: the mean of the sites' values, whatever the strategy does with parameters.</summary>
+/// <summary>The server's step for buffers: the mean of the sites' values, regardless of the strategy.</summary>
 internal static class BufferStep
 {
-    /// <summary>
-    /// Writes the next values of the buffers within a stretch of the model, over those that the strategy wrote.
-    /// </summary>
-    /// <param name="offset">Where the stretch begins in the model.</param>
-    /// <param name="scale">What makes a mean of <paramref name="aggregate"/>.</param>
+    /// <summary>Writes the next buffer values within a range of the model, overwriting the strategy's values.</summary>
+    /// <param name="offset">The offset of the range in the model.</param>
+    /// <param name="scale">The factor that turns <paramref name="aggregate"/> into a mean.</param>
     public static void Apply(
         ModelShape shape, int offset, ReadOnlySpan<float> current, ReadOnlySpan<double> aggregate, double scale, Span<float> next)
     {
@@ -27,7 +25,8 @@ internal static class BufferStep
     }
 
     /// <summary>
-    /// Noise, rounding or stale updates can make a variance negative, and every answer NaN. It then keeps its value.
+    /// Keeps the current value of any variance that would become negative. Noise, rounding or stale updates can cause that, and
+    /// every prediction would then be NaN.
     /// </summary>
     public static void KeepValid(TensorShape buffer, ReadOnlySpan<float> current, Span<float> next)
     {

@@ -2,7 +2,9 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Strategies;
 
-/// <summary>What a centre's half of a strategy works with in one round: what it received, where its update goes, and the means to train.</summary>
+/// <summary>
+/// The context for the site's side of a strategy in one round: the received model, the update buffer and the trainer.
+/// </summary>
 public sealed class CentreWork
 {
     private readonly ITrainer _trainer;
@@ -15,7 +17,7 @@ public sealed class CentreWork
     internal CentreWork(
         Strategy strategy, ITrainer trainer, TrainingTask task, ModelVector received, float[] update, ICentreMemory memory, CancellationToken cancellation)
     {
-        // Here, so that a strategy that reckons with the step knows the one that is taken.
+        // Cap the learning rate here, so that a strategy that computes with it sees the rate actually used.
         double most = trainer.LearningRateMax(task.Local);
         task = task.Local.LearningRate > most ? task with { Local = task.Local with { LearningRate = most } } : task;
         if (received.Shape.Buffers is { Count: > 0 } buffers)
@@ -28,49 +30,56 @@ public sealed class CentreWork
         Length = SharedLayout.ModelLength(received.Dimension, strategy);
     }
 
-    /// <summary>Epochs, batch size, learning rate and the rest.</summary>
+    /// <summary>The task, with its epochs, batch size, learning rate and other settings.</summary>
     public TrainingTask Task { get; }
 
-    /// <summary>d: how many parameters the model has.</summary>
+    /// <summary>d: the number of model parameters.</summary>
     public int Length { get; }
 
-    /// <summary>How many examples this centre trains on.</summary>
+    /// <summary>The site's number of training examples.</summary>
     public long Examples => _trainer.Examples;
 
-    /// <summary>The tensors of what was received, the model's first.</summary>
+    /// <summary>The tensors of the received vector, starting with the model's.</summary>
     public ModelShape Shape => _received.Shape;
 
-    /// <summary>What this centre keeps from round to round.</summary>
+    /// <summary>The state that this site keeps between rounds.</summary>
     public ICentreMemory Memory { get; }
 
     /// <summary>The received model, float32[d].</summary>
     public ReadOnlySpan<float> Model => Shared(0);
 
-    /// <summary>What goes back for the model: float32[d], mostly local model minus received one.</summary>
+    /// <summary>The model's part of the update, float32[d]. Usually the local model minus the received one.</summary>
     public Span<float> Change => ChangeOf(0);
 
-    /// <summary>A received vector, float32[d]: 0 is the model, 1 and on are <see cref="Strategy.SharedVectors"/>.</summary>
+    /// <summary>
+    /// Returns a received vector, float32[d]. Index 0 is the model; higher indices are <see cref="Strategy.SharedVectors"/>.
+    /// </summary>
     public ReadOnlySpan<float> Shared(int vector) => _received.Values.Slice(vector * Length, Length);
 
-    /// <summary>What goes back for that vector, float32[d]; zeros until it is written.</summary>
+    /// <summary>Returns that vector's part of the update, float32[d]. It is zero until written.</summary>
     public Span<float> ChangeOf(int vector) => _update.AsSpan(vector * Length, Length);
 
-    /// <summary>What goes back for one of <see cref="Strategy.SharedNumbers"/>.</summary>
+    /// <summary>Sets this site's value for one of <see cref="Strategy.SharedNumbers"/>.</summary>
     public void Tell(int number, double value) => _update[(Length * (1 + _vectors)) + number] = (float)value;
 
-    /// <summary>What the last round's updates made of that number, the same for all centres; 0 in the first round.</summary>
+    /// <summary>
+    /// Returns the last round's aggregate of that shared number, which is the same for all sites; 0 in the first round.
+    /// </summary>
     public double Told(int number) => _received.Values[(Length * (1 + _vectors)) + number];
 
-    /// <summary>What this centre kept under that name in an earlier round, float32[d]; null where there is nothing of this model.</summary>
+    /// <summary>
+    /// Returns the float32[d] vector that this site saved under that name in an earlier round, or null if there is none of this
+    /// model's length.
+    /// </summary>
     public float[]? Recall(string name) => Memory.Find(name, Task.Round) is { } kept && kept.Length == Length ? kept : null;
 
     /// <summary>
-    /// The gradient of one batch, or of all examples where the task has whole batches. Only where it is taken at <see cref="Model"/> itself is
-    /// the model measured too, if the task asks for it.
+    /// Computes the gradient of one batch, or of all examples if the task uses full batches. If the task requests evaluation,
+    /// it is done only for a gradient at <see cref="Model"/> itself.
     /// </summary>
-    /// <param name="at">The model at which it is taken, float32[d].</param>
-    /// <param name="gradient">float32[d], receives it.</param>
-    /// <param name="draw">Which batch: another number draws another one.</param>
+    /// <param name="at">The model at which the gradient is computed, float32[d].</param>
+    /// <param name="gradient">float32[d], which receives the gradient.</param>
+    /// <param name="draw">Selects the batch. Different values give different batches.</param>
     public TrainingOutcome Gradient(ReadOnlySpan<float> at, Span<float> gradient, int draw)
     {
         LocalTraining local = Task.Local with { GradientOnly = true, StepsMax = 1, EvaluateFirst = Task.Local.EvaluateFirst && at == Model };
@@ -79,7 +88,7 @@ public sealed class CentreWork
         return outcome;
     }
 
-    /// <summary>Writes a model that needs no training into <see cref="Change"/>.</summary>
+    /// <summary>Writes the difference to a given model into <see cref="Change"/>, without training.</summary>
     /// <param name="model">float32[d]; null for the received one.</param>
     public TrainingOutcome Take(float[]? model)
     {
@@ -95,16 +104,18 @@ public sealed class CentreWork
         return new TrainingOutcome.Trained(Math.Max(1, Examples), 0, null, null);
     }
 
-    /// <summary>Trains from the received model and writes what changed into <see cref="Change"/>.</summary>
-    /// <param name="objective">What training minimises beside the loss; null for nothing.</param>
+    /// <summary>Trains from the received model and writes the difference into <see cref="Change"/>.</summary>
+    /// <param name="objective">Additional terms of the local objective; null for none.</param>
     public TrainingOutcome Train(LocalObjective? objective = null) => Train(Model, Change, objective);
 
-    /// <summary>Trains from any model, as often as a strategy needs.</summary>
+    /// <summary>Trains from any model. A strategy may call it several times.</summary>
     /// <param name="start">The model to start from, float32[d].</param>
-    /// <param name="change">float32[d], receives what changed.</param>
-    /// <param name="objective">What training minimises beside the loss; null for nothing.</param>
-    /// <param name="local">How to train; null as the task says.</param>
-    /// <param name="draw">Which order of the examples: trainings with other numbers see other batches. 0 is that of the plain training.</param>
+    /// <param name="change">float32[d], which receives the trained model minus the starting model.</param>
+    /// <param name="objective">Additional terms of the local objective; null for none.</param>
+    /// <param name="local">The training settings; null uses the task's.</param>
+    /// <param name="draw">
+    /// Selects the shuffle of the examples. Different values give different batches, and plain training uses 0.
+    /// </param>
     public TrainingOutcome Train(ReadOnlySpan<float> start, Span<float> change, LocalObjective? objective = null, LocalTraining? local = null, int draw = 0)
     {
         TrainingOutcome outcome = _trainer.Train(
@@ -117,7 +128,7 @@ public sealed class CentreWork
         return outcome;
     }
 
-    /// <summary>The strategy's half of a round.</summary>
+    /// <summary>Runs the site's side of the strategy for one round.</summary>
     internal TrainingOutcome Run(Strategy strategy)
     {
         TrainingOutcome outcome = strategy.Train(this);
@@ -131,11 +142,15 @@ public sealed class CentreWork
             .Sum(tensor => Reductions.NormSquared(Change.Slice(tensor.Offset, tensor.Length)));
 }
 
-/// <summary>How much local training is in an update: the sum of the weights with which its gradients enter it, FedNova's |a|.</summary>
+/// <summary>The amount of local training in an update: the sum of the weights of its gradients, FedNova's |a|.</summary>
 internal static class LocalWork
 {
-    /// <summary>The number of steps for plain SGD; with momentum a gradient goes on in the steps after its own.</summary>
-    /// <param name="proximal">mu of a proximal term, which takes weight from earlier gradients; goes with plain SGD only.</param>
+    /// <summary>
+    /// Returns the number of steps for plain SGD. With momentum, each gradient also contributes to later steps.
+    /// </summary>
+    /// <param name="proximal">
+    /// The mu of a proximal term, which reduces the weight of earlier gradients. Valid only with plain SGD.
+    /// </param>
     public static double Of(int steps, LocalTraining local, double proximal = 0)
     {
         double rho = local.Momentum, decay = local.LearningRate * proximal;

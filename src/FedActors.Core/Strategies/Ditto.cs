@@ -3,19 +3,20 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// Beside the global model each centre trains one of its own, held near the global one: v_k = v_k - eta (grad F_k(v_k) + lambda (v_k - w(t))). It never
-/// leaves the centre.
+/// Each site trains a personal model in addition to the global one, regularised towards it: v_k = v_k - eta (grad F_k(v_k) +
+/// lambda (v_k - w(t))). The personal model never leaves the site.
 /// </summary>
 /// <remarks>
-/// T. Li, S. Hu, A. Beirami, V. Smith, "Ditto: fair and robust federated learning through personalization", ICML 2021, Algorithm 1. The global model is
-/// trained as if there were no others, by whatever <c>aggregation.rule</c> says.
+/// T. Li, S. Hu, A. Beirami, V. Smith, "Ditto: fair and robust federated learning through personalization", ICML 2021,
+/// Algorithm 1. The global model is trained independently of the personal models, with any <c>aggregation.rule</c>.
 /// </remarks>
-/// <param name="settings"><c>lambda</c>: 0 trains alone, greater stays nearer to the global model.</param>
+/// <param name="settings"><c>lambda</c>: 0 trains purely locally; larger values stay closer to the global model.</param>
 public sealed class Ditto(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
 {
     private const string Personal = "personal";
 
-    private readonly double _lambda = settings.Number("lambda", 1, 0, 1e6, "How strongly a centre's own model is held to the global one; 0 trains it alone.");
+    private readonly double _lambda = settings.Number("lambda", 1, 0, 1e6, "How strongly a site's personal model is pulled "
+        + "towards the global one; 0 trains it independently.");
 
     public override string Name => "ditto";
 

@@ -1,18 +1,21 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>The server's steps have momentum: v = beta v + delta, w(t+1) = w(t) + eta_g v, which evens out rounds of unlike cohorts.</summary>
+/// <summary>
+/// Server momentum: v = beta v + delta, w(t+1) = w(t) + eta_g v. It smooths the differences between non-IID cohorts.
+/// </summary>
 /// <remarks>
-/// T.-M. H. Hsu, H. Qi, M. Brown, "Measuring the effects of non-identical data distribution for federated visual classification", 2019, section 3.3.
-/// The paper uses Nesterov's form, w(t+1) = w(t) + eta_g (delta + beta v); heavy ball is what others call FedAvgM.
+/// T.-M. H. Hsu, H. Qi, M. Brown, "Measuring the effects of non-identical data distribution for federated visual
+/// classification", 2019, section 3.3. The paper uses Nesterov's form, w(t+1) = w(t) + eta_g (delta + beta v); other
+/// implementations of FedAvgM use heavy-ball momentum.
 /// </remarks>
 /// <param name="settings"><c>beta</c> in [0, 1); <c>nesterov</c>.</param>
 public sealed class FedAvgM(IStrategySettings settings) : Strategy
 {
     private readonly double _serverRate = settings.ServerRate(1);
     private readonly double _beta = settings.Number("beta", 0.9, 0, 0.9999,
-        "How much of its speed the server's step keeps from round to round: higher evens out unlike cohorts and overshoots more easily. Steps add up "
-        + "to 1 / (1 - beta) of the mean, ten times at 0.9: a server-learning-rate of 0.1 to 0.3 goes with it.");
-    private readonly bool _isNesterov = settings.Flag("nesterov", false, "Looks one step ahead, as in the paper.");
+        "The server's momentum: higher values smooth out non-IID cohorts but overshoot more easily. Steps add up to 1 / (1 - "
+        + "beta) times the mean update, ten times at 0.9, so use a server-learning-rate of 0.1 to 0.3 with it.");
+    private readonly bool _isNesterov = settings.Flag("nesterov", false, "Uses Nesterov momentum, as in the paper.");
 
     public override string Name => "fedavgm";
 

@@ -1,16 +1,18 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>Centres share all but the normalisation layers, which take up how their features are distributed.</summary>
+/// <summary>Sites share all layers except the normalisation layers, which adapt to each site's feature distribution.</summary>
 /// <remarks>
-/// X. Li, M. Jiang, X. Zhang, M. Kamp, Q. Dou, "FedBN: federated learning on non-IID features via local batch normalization", ICLR 2021, Algorithm 1. Scale,
-/// shift and running statistics all stay.
+/// X. Li, M. Jiang, X. Zhang, M. Kamp, Q. Dou, "FedBN: federated learning on non-IID features via local batch normalization",
+/// ICLR 2021, Algorithm 1. Scale, shift and running statistics all stay local.
 /// </remarks>
-/// <param name="settings"><c>parameters</c>: which tensors stay, where they are not those of normalisation.</param>
+/// <param name="settings"><c>parameters</c>: the tensors that stay local, if they are not the normalisation layers.</param>
 internal sealed class FedBn(IStrategySettings settings) : PartlyLocalStrategy(settings)
 {
     private const string LayerMark = "norm.";
 
-    private readonly IReadOnlyList<string> _parameters = settings.Patterns("parameters", "The tensors that stay at the centres, by name: [\"*.bn1.*\"]. [] are those of normalisation: named \"norm\", or with one weight for each channel.");
+    private readonly IReadOnlyList<string> _parameters = settings.Patterns("parameters", "The names of the tensors that stay "
+        + "at the sites: [\"*.bn1.*\"]. [] selects the normalisation layers: those named \"norm\", or with one weight per "
+        + "channel.");
 
     public override string Name => "fedbn";
 

@@ -3,30 +3,33 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// Updates are divided by how much local work is in them, and their mean is multiplied by the mean amount of work: centres that take more steps do not
-/// pull the model towards their own optimum.
+/// Each update is divided by its amount of local work, and the mean update is multiplied by the mean amount of work. Sites that
+/// take more steps therefore do not pull the model towards their local optimum.
 /// </summary>
 /// <remarks>
-/// J. Wang, Q. Liu, H. Liang, G. Joshi, H. V. Poor, "Tackling the objective inconsistency problem in heterogeneous federated optimization", NeurIPS
-/// 2020, equations 4 and 8: w(t+1) = w(t) + tau_eff sum_k p_k (w_k - w(t)) / |a_k|, with tau_eff = sum_k p_k |a_k|. The authors' published program
-/// takes the mean number of steps for tau_eff where mu is not 0; here it is the paper's. With equal steps and plain SGD it is FedAvg.
+/// J. Wang, Q. Liu, H. Liang, G. Joshi, H. V. Poor, "Tackling the objective inconsistency problem in heterogeneous federated
+/// optimization", NeurIPS 2020, equations 4 and 8: w(t+1) = w(t) + tau_eff sum_k p_k (w_k - w(t)) / |a_k|, with tau_eff = sum_k
+/// p_k |a_k|. If mu is not 0, the authors' code uses the mean number of steps for tau_eff; this class follows the paper. With
+/// equal steps and plain SGD, it equals FedAvg.
 /// </remarks>
 /// <param name="settings"><c>mu</c>, zero or more: a proximal term as in FedProx.</param>
 public sealed class FedNova(IStrategySettings settings) : Strategy
 {
     private readonly double _serverRate = settings.ServerRate(1);
-    private readonly double _mu = settings.Number("mu", 0, 0, 1e6, "As with fedprox; 0 trains without. A centre's number of steps travels with its update and may reach 16777216.");
+    private readonly double _mu = settings.Number("mu", 0, 0, 1e6, "The strength of a proximal term, as in fedprox; 0 disables "
+        + "it. A site's step count is sent with its update and may be at most 16777216.");
 
     public override string Name => "fednova";
 
     public override IReadOnlyList<string> SharedNumbers { get; } = ["effective-steps"];
 
-    /// <remarks>So far float32 counts without a gap.</remarks>
+    /// <remarks>float32 represents every integer up to this value exactly.</remarks>
     public override double SharedNumberMax => 1 << 24;
 
     public override string? Flaw(LocalTraining local) =>
-        local.Optimizer != LocalOptimizer.Sgd ? "the amount of work in steps of Adam has no formula: set training.optimizer = sgd"
-        : local.Momentum != 0 && _mu != 0 ? "momentum together with a proximal term has no formula: set training.momentum = 0 or strategy.fednova.mu = 0"
+        local.Optimizer != LocalOptimizer.Sgd ? "the amount of local work is not defined for Adam: set training.optimizer = sgd"
+        : local.Momentum != 0 && _mu != 0 ? "the amount of local work is not defined for momentum together with a proximal "
+            + "term: set training.momentum = 0 or strategy.fednova.mu = 0"
         : null;
 
     public override TrainingOutcome Train(CentreWork work)

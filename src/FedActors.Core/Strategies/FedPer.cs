@@ -1,17 +1,21 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>Centres share the lower layers of the model; the last ones, its head, stay each centre's own.</summary>
+/// <summary>Sites share the lower layers of the model, and each keeps its own last layers (the head).</summary>
 /// <remarks>M. G. Arivazhagan, V. Aggarwal, A. K. Singh, S. Choudhary, "Federated learning with personalization layers", 2019, Algorithms 1 and 2.</remarks>
-/// <param name="settings"><c>layers</c>: how many of the last layers stay. <c>parameters</c>: which tensors stay, in their place.</param>
+/// <param name="settings">
+/// <c>layers</c>: the number of last layers that stay local. Alternatively, <c>parameters</c>: the tensors that stay local.
+/// </param>
 internal sealed class FedPer(IStrategySettings settings) : PartlyLocalStrategy(settings)
 {
-    private readonly int _layers = settings.Whole("layers", 1, 1, 1000, "How many of the last layers stay at the centres.");
-    private readonly IReadOnlyList<string> _parameters = settings.Patterns("parameters", "The tensors that stay, by name, in the place of layers: [\"fc.*\"]. Networks whose names do not tell which layer is the last need it.");
+    private readonly int _layers = settings.Whole("layers", 1, 1, 1000, "The number of last layers that stay at the sites.");
+    private readonly IReadOnlyList<string> _parameters = settings.Patterns("parameters", "The names of the tensors that stay "
+        + "at the sites, instead of layers: [\"fc.*\"]. Required if the layer order cannot be inferred from the names.");
 
     public override string Name => "fedper";
 
     public override string? Flaw(ModelShape model) => _parameters.Count > 0 ? TensorPatterns.FlawOf(_parameters, model) ?? base.Flaw(model)
-        : LayerOrder.Of(model) is null ? $"the names of its layers do not tell which is the last one ({string.Join(", ", LayerOrder.LayersOf(model).Take(8))}): name those that stay in strategy.fedper.parameters"
+        : LayerOrder.Of(model) is null ? "the last layer cannot be identified from the layer names "
+            + $"({string.Join(", ", LayerOrder.LayersOf(model).Take(8))}): list the local tensors in strategy.fedper.parameters"
         : base.Flaw(model);
 
     private protected override IEnumerable<TensorShape> LocalTensors(ModelShape shape)

@@ -1,15 +1,19 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>Centres minimise F_k(w) + mu/2 |w - w(t)|^2, which holds those with odd data near the model they received.</summary>
+/// <summary>
+/// Sites minimise F_k(w) + mu/2 |w - w(t)|^2, which keeps sites with atypical data close to the received model.
+/// </summary>
 /// <remarks>
-/// T. Li, A. K. Sahu, M. Zaheer, M. Sanjabi, A. Talwalkar, V. Smith, "Federated optimization in heterogeneous networks", MLSys 2020, Algorithm 2.
-/// That stragglers send what they have done, and not nothing, is <c>run.task-sizing</c>. With mu = 0 it is FedAvg bit for bit.
+/// T. Li, A. K. Sahu, M. Zaheer, M. Sanjabi, A. Talwalkar, V. Smith, "Federated optimization in heterogeneous networks", MLSys
+/// 2020, Algorithm 2. The paper's partial work by stragglers is <c>run.task-sizing</c>. With mu = 0, it equals FedAvg bit for
+/// bit.
 /// </remarks>
-/// <param name="settings"><c>mu</c>, zero or more: 1 for very unlike centres, 0.001 for alike ones.</param>
+/// <param name="settings"><c>mu</c>, zero or more: 1 for strongly non-IID sites, 0.001 for similar ones.</param>
 internal sealed class FedProx(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
 {
     private readonly LocalObjective _objective = new() { Proximal = settings.Number("mu", 0.1, 0, 1e6,
-        "How strongly centres are held to the model they received: 1 for very unlike centres, 0.001 for alike ones, 0 is fedavg.") };
+        "How strongly sites are pulled towards the model that they received: 1 for strongly non-IID sites, 0.001 for similar "
+        + "ones; 0 is fedavg.") };
 
     public override string Name => "fedprox";
 

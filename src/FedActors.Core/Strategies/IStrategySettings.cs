@@ -1,32 +1,34 @@
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// Where a strategy reads its settings when it is made: from a configuration, or from a task that names it. A setting out of its bounds is refused
-/// with its name, what was found and what is allowed.
+/// The source from which a strategy's constructor reads its settings: a configuration or a task. An out-of-range setting causes
+/// an error that gives its name, its value and the allowed range.
 /// </summary>
 public interface IStrategySettings
 {
-    /// <summary>A number within bounds, which are allowed themselves.</summary>
+    /// <summary>Reads a number within inclusive bounds.</summary>
     double Number(string name, double fallback, double min, double max);
 
-    /// <summary>A whole number within bounds, which are allowed themselves.</summary>
+    /// <summary>Reads an integer within inclusive bounds.</summary>
     int Whole(string name, int fallback, int min, int max);
 
-    /// <summary>A switch.</summary>
+    /// <summary>Reads a Boolean.</summary>
     bool Flag(string name, bool fallback);
 
-    /// <summary>The same, with a sentence on what it does for whoever reads the documentation.</summary>
+    /// <summary>Reads a number within inclusive bounds, and supplies its description for the documentation.</summary>
     double Number(string name, double fallback, double min, double max, string sentence) => Number(name, fallback, min, max);
 
-    /// <summary>The same, with a sentence on what it does for whoever reads the documentation.</summary>
+    /// <summary>Reads an integer within inclusive bounds, and supplies its description for the documentation.</summary>
     int Whole(string name, int fallback, int min, int max, string sentence) => Whole(name, fallback, min, max);
 
-    /// <summary>The same, with a sentence on what it does for whoever reads the documentation.</summary>
+    /// <summary>Reads a Boolean, and supplies its description for the documentation.</summary>
     bool Flag(string name, bool fallback, string sentence) => Flag(name, fallback);
 
-    /// <summary>Patterns of tensors' names, as <see cref="Vectors.TensorPatterns"/> reads them; none unless a configuration has some.</summary>
+    /// <summary>
+    /// Reads patterns of tensor names in the syntax of <see cref="Vectors.TensorPatterns"/>; empty if none are configured.
+    /// </summary>
     IReadOnlyList<string> Patterns(string name, string sentence) => [];
 
-    /// <summary>eta_g, the server's learning rate; what is given where the configuration names none.</summary>
+    /// <summary>Returns eta_g, the server's learning rate, or the fallback if none is configured.</summary>
     double ServerRate(double fallback);
 }

@@ -1,13 +1,18 @@
 namespace FedActors.Core.Strategies;
 
 /// <summary>How the server's learning rate changes from round to round.</summary>
-/// <param name="Rounds">With step and exponential, after so many rounds it has fallen by <paramref name="Factor"/>; with cosine and linear, after so many it has reached it.</param>
-/// <param name="WarmUp">So many rounds at the beginning the rate rises evenly to its value.</param>
+/// <param name="Rounds">
+/// For step and exponential schedules, the number of rounds per multiplication by <paramref name="Factor"/>. For cosine and
+/// linear schedules, the number of rounds until that factor is reached.
+/// </param>
+/// <param name="WarmUp">The number of initial rounds in which the rate rises linearly to its full value.</param>
 public sealed record LearningRateSchedule(ScheduleKind Kind, int Rounds, double Factor, int WarmUp)
 {
     public static LearningRateSchedule Constant { get; } = new(ScheduleKind.Constant, 1, 1, 0);
 
-    /// <summary>The same for a run of so many rounds, which <see cref="ScheduleKind.Settle"/> needs to know.</summary>
+    /// <summary>
+    /// Resolves the schedule for a run with that many rounds, which <see cref="ScheduleKind.Settle"/> depends on.
+    /// </summary>
     public LearningRateSchedule Over(int rounds) => Kind == ScheduleKind.Settle ? this with { Kind = ScheduleKind.Cosine, Rounds = Math.Max(1, rounds - WarmUp - 1), Factor = 0.02 } : this;
 
     public double At(int round)
@@ -30,18 +35,21 @@ public enum ScheduleKind
 {
     Constant,
 
-    /// <summary>Falls at once after every so many rounds.</summary>
+    /// <summary>The rate drops by the factor at fixed intervals.</summary>
     Step,
 
-    /// <summary>Falls by the same share in every round.</summary>
+    /// <summary>The rate decays by the same fraction in every round.</summary>
     Exponential,
 
-    /// <summary>Falls evenly and then stays.</summary>
+    /// <summary>The rate decays linearly and then stays constant.</summary>
     Linear,
 
-    /// <summary>Falls along half a cosine and then stays.</summary>
+    /// <summary>The rate decays along half a cosine and then stays constant.</summary>
     Cosine,
 
-    /// <summary>Falls along half a cosine to a fiftieth in the run's last round, so that the last models are a mean of many and what single batches do to each cancels out.</summary>
+    /// <summary>
+    /// The rate decays along half a cosine to a fiftieth in the run's last round, so that the noise of individual batches
+    /// averages out in the final model.
+    /// </summary>
     Settle,
 }

@@ -2,7 +2,10 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Strategies;
 
-/// <summary>Some tensors of the model stay at the centre: what is received for them is not used, and what is learnt for them does not leave.</summary>
+/// <summary>
+/// A strategy in which some of the model's tensors are local to each site: their received values are ignored, and their trained
+/// values are never sent.
+/// </summary>
 internal abstract class PartlyLocalStrategy : AveragingStrategy
 {
     private const string Personal = "personal";
@@ -15,7 +18,7 @@ internal abstract class PartlyLocalStrategy : AveragingStrategy
     public override string? Flaw(ModelShape model)
     {
         int local = LocalTensors(model).Count();
-        return local == 0 ? $"the model has nothing that would stay at the centres unless strategy.{Name}.parameters names it"
+        return local == 0 ? $"the model has no tensors that would stay at the sites unless strategy.{Name}.parameters names them"
             : local == model.Tensors.Count ? "nothing of the model would be shared"
             : null;
     }
@@ -43,10 +46,10 @@ internal abstract class PartlyLocalStrategy : AveragingStrategy
 
     public override TrainingOutcome Personalise(CentreWork work) => work.Take(Assembled(work));
 
-    /// <summary>Which tensors stay; the same for every centre.</summary>
+    /// <summary>Returns the tensors that stay local. They are the same for every site.</summary>
     private protected abstract IEnumerable<TensorShape> LocalTensors(ModelShape shape);
 
-    /// <summary>The received model with this centre's own tensors in their places.</summary>
+    /// <summary>Returns the received model with this site's local tensors substituted.</summary>
     private float[] Assembled(CentreWork work)
     {
         float[] model = [.. work.Model];
@@ -62,19 +65,19 @@ internal abstract class PartlyLocalStrategy : AveragingStrategy
     }
 }
 
-/// <summary>Which layer of a model comes after which, as far as its tensors tell.</summary>
+/// <summary>Infers the order of a model's layers from its tensors.</summary>
 internal static class LayerOrder
 {
-    // By convention convolutions come before dense layers; other names say nothing of their order.
+    // By convention, convolutions come before dense layers. Other names imply no order.
     private static readonly string[] Kinds = ["conv", "fc"];
 
-    /// <summary>The layers from first to last; null where nobody can tell.</summary>
+    /// <summary>Returns the layers from first to last, or null if the order cannot be inferred.</summary>
     public static IReadOnlyList<string>? Of(ModelShape model)
     {
         string[] layers = LayersOf(model);
         if (!model.Tensors.Select(tensor => tensor.Name).SequenceEqual(model.Tensors.Select(tensor => tensor.Name).Order(StringComparer.Ordinal)))
         {
-            // Whoever does not sort tensors by name has them as they follow one another.
+            // Tensors that are not sorted by name are assumed to be in network order.
             return layers;
         }
 
@@ -84,7 +87,7 @@ internal static class LayerOrder
             : [.. numbered.OrderBy(layer => layer.Kind, StringComparer.Ordinal).ThenBy(layer => layer.Number).Select(layer => layer.Layer)];
     }
 
-    /// <summary>How many outputs the last layer has: as many as biases; 1 where nobody can tell which it is.</summary>
+    /// <summary>Returns the last layer's output count, taken from its bias length; 1 if the last layer is unknown.</summary>
     public static int OutputsOf(ModelShape model) => Of(model) is [.., var last] ? model.Tensors.Where(tensor => LayerOf(tensor) == last).Min(tensor => tensor.Length) : 1;
 
     public static string[] LayersOf(ModelShape model) => [.. model.Tensors.Select(LayerOf).Distinct()];
@@ -92,6 +95,6 @@ internal static class LayerOrder
     /// <summary>Tensors are named LAYER.weight, LAYER.bias and the like.</summary>
     public static string LayerOf(TensorShape tensor) => tensor.Name.LastIndexOf('.') is > 0 and var dot ? tensor.Name[..dot] : tensor.Name;
 
-    /// <summary>The number at the end of a layer's name; "fc10" comes after "fc2", though not by the alphabet.</summary>
+    /// <summary>Returns the number at the end of a layer's name, so that "fc10" sorts after "fc2".</summary>
     private static int Number(string layer) => int.TryParse(layer.AsSpan(layer.AsSpan().LastIndexOfAnyExceptInRange('0', '9') + 1), out int number) ? number : -1;
 }

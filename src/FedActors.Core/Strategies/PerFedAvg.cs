@@ -3,23 +3,31 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// Looks for a model that is good at each centre after one step of descent there: minimises sum_k F_k(w - alpha grad F_k(w)) instead of sum_k F_k(w).
+/// Trains a model that performs well at each site after one local gradient step: it minimises sum_k F_k(w - alpha grad F_k(w))
+/// instead of sum_k F_k(w).
 /// </summary>
 /// <remarks>
-/// A. Fallah, A. Mokhtari, A. Ozdaglar, "Personalized federated learning with theoretical guarantees: a model-agnostic meta-learning approach",
-/// NeurIPS 2020, Algorithm 1; the first-order variant leaves out the Hessian, the Hessian-free one takes the difference of two gradients for it. Each step
-/// draws independent batches. A centre's own model is w after one step of rate alpha on all its examples.
+/// A. Fallah, A. Mokhtari, A. Ozdaglar, "Personalized federated learning with theoretical guarantees: a model-agnostic
+/// meta-learning approach", NeurIPS 2020, Algorithm 1. The first-order variant omits the Hessian, and the Hessian-free variant
+/// approximates it by a difference of two gradients. Each step samples independent batches. A site's personal model is w after
+/// one step of rate alpha on all its examples.
 /// </remarks>
-/// <param name="settings"><c>alpha</c>: the rate of the adapting step; <c>hessian-free</c>; <c>delta</c>: how far apart its two gradients are taken.</param>
+/// <param name="settings">
+/// <c>alpha</c>: the learning rate of the adaptation step; <c>hessian-free</c>; <c>delta</c>: the finite-difference step.
+/// </param>
 public sealed class PerFedAvg(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
 {
-    private readonly double _alpha = settings.Number("alpha", 0.01, 1e-9, 1e3, "The rate of the one step by which a centre adapts the model.");
-    private readonly bool _isHessianFree = settings.Flag("hessian-free", false, "Takes the curvature into account, for twice the time; without, the first-order variant.");
-    private readonly double _delta = settings.Number("delta", 0.001, 1e-9, 1, "How far apart the two gradients are taken that stand for the curvature.");
+    private readonly double _alpha = settings.Number("alpha", 0.01, 1e-9, 1e3, "The learning rate of the single step with "
+        + "which a site adapts the model.");
+    private readonly bool _isHessianFree = settings.Flag("hessian-free", false, "Approximates the Hessian term, which doubles "
+        + "the training time. Otherwise the first-order variant is used.");
+    private readonly double _delta = settings.Number("delta", 0.001, 1e-9, 1, "The finite-difference step between the two "
+        + "gradients that approximate the Hessian.");
 
     public override string Name => "perfedavg";
 
-    public override string? Flaw(LocalTraining local) => StrategyFlaws.UnlessPlainSgd(local, "its steps are plain ones of the adapted loss");
+    public override string? Flaw(LocalTraining local) => StrategyFlaws.UnlessPlainSgd(local,
+        "it takes plain gradient steps on the adapted loss");
 
     public override TrainingOutcome Train(CentreWork work)
     {
@@ -60,7 +68,7 @@ public sealed class PerFedAvg(IStrategySettings settings) : AveragingStrategy(se
     public override TrainingOutcome Personalise(CentreWork work) =>
         work.Train(work.Model, work.Change, local: work.Task.Local with { Epochs = 1, BatchSize = 0, StepsMax = 1, LearningRate = _alpha });
 
-    /// <summary>H g by the difference of gradients on either side of w, on a third batch.</summary>
+    /// <summary>Approximates H g by a central difference of gradients around w, on a third batch.</summary>
     private TrainingOutcome Curvature(CentreWork work, float[] w, float[] gradient, float[] product, int draw)
     {
         var place = new float[w.Length];

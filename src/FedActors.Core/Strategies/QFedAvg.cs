@@ -2,24 +2,29 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Strategies;
 
-/// <summary>Centres that the present model serves badly count for more, so that accuracy becomes more even among them.</summary>
+/// <summary>
+/// Gives more weight to sites where the current model has a high loss, so that accuracy becomes more uniform across sites.
+/// </summary>
 /// <remarks>
-/// T. Li, M. Sanjabi, A. Beirami, V. Smith, "Fair resource allocation in federated learning", ICLR 2020, Algorithm 2, with L = 1 / eta and both sums
-/// divided by L: w(t+1) = w(t) + sum_k F_k^q (w_k - w(t)) / sum_k (q F_k^(q-1) L |w_k - w(t)|^2 + F_k^q). F_k is the loss of the received model on the
-/// centre's own examples. With q = 0 it is the plain mean of the client models. All centres divide what they send for either sum by the same number,
-/// the last round's denominator, which changes nothing of their ratio: F_k^q itself would leave the range of the exact sum.
+/// T. Li, M. Sanjabi, A. Beirami, V. Smith, "Fair resource allocation in federated learning", ICLR 2020, Algorithm 2, with L =
+/// 1 / eta and both sums divided by L: w(t+1) = w(t) + sum_k F_k^q (w_k - w(t)) / sum_k (q F_k^(q-1) L |w_k - w(t)|^2 + F_k^q).
+/// F_k is the received model's loss on the site's examples. With q = 0, this is the unweighted mean of the client models. F_k^q
+/// could exceed the range of the exact sum, so all sites divide their terms of both sums by the last round's denominator, which
+/// leaves the ratio unchanged.
 /// </remarks>
-/// <param name="settings"><c>q</c>, zero or more: greater is fairer and slower.</param>
+/// <param name="settings"><c>q</c>, zero or more: larger values are fairer and converge more slowly.</param>
 internal sealed class QFedAvg(IStrategySettings settings) : Strategy
 {
-    // As in the authors' program: a loss of zero must not make 0^(q-1) of it.
+    // Added to the loss, as in the authors' code, so that a zero loss does not give 0^(q-1).
     private const double LossMin = 1e-10;
 
-    // Less is lost in the sum: where all losses have fallen far below the last round's, the model waits until the unit has followed them.
+    // Smaller values vanish in the fixed-point sum. If all losses fall far below the last round's, the model pauses until the
+    // unit has caught up.
     private const double StepBoundMin = 1e-9;
 
     private readonly double _serverRate = settings.ServerRate(1);
-    private readonly double _q = settings.Number("q", 1, 0, 100, "0 counts all centres alike; greater gives more to those that the model serves badly, and learns more slowly.");
+    private readonly double _q = settings.Number("q", 1, 0, 100, "0 weights all sites equally; larger values favour sites with "
+        + "a high loss, and learn more slowly.");
 
     public override string Name => "qfedavg";
 
@@ -40,7 +45,10 @@ internal sealed class QFedAvg(IStrategySettings settings) : Strategy
         return outcome;
     }
 
-    /// <summary>Logarithm of what all centres divide by. A fresh model gives every class the same probability: that is the first round's loss.</summary>
+    /// <summary>
+    /// Returns the logarithm of the divisor that all sites use. In the first round, it assumes the loss of a model that
+    /// predicts all classes equally.
+    /// </summary>
     private double LogUnit(CentreWork work) => work.Told(0) == 0 && work.Told(1) == 0
         ? _q * Math.Log(Math.Log(Math.Max(2, LayerOrder.OutputsOf(SharedLayout.ModelOf(work.Shape)))))
         : work.Told(1) + Math.Log(Math.Max(work.Told(0), StepBoundMin));

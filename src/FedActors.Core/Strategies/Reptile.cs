@@ -1,11 +1,14 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>Looks for a model from which each centre gets far in a few steps: phi = phi + epsilon mean_k (W_k - phi), where W_k is phi after local training.</summary>
+/// <summary>
+/// Trains a model that each site can adapt in a few steps: phi = phi + epsilon mean_k (W_k - phi), where W_k is phi after local
+/// training.
+/// </summary>
 /// <remarks>
-/// A. Nichol, J. Achiam, J. Schulman, "On first-order meta-learning algorithms", 2018, Algorithm 2 (batched version). epsilon is the server's learning
-/// rate. All centres count alike. A centre's own model is phi after its local training.
+/// A. Nichol, J. Achiam, J. Schulman, "On first-order meta-learning algorithms", 2018, Algorithm 2 (batched version). epsilon
+/// is the server's learning rate. All sites have equal weight. A site's personal model is phi after its local training.
 /// </remarks>
-/// <param name="settings">None but the server's learning rate.</param>
+/// <param name="settings">Only the server's learning rate.</param>
 public sealed class Reptile(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(0.5))
 {
     public override string Name => "reptile";

@@ -2,27 +2,33 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Strategies;
 
-/// <summary>Turns the exact sum of a round into the next model: read the ring, take the strategy's step, stretch by stretch.</summary>
+/// <summary>Computes the next model from a round's exact sum by applying the strategy's server step, chunk by chunk.</summary>
 internal static class RoundClose
 {
     private const int Stretch = 4096;
 
-    /// <summary>Writes the next model, and what travels with it.</summary>
-    /// <param name="strategy">FedAvg, FedSGD or another.</param>
-    /// <param name="sum">The ring sum of the accepted updates, with at least one in it or with noise.</param>
-    /// <param name="current">What the round started from: the model, float32[d], and what the strategy shares beside it.</param>
+    /// <summary>Writes the next model and the strategy's shared vectors and numbers.</summary>
+    /// <param name="strategy">The strategy whose server step is applied.</param>
+    /// <param name="sum">The ring sum of the accepted updates. It must contain at least one update, or noise.</param>
+    /// <param name="current">The round's starting vector: the model, float32[d], followed by the strategy's shared data.</param>
     /// <param name="next">
-    /// As long, receives what the next round starts from. May be <paramref name="current"/> itself, so that a round needs no memory beyond model and sum.
+    /// Receives the next round's starting vector. It may be <paramref name="current"/> itself, so that a round needs no memory
+    /// beyond the model and the sum.
     /// </param>
-    /// <param name="denominator">What the sum is divided by whoever is in it, for private averaging; null for what the strategy says.</param>
-    /// <param name="round">What the step may depend on beside; null where it does not matter.</param>
-    /// <param name="own">The server's own vectors, float32[d] each, changed in place; empty where the strategy has none.</param>
+    /// <param name="denominator">A fixed divisor for the sum, as private averaging needs; null lets the strategy choose.</param>
+    /// <param name="round">The round's context for the step; null for the defaults.</param>
+    /// <param name="own">
+    /// The strategy's server vectors, float32[d] each, which are updated in place; empty if it has none.
+    /// </param>
     /// <param name="isOfModels">
-    /// Whether the sum is one of models and not of what has changed: the step then leads from the current model towards them, by their weight over
-    /// the denominator.
+    /// Whether the sum contains whole models instead of differences. The step then moves the current model towards them, by
+    /// their weight divided by the denominator.
     /// </param>
-    /// <param name="shape">Says which tensors are buffers; null if none is.</param>
-    /// <returns>Euclidean norm of next minus current model, summed in index order: the same bits at any thread count.</returns>
+    /// <param name="shape">Identifies the buffer tensors; null if there are none.</param>
+    /// <returns>
+    /// The Euclidean norm of the next model minus the current one. It is summed in index order, so it does not depend on the
+    /// thread count.
+    /// </returns>
     public static double Run(
         Strategy strategy, IClosedSum sum, ReadOnlySpan<float> current, Span<float> next, double? denominator = null, ServerRound? round = null, Span<float> own = default,
         bool isOfModels = false, ModelShape? shape = null)
@@ -57,7 +63,10 @@ internal static class RoundClose
         return Math.Sqrt(normSquared);
     }
 
-    /// <summary>Takes the strategy's step on one vector, stretch by stretch; returns the square of how far the model moved, 0 for another vector.</summary>
+    /// <summary>
+    /// Applies the strategy's step to one vector, chunk by chunk. Returns the squared norm of the model's change, or 0 for
+    /// other vectors.
+    /// </summary>
     [SkipLocalsInit]
     private static double Step(
         Strategy strategy, IClosedSum sum, in ServerSlice whole, double divisor, double modelShare, ModelShape? shape, double toMean)
@@ -72,7 +81,7 @@ internal static class RoundClose
             sum.MeanInto(aggregate[..length], (whole.Vector * whole.Next.Length) + offset, divisor);
             if (modelShare != 0)
             {
-                // What is left of weighted models is the way from the current one to them.
+                // Subtracting the weighted current model turns the weighted models into a difference.
                 Widened.AddScaled(before[..length], -modelShare, aggregate[..length]);
             }
 

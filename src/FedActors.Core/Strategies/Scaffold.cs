@@ -1,16 +1,17 @@
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// Every centre corrects its gradients by how they differ from everybody's: y = y - eta_l (g_i(y) - c_i + c), so that centres with unlike data do not
-/// drift apart.
+/// Each site corrects its gradients with control variates: y = y - eta_l (g_i(y) - c_i + c). This keeps sites with non-IID data
+/// from drifting apart.
 /// </summary>
 /// <remarks>
-/// S. P. Karimireddy, S. Kale, M. Mohri, S. Reddi, S. Stich, A. T. Suresh, "SCAFFOLD: stochastic controlled averaging for federated learning", ICML
-/// 2020, Algorithm 1 with option II. c travels with the model, c_i stays at the centre; all centres of a round count alike. c is the mean of all c_i,
-/// where c_i is that of the last update of its centre that a committed round counted. With momentum, K in option II is how much all gradients weigh together
-/// in the update (<see cref="LocalWork"/>), so that c_i is a mean of gradients all the same.
+/// S. P. Karimireddy, S. Kale, M. Mohri, S. Reddi, S. Stich, A. T. Suresh, "SCAFFOLD: stochastic controlled averaging for
+/// federated learning", ICML 2020, Algorithm 1 with option II. c is sent with the model, and c_i stays at the site. All sites
+/// in a round have equal weight. c is the mean of all c_i, each from the site's last update that a committed round counted.
+/// With momentum, K in option II is the total weight of the gradients in the update (<see cref="LocalWork"/>), so c_i is still
+/// a mean of gradients.
 /// </remarks>
-/// <param name="settings">None but the server's learning rate.</param>
+/// <param name="settings">Only the server's learning rate.</param>
 public sealed class Scaffold(IStrategySettings settings) : Strategy
 {
     private const int Control = 1;

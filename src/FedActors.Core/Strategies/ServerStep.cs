@@ -2,7 +2,7 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Strategies;
 
-/// <summary>The step that most strategies share, in float64 and rounded once.</summary>
+/// <summary>The server step that most strategies share. It is computed in float64 and rounded once.</summary>
 internal static class ServerStep
 {
     private const int Stretch = 1024;

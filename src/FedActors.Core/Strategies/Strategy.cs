@@ -1,80 +1,96 @@
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// One published algorithm, both halves of it: what a centre does with the model it receives, and how the server makes the next model of what
-/// the centres send. An instance holds no state between rounds: what has to last is in <see cref="SharedVectors"/> (both sides see it),
-/// <see cref="ServerVectors"/> (the server's own) and <see cref="CentreWork.Memory"/> (a centre's own). Safe for many threads.
+/// A federated learning algorithm: how a site trains from the received model, and how the server computes the next model from
+/// the updates. An instance holds no state between rounds. Persistent state belongs in <see cref="SharedVectors"/> (visible to
+/// both sides), <see cref="ServerVectors"/> (server only) or <see cref="CentreWork.Memory"/> (one site only). Must be
+/// thread-safe.
 /// </summary>
 public abstract class Strategy : IUpdateWeighting
 {
-    // Found once: it is asked for each training.
+    // Cached, because it is needed for every training.
     private readonly bool _hasOwnTraining;
 
-    /// <summary>Sees whether the strategy has a <see cref="Train"/> of its own.</summary>
+    /// <summary>Detects whether the subclass overrides <see cref="Train"/>.</summary>
     protected Strategy() => _hasOwnTraining = GetType().GetMethod(nameof(Train), [typeof(CentreWork)])!.DeclaringType != typeof(Strategy);
 
     /// <summary>The strategy's name in configuration and records.</summary>
     public abstract string Name { get; }
 
     /// <summary>
-    /// Vectors as long as the model that travel behind it in both directions, by name: they begin as zeros, and an update has a change for each.
+    /// The names of model-sized vectors that are sent with the model in both directions. They start as zeros, and an update
+    /// contains a change for each.
     /// </summary>
     public virtual IReadOnlyList<string> SharedVectors => [];
 
-    /// <summary>Numbers that travel behind the vectors in both directions, by name.</summary>
+    /// <summary>The names of scalars that are sent after the vectors in both directions.</summary>
     public virtual IReadOnlyList<string> SharedNumbers => [];
 
-    /// <summary>The greatest size of these numbers, whatever bound the model's parameters have; an update with a greater one is refused.</summary>
+    /// <summary>
+    /// The maximum magnitude of the shared numbers, independent of the bound on parameters. An update that exceeds it is
+    /// refused.
+    /// </summary>
     public virtual double SharedNumberMax => 1 << 20;
 
-    /// <summary>Vectors as long as the model that only the server has and needs from round to round, with the value they begin with.</summary>
+    /// <summary>The names and initial values of model-sized vectors that only the server keeps between rounds.</summary>
     public virtual IReadOnlyList<(string Name, float Initial)> ServerVectors => [];
 
     /// <summary>
-    /// Whether centres simply train and send what changed, so that tasks need not name a strategy. A strategy with a <see cref="Train"/> of its own, or
-    /// with something to share, is named without saying anything here.
+    /// Whether sites just train and send the difference, so that tasks need not name a strategy. It is false automatically if
+    /// the strategy overrides <see cref="Train"/> or has shared data.
     /// </summary>
     public virtual bool TrainsPlainly => !_hasOwnTraining && SharedVectors.Count + SharedNumbers.Count == 0;
 
-    /// <summary>Whether centres keep something from round to round when they train like that; a million that do not need no memory.</summary>
+    /// <summary>
+    /// Whether sites keep state between rounds with these settings. If not, a simulation of a million sites needs no memory for
+    /// it.
+    /// </summary>
     public bool NeedsMemory(LocalTraining local) => !TrainsPlainly || local.Compression.ErrorFeedback;
 
-    /// <summary>Why these settings of local training do not go with this strategy, as a sentence; null where they do.</summary>
+    /// <summary>
+    /// Returns the reason why these training settings are incompatible with this strategy, or null if they are compatible.
+    /// </summary>
     public virtual string? Flaw(LocalTraining local) => null;
 
-    /// <summary>Why this model does not go with this strategy, as a sentence; null where it does.</summary>
+    /// <summary>Returns the reason why this model is incompatible with this strategy, or null if it is compatible.</summary>
     public virtual string? Flaw(ModelShape model) => null;
 
-    /// <summary>The centre's half: trains and fills the update.</summary>
-    /// <param name="work">What was received, where the update goes, and the means to train.</param>
+    /// <summary>The site's side: trains and fills the update.</summary>
+    /// <param name="work">The received model, the update buffer and the trainer.</param>
     public virtual TrainingOutcome Train(CentreWork work) => work.Train();
 
-    /// <summary>Whether centres have models of their own that differ from the global one.</summary>
+    /// <summary>Whether sites have personal models that differ from the global one.</summary>
     public virtual bool HasPersonalModels => false;
 
     /// <summary>
-    /// Whether the global model is one that somebody has trained as a whole. Where layers stay at the centres it is not, and its accuracy says nothing.
+    /// Whether the global model is trained as a whole. If some layers are local to the sites it is not, and its accuracy is
+    /// meaningless.
     /// </summary>
     public virtual bool HasGlobalModel => true;
 
-    /// <summary>Makes the model that this centre would use itself, and writes how it differs from the received one; nothing of it leaves the centre.</summary>
-    /// <param name="work">As in a round; what is kept of earlier rounds is there.</param>
+    /// <summary>
+    /// Computes this site's personal model and writes its difference from the received model. The result never leaves the site.
+    /// </summary>
+    /// <param name="work">The same context as in a round, including the state saved in earlier rounds.</param>
     public virtual TrainingOutcome Personalise(CentreWork work) => work.Take(null);
 
     /// <summary>The integer weight of an update in the sum.</summary>
-    /// <param name="examples">The local examples it was trained on, one or more.</param>
+    /// <param name="examples">The number of local examples behind the update; at least 1.</param>
     public virtual long WeightOf(long examples) => examples;
 
-    /// <summary>What the weighted sum of the updates is divided by: the total weight for a mean, 1 for a sum.</summary>
+    /// <summary>Returns the divisor of the weighted sum of the updates: the total weight for a mean, or 1 for a sum.</summary>
     /// <param name="totalWeight">The sum of the accepted updates' weights, one or more.</param>
     public virtual double DivisorOf(long totalWeight) => totalWeight;
 
-    /// <summary>The server's half: takes its step on a stretch of one vector, element by element.</summary>
-    /// <param name="slice">The stretch, with everything the step may depend on.</param>
+    /// <summary>The server's side: applies the step to a range of one vector, element by element.</summary>
+    /// <param name="slice">The range, with all inputs of the step.</param>
     public abstract void Step(in ServerSlice slice);
 }
 
-/// <summary>The server's half of <see cref="FedAvg"/>, for strategies that change only the centres' half: w(t+1) = w(t) + eta_g mean_k (w_k - w(t)).</summary>
+/// <summary>
+/// The server side of <see cref="FedAvg"/>, for strategies that change only the site's side: w(t+1) = w(t) + eta_g mean_k (w_k
+/// - w(t)).
+/// </summary>
 /// <param name="serverLearningRate">eta_g, positive.</param>
 public abstract class AveragingStrategy(double serverLearningRate) : Strategy
 {
@@ -82,21 +98,24 @@ public abstract class AveragingStrategy(double serverLearningRate) : Strategy
     public override void Step(in ServerSlice slice) => ServerStep.Apply(slice, serverLearningRate);
 }
 
-/// <summary>Under which name a strategy of your own is found in a configuration. The class has a public constructor that takes <see cref="IStrategySettings"/>.</summary>
+/// <summary>
+/// Sets the name by which a configuration refers to a custom strategy. The class needs a public constructor that takes
+/// <see cref="IStrategySettings"/>.
+/// </summary>
 /// <param name="name">Lower-case letters, digits and hyphens.</param>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class StrategyNameAttribute(string name) : Attribute
 {
-    /// <summary>The name.</summary>
+    /// <summary>The strategy's name in configurations.</summary>
     public string Name => name;
 }
 
-/// <summary>What a server's step may depend on beside vectors.</summary>
-/// <param name="Count">How many updates are in the aggregate.</param>
-/// <param name="Population">N: how many centres there are in all; never less than <paramref name="Count"/>.</param>
-/// <param name="RateFactor">The learning-rate schedule's factor for this round; 1 where there is none.</param>
+/// <summary>The context of a round that a server step may use.</summary>
+/// <param name="Count">The number of updates in the aggregate.</param>
+/// <param name="Population">N: the total number of sites; never less than <paramref name="Count"/>.</param>
+/// <param name="RateFactor">The learning-rate schedule's factor for this round; 1 without a schedule.</param>
 public readonly record struct ServerRound(int Count, int Population, double RateFactor)
 {
-    /// <summary>A round of a strategy that needs none of it.</summary>
+    /// <summary>The default context, for strategies that use none of these values.</summary>
     public static ServerRound Plain { get; } = new(1, 1, 1);
 }

@@ -1,13 +1,15 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>The strategies that can be named, in a configuration or by a task. Another one, of an assembly of your own, is added with <see cref="With"/>.</summary>
+/// <summary>The strategies that a configuration or a task can name. Use <see cref="With"/> to add a custom strategy.</summary>
 internal sealed class StrategyCatalogue
 {
     private readonly IReadOnlyList<(string Name, Func<IStrategySettings, Strategy> Make)> _makers;
 
     private StrategyCatalogue(IReadOnlyList<(string, Func<IStrategySettings, Strategy>)> makers) => _makers = makers;
 
-    /// <summary>Those of this release; FedSGD is not among them, since its centres do not train but send a gradient.</summary>
+    /// <summary>
+    /// The built-in strategies. FedSGD is not among them, because its sites send gradients instead of training.
+    /// </summary>
     public static StrategyCatalogue BuiltIn { get; } = new(
     [
         ("fedavg", settings => new FedAvg(settings.ServerRate(1))),
@@ -29,15 +31,16 @@ internal sealed class StrategyCatalogue
     /// <summary>All names, in the order in which they were added.</summary>
     public IReadOnlyList<string> Names => [.. _makers.Select(maker => maker.Name)];
 
-    /// <summary>These and another one.</summary>
+    /// <summary>Returns this catalogue with one more strategy.</summary>
     /// <param name="name">Lower-case letters, digits and hyphens.</param>
-    /// <param name="make">Makes the strategy; it reads its settings there, each once and always in the same order.</param>
+    /// <param name="make">Creates the strategy. It must read each setting once, always in the same order.</param>
     /// <exception cref="ArgumentException">The name is taken or malformed.</exception>
     public StrategyCatalogue With(string name, Func<IStrategySettings, Strategy> make)
     {
         if (name.Length is 0 or > 64 || !name.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '-'))
         {
-            throw new ArgumentException($"A strategy's name has 1 to 64 lower-case letters, digits and hyphens; found \"{name}\".", nameof(name));
+            throw new ArgumentException("A strategy's name must have 1 to 64 lower-case letters, digits and hyphens; found "
+                + $"\"{name}\".", nameof(name));
         }
 
         return Names.Contains(name)
@@ -45,8 +48,8 @@ internal sealed class StrategyCatalogue
             : new StrategyCatalogue([.. _makers, (name, make)]);
     }
 
-    /// <summary>Makes the strategy of that name.</summary>
-    /// <exception cref="ArgumentException">There is none of that name, or a setting is out of bounds.</exception>
+    /// <summary>Creates the strategy with that name.</summary>
+    /// <exception cref="ArgumentException">The name is unknown, or a setting is out of range.</exception>
     public Strategy Create(string name, IStrategySettings settings, out StrategyTerms terms)
     {
         var noted = new NotedSettings(settings);
@@ -55,9 +58,9 @@ internal sealed class StrategyCatalogue
         return strategy;
     }
 
-    /// <summary>Makes the strategy that a task names.</summary>
-    /// <param name="serverRate">eta_g; null for the strategy's own.</param>
-    /// <exception cref="ArgumentException">This release does not have it, or not with these settings.</exception>
+    /// <summary>Creates the strategy that a task names.</summary>
+    /// <param name="serverRate">eta_g; null for the strategy's default.</param>
+    /// <exception cref="ArgumentException">This release does not support the strategy or its settings.</exception>
     public Strategy Create(StrategyTerms terms, double? serverRate = null)
     {
         var settings = new TermsSettings(terms, serverRate);
@@ -67,5 +70,6 @@ internal sealed class StrategyCatalogue
     }
 
     private Func<IStrategySettings, Strategy> Find(string name) => _makers.FirstOrDefault(maker => maker.Name == name).Make
-        ?? throw new ArgumentException($"There is no strategy \"{name}\" here; there are {string.Join(", ", Names)}. One of your own comes from strategy.assembly.");
+        ?? throw new ArgumentException($"There is no strategy \"{name}\" here; the available ones are "
+            + $"{string.Join(", ", Names)}. Load a custom strategy with strategy.assembly.");
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>What several strategies cannot do with.</summary>
+/// <summary>Compatibility checks that several strategies share.</summary>
 internal static class StrategyFlaws
 {
     /// <summary>Refuses anything but SGD without momentum.</summary>

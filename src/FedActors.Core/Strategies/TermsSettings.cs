@@ -1,6 +1,8 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>Reads a strategy's settings from the task that names it; what was sent must be just what is read.</summary>
+/// <summary>
+/// Reads a strategy's settings from a task. The task must contain exactly the settings that the strategy reads.
+/// </summary>
 internal sealed class TermsSettings(StrategyTerms terms, double? serverRate) : IStrategySettings
 {
     private int _read;
@@ -9,13 +11,14 @@ internal sealed class TermsSettings(StrategyTerms terms, double? serverRate) : I
     {
         if (_read >= terms.Settings.Count || terms.Settings[_read].Name != name)
         {
-            throw new ArgumentException($"The task's strategy {terms} lacks the setting {name}, or has it in another place; its server may be of another release.");
+            throw new ArgumentException($"The task's strategy {terms} lacks the setting {name}, or has it in another position; "
+                + "the seed node may run a different release.");
         }
 
         double value = terms.Settings[_read++].Value;
         return value >= min && value <= max
             ? value
-            : throw new ArgumentException($"The task's strategy {terms} has {name} = {value:R}; allowed are {min:R} to {max:R}.");
+            : throw new ArgumentException($"The task's strategy {terms} has {name} = {value:R}; expected {min:R} to {max:R}.");
     }
 
     public int Whole(string name, int fallback, int min, int max)
@@ -23,12 +26,12 @@ internal sealed class TermsSettings(StrategyTerms terms, double? serverRate) : I
         double value = Number(name, fallback, min, max);
         return value == Math.Floor(value)
             ? (int)value
-            : throw new ArgumentException($"The task's strategy {terms} has {name} = {value:R}; allowed are whole numbers.");
+            : throw new ArgumentException($"The task's strategy {terms} has {name} = {value:R}; expected a whole number.");
     }
 
     public bool Flag(string name, bool fallback) => Number(name, 0, 0, 1) != 0;
 
-    /// <remarks>They are sent only where there are some, so that earlier releases understand all other tasks.</remarks>
+    /// <remarks>Patterns are sent only if there are any, so that earlier releases understand all other tasks.</remarks>
     public IReadOnlyList<string> Patterns(string name, string sentence)
     {
         if (_read >= terms.Settings.Count || terms.Settings[_read] is not { Patterns: { } patterns } setting || setting.Name != name)
@@ -42,7 +45,7 @@ internal sealed class TermsSettings(StrategyTerms terms, double? serverRate) : I
 
     public double ServerRate(double fallback) => serverRate ?? fallback;
 
-    /// <summary>Refuses settings that nobody read.</summary>
+    /// <summary>Throws if the task contains a setting that the strategy did not read.</summary>
     public void End()
     {
         if (_read < terms.Settings.Count)
@@ -52,7 +55,9 @@ internal sealed class TermsSettings(StrategyTerms terms, double? serverRate) : I
     }
 }
 
-/// <summary>Passes settings on and notes them, so that the strategy can be named to others as it was made.</summary>
+/// <summary>
+/// Records the settings that a strategy reads, so that tasks can describe the strategy exactly as it was created.
+/// </summary>
 internal sealed class NotedSettings(IStrategySettings settings) : IStrategySettings
 {
     private readonly List<StrategySetting> _noted = [];

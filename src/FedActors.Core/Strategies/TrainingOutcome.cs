@@ -8,20 +8,22 @@ public abstract record TrainingOutcome
     }
 
     /// <summary>An update was written.</summary>
-    /// <param name="Examples">Local examples; FedAvg's weight of the update. One or more.</param>
-    /// <param name="Steps">Optimiser steps taken; 0 when only a gradient was asked for.</param>
-    /// <param name="TrainLoss">Mean training loss per example over the steps taken, finite; null where nothing was trained.</param>
-    /// <param name="GlobalModel">The received model on the local examples before training, where the task asked for it; else null.</param>
+    /// <param name="Examples">The number of local examples, which is the update's weight in FedAvg; at least 1.</param>
+    /// <param name="Steps">The number of optimiser steps taken; 0 if only a gradient was requested.</param>
+    /// <param name="TrainLoss">The finite mean training loss per example over all steps; null if nothing was trained.</param>
+    /// <param name="GlobalModel">
+    /// The received model's evaluation on the local examples before training; null unless the task requested it.
+    /// </param>
     public sealed record Trained(long Examples, int Steps, double? TrainLoss, Evaluation? GlobalModel) : TrainingOutcome
     {
-        /// <summary>The metrics that a script has reported while it trained; null for none.</summary>
+        /// <summary>The metrics that a script reported during training; null if there are none.</summary>
         public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
-        /// <summary>Whether a reported metric was left out. The trainer has logged why.</summary>
+        /// <summary>Whether a reported metric was omitted. The trainer has logged the reason.</summary>
         public bool HasMetricProblem { get; init; }
     }
 
     /// <summary>Training failed; the contents of the update are undefined.</summary>
-    /// <param name="Reason">A sentence naming what happened, where, and what to change.</param>
+    /// <param name="Reason">A description of what happened, where, and how to fix it.</param>
     public sealed record Failed(string Reason) : TrainingOutcome;
 }

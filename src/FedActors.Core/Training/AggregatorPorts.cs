@@ -1,68 +1,68 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>Everything outside the actor that the aggregator of a training run works with.</summary>
+/// <summary>The external services that the aggregator of a training run uses.</summary>
 public sealed record AggregatorPorts : RoundPorts
 {
     /// <summary>Global models by digest.</summary>
     public required IModelStore Models { get; init; }
 
     /// <summary>
-    /// What the strategy's server keeps from round to round, by digest; needed where it has <see cref="Strategy.ServerVectors"/>.
+    /// The store for the strategy's server state, by digest. Required if the strategy has <see cref="Strategy.ServerVectors"/>.
     /// </summary>
     public IModelStore? ServerVectors { get; init; }
 
-    /// <summary>What releases have cost; needed where the run promises privacy.</summary>
+    /// <summary>The privacy ledger. Required if the run has client-level privacy.</summary>
     public IPrivacyLedgerStore? Ledger { get; init; }
 
-    /// <summary>Where privacy noise comes from; needed where the run promises privacy.</summary>
+    /// <summary>The source of privacy noise. Required if the run has client-level privacy.</summary>
     public ISecretRandomness? Secrets { get; init; }
 
     /// <summary>
-    /// Where a robust rule keeps the updates of a round that memory has no room for; null for the system's directory for
-    /// temporary files.
+    /// The directory to which a robust rule spills updates that do not fit into memory; null for the system's temporary
+    /// directory.
     /// </summary>
     public string? StackDirectory { get; init; }
 
-    /// <summary>How updates make the next model.</summary>
+    /// <summary>The strategy that computes the next model from the updates.</summary>
     public required Strategy Strategy { get; init; }
 
     /// <summary>
-    /// The model a run starts from; called once, after <see cref="RoundPorts.Lead"/>, and only for a run without a committed
-    /// round. Where several machines may lead, the one that the first of them has stored: drawn on another machine it need not be
-    /// the same bit for bit.
+    /// Returns the initial model. Called once, after <see cref="RoundPorts.Lead"/>, and only if no round is committed. With
+    /// several seed nodes, it must return the model that the first leader stored, because initialisation may differ between
+    /// machines.
     /// </summary>
     public required Func<ModelVector> InitialModel { get; init; }
 
     /// <summary>
-    /// Whether a round's next model is written over the present one, so that a round needs no memory beyond model and sum. Only
-    /// for a model store that keeps no array it was given or gave out, and reads the present model again where an attempt is not
-    /// committed.
+    /// Whether the next model overwrites the current one, so that a round needs no memory beyond the model and the sum. It
+    /// requires a model store that retains no references to arrays, and that can reload the current model if an attempt fails.
     /// </summary>
     public bool ClosesInPlace { get; init; }
 
     /// <summary>Chooses the queries of a computation, whose states go to <see cref="ServerVectors"/>; null for training.</summary>
     internal IQuerySource? Queries { get; init; }
 
-    /// <summary>The run above, where this aggregator is that of a region; else null.</summary>
+    /// <summary>The connection to the parent run if this aggregator leads a region; otherwise null.</summary>
     internal RegionBridge? Above { get; init; }
 
-    /// <summary>Where a region keeps what it hands up; needed with <see cref="Above"/>.</summary>
+    /// <summary>The store for the rounds that a region sends to its parent run. Required with <see cref="Above"/>.</summary>
     public IClosedRounds? Closed { get; init; }
 
-    /// <summary>Measures each new model; null where the aggregator has no test examples.</summary>
+    /// <summary>Evaluates each new model; null if the aggregator has no test examples.</summary>
     public IEvaluator? Evaluator { get; init; }
 
-    /// <summary>The threads a fold may use; null for one.</summary>
+    /// <summary>The threads for adding updates; null for a single thread.</summary>
     public IRangeRunner? Ranges { get; init; }
 
     /// <summary>
-    /// Told of each step that can be fetched in the place of the model it leads to: the model before, that one, and the step.
+    /// Receives each step that nodes can download instead of the next model: the previous model's digest, the next model's
+    /// digest, and the step.
     /// </summary>
     public Action<Sha256Digest, Sha256Digest, CodedUpdate>? Stepped { get; init; }
 
     internal SumPorts ForSums => new(Journal, Ranges, Ledger, Secrets, OpenBook);
 
-    /// <summary>The model that the last committed round has made, or the initial one if there is none.</summary>
+    /// <summary>Returns the model that the last committed round produced, or the initial model if there is none.</summary>
     internal ModelVector ModelAfter(RoundRecord? last)
     {
 #if FEDACTORS_PLANTED_BUG
@@ -72,12 +72,12 @@ public sealed record AggregatorPorts : RoundPorts
             $"run {last.RunId}", $"round {last.Round} is committed, but its model {last.NextModel.Short} is not in the store.");
     }
 
-    /// <summary>The models that a committed round leaves: its own, and the best one where the run keeps one.</summary>
+    /// <summary>Retains a committed round's next model, and the best model if the run tracks one.</summary>
     internal void KeepModels(RoundRecord committed)
     {
         if (committed.Best is { } best)
         {
-            // First, so that it does not make room for the other.
+            // Mark the best model first, so that retaining the next model cannot evict it.
             Models.KeepBest(best.Model);
         }
 

@@ -8,10 +8,10 @@ internal static class BestModels
         public MetricGoal Goal => best.Metric ?? MetricGoal.Of(best.By);
     }
 
-    /// <summary>The best one once a round has closed; the earlier of two that are equal.</summary>
-    /// <param name="before">The best one before; null where there was none.</param>
-    /// <param name="goal">What to compare; null compares nothing.</param>
-    /// <param name="found">The model that the round has measured; null if there is none.</param>
+    /// <summary>Returns the best model after a round has closed. In a tie, the earlier model wins.</summary>
+    /// <param name="before">The previous best model; null if there was none.</param>
+    /// <param name="goal">The metric to compare; null if the run tracks no best model.</param>
+    /// <param name="found">The model that the round evaluated; null if there is none.</param>
     public static BestModel? After(BestModel? before, MetricGoal? goal, BestModel? found)
     {
         // Values of another measure or direction are not comparable.
@@ -19,12 +19,12 @@ internal static class BestModels
         return found is null || (held is not null && !found.Goal.IsBetter(found.Value, held.Value)) ? held : found;
     }
 
-    /// <summary>The model that was measured as a round closed, whether it is the best or not; null where none was.</summary>
-    /// <param name="result">What the round made, measured if the aggregator has test examples.</param>
-    /// <param name="scores">
-    /// What sites say of the model that the round started from; used if the aggregator measures nothing.
-    /// </param>
-    /// <param name="metrics">The sites' pooled metrics of that model; used if they send no scores.</param>
+    /// <summary>
+    /// Returns the model that was evaluated when a round closed, whether or not it is the best; null if none was.
+    /// </summary>
+    /// <param name="result">The round's result, which includes an evaluation if the aggregator has test examples.</param>
+    /// <param name="scores">The sites' scores for the round's starting model. Used if the aggregator evaluates nothing.</param>
+    /// <param name="metrics">The sites' pooled metrics for that model. Used if they send no scores.</param>
     public static BestModel? Found(RunOptions options, RoundPlan plan, CloseResult result, IEnumerable<SiteScore?> scores, RoundMetrics metrics)
     {
         if (options is not { BestBy: { } by, Goal: { } goal })
@@ -40,8 +40,8 @@ internal static class BestModels
     }
 
     /// <summary>
-    /// One vote a site, and the worse of the two in the middle: what sites say is a claim, and a minority must neither name the
-    /// best model nor end the run by one that nothing can surpass.
+    /// Returns the unweighted median, taking the worse of two middle values. Scores are unverified, so a minority of sites must
+    /// not be able to choose the best model or end the run with an unbeatable score.
     /// </summary>
     private static double? Median(ModelMeasure measure, IEnumerable<SiteScore?> notes)
     {

@@ -1,11 +1,10 @@
 namespace FedActors.Core.Training;
 
-/// <summary>Which way of selecting a training run uses.</summary>
+/// <summary>Creates the cohort sampler of a training run.</summary>
 internal static class CohortSamplers
 {
     /// <summary>
-    /// The one that the run names; drawn in secret where client-level privacy counts on it, which is where the aggregator adds
-    /// the noise.
+    /// Returns the configured sampler. With central client-level privacy, it is always a secret Poisson sampler.
     /// </summary>
     public static ICohortSampler For(RunOptions options, ISecretRandomness secrets) => options.Privacy is { Mechanism: PrivacyMechanism.Central } privacy
         ? new Selection.PoissonSampler(privacy.SamplingRate(options.CohortSize), secrets)

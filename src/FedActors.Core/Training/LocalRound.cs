@@ -2,16 +2,17 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Training;
 
-/// <summary>The client half of a round, in the order of the round table: train, transform, name the result.</summary>
+/// <summary>The client's side of a round: train, clip and compress, then compute the update's digest.</summary>
 internal static class LocalRound
 {
-    /// <summary>The strategy of tasks that name none: centres train and send what has changed.</summary>
+    /// <summary>The strategy for tasks that name none: sites train and send the difference.</summary>
     public static Strategy Plain { get; } = new FedAvg();
 
     /// <summary>
-    /// Runs it. What a centre reads from its disk, its clock or its machine is behind <see cref="LocalCentre"/>: add it there.
+    /// Computes a site's update. Anything that depends on the site's disk, clock or hardware belongs in
+    /// <see cref="LocalCentre"/>.
     /// </summary>
-    /// <param name="model">What was received: the global model, float32[d], and what the strategy shares beside it.</param>
+    /// <param name="model">The received vector: the global model, float32[d], followed by the strategy's shared data.</param>
     public static LocalUpdate Run(LocalCentre centre, TrainingTask task, ModelVector model, CancellationToken cancellation)
     {
         if (StrategyOf(centre, task, out string? refusal) is not { } strategy)
@@ -24,7 +25,7 @@ internal static class LocalRound
             return new LocalUpdate.None(missing);
         }
 
-        // Before training, which may take longer than the round lasts: what is measured is the model that was received.
+        // Evaluate the received model first, because training may take longer than the round lasts.
         IEvaluator? tests = strategy.HasGlobalModel ? centre.Tests : null;
         Evaluation? tested = task.Local.WantsMetrics ? tests?.Evaluate(model.Memory) : null;
         SiteScore? score = task.Local.Measure is { } measure && tests is not null
@@ -57,7 +58,7 @@ internal static class LocalRound
             TensorPrimitives.Add(update, model.Values, update);
         }
 
-        // Last, and before the digest: what is named here is what every transport brings, in however few bytes.
+        // Compress last but before the digest, so that the digest covers the values that the aggregator decodes.
         CodedUpdate? coded = null;
         if (!task.Local.Compression.IsNone
             && UpdateCompressor.Apply(task, SharedLayout.PartsOf(model.Shape), update, centre.Memory, out coded) is { } failure)
@@ -84,19 +85,21 @@ internal static class LocalRound
     }
 
     /// <summary>
-    /// The model that this centre would use itself, as the difference from what it received; nothing of it leaves the centre.
+    /// Computes the site's personal model as a difference from the received model. The result never leaves the site.
     /// </summary>
-    /// <param name="centre">What the centre brings, with what it keeps of its rounds.</param>
-    /// <param name="task">How centres train, and the round after the last one.</param>
-    /// <param name="model">What was received last.</param>
-    /// <param name="change">As long as that, receives the difference; only that of the model counts.</param>
+    /// <param name="centre">The site's trainer and saved state.</param>
+    /// <param name="task">The training settings, with the round after the last one.</param>
+    /// <param name="model">The last received vector.</param>
+    /// <param name="change">
+    /// Receives the difference. It is as long as the received vector, but only the model's part is meaningful.
+    /// </param>
     public static TrainingOutcome Personalise(
         LocalCentre centre, Strategy strategy, TrainingTask task, ModelVector model, float[] change,
         CancellationToken cancellation) =>
         strategy.Personalise(new CentreWork(
             strategy, centre.Trainer, task with { IsPersonalising = true }, model, change, centre.Memory, cancellation));
 
-    /// <summary>Whom the task names, or plain training where it names nobody.</summary>
+    /// <summary>Creates the strategy that the task names, or plain training if it names none.</summary>
     private static Strategy? StrategyOf(LocalCentre centre, TrainingTask task, out string? refusal)
     {
         refusal = null;
@@ -119,16 +122,16 @@ internal static class LocalRound
     }
 }
 
-/// <summary>Training as the work of a site: everything that the site brings to a <see cref="LocalRound"/>.</summary>
+/// <summary>A site's training work: the trainer, test data and state that a <see cref="LocalRound"/> uses.</summary>
 internal sealed record LocalCentre(ITrainer Trainer) : ISiteWork
 {
-    /// <summary>Its own bound on every update's norm, beside the task's: the tighter of the two counts.</summary>
+    /// <summary>The site's own bound on update norms. If the task has one too, the tighter bound applies.</summary>
     public double? ClipNorm { get; init; }
 
-    /// <summary>Measures models on the examples that it keeps for testing; null where it keeps none.</summary>
+    /// <summary>Evaluates models on the site's held-out examples; null if it has none.</summary>
     public IEvaluator? Tests { get; init; }
 
-    /// <summary>Why it declines an evaluation-only run; null if it can evaluate.</summary>
+    /// <summary>The reason why the site declines evaluation-only runs; null if it can evaluate.</summary>
     public string? EvaluationFlaw { get; init; }
 
     public ICentreMemory Memory { get => field ??= new VolatileMemory(); init; }

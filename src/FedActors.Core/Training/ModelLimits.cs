@@ -1,12 +1,12 @@
 namespace FedActors.Core.Training;
 
-/// <summary>The features that take fewer values than <see cref="ModelShape.DimensionMax"/>.</summary>
+/// <summary>The size limits of features that support fewer values than <see cref="ModelShape.DimensionMax"/>.</summary>
 internal static class ModelLimits
 {
-    /// <summary>A region sends each element of its sum in the place of two values.</summary>
+    /// <summary>A region needs two float32 slots for each element of its sum.</summary>
     public const int RegionValuesMax = (ModelShape.DimensionMax - RegionBody.HeadLength) / RegionBody.PerElement;
 
-    /// <summary>The places of a sparse update, four bytes each, are one array of bytes.</summary>
+    /// <summary>The four-byte indices of a sparse update must fit into one byte array.</summary>
     public const int SparseValuesMax = ModelShape.DimensionMax / sizeof(int);
 
     /// <exception cref="MalformedInputException">The message names the feature and its limit.</exception>
@@ -16,7 +16,8 @@ internal static class ModelLimits
         {
             throw new MalformedInputException(
                 $"run {run.RunId}",
-                $"the model has {dimension} values, and a region can sum {RegionValuesMax}. Connect its sites to the parent run's seeds.");
+                $"the model has {dimension} values, and a region can sum {RegionValuesMax}. Connect its sites to the parent "
+                + $"run's seed nodes.");
         }
 
         double share = run.Local.Compression.TopShare;

@@ -3,13 +3,13 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// The step from one model to the next in a short file: the server rounds its step before it takes it, so that whoever has the
-/// model before gets the next one from the file, to the bit.
+/// The compressed difference between two consecutive models. The server quantises its step before applying it, so a node that
+/// has the previous model can reconstruct the next one exactly.
 /// </summary>
-/// <remarks>Rounding is right on average, so that nothing need be remembered of what a step has lost.</remarks>
+/// <remarks>The rounding is unbiased, so no residual has to be kept.</remarks>
 internal static class ModelStep
 {
-    // What is added at a time.
+    // The number of values added per chunk.
     private const int PieceValues = 1 << 14;
 
     /// <summary>A byte for each parameter.</summary>
@@ -18,11 +18,13 @@ internal static class ModelStep
     /// <summary>Half a byte for each parameter.</summary>
     public static UpdateCompression Int4 { get; } = new() { Values = ValueCode.Int4, Rotation = true };
 
-    /// <summary>Rounds the step of a round.</summary>
+    /// <summary>Quantises a round's step.</summary>
     /// <param name="compression"><see cref="Int8"/> or <see cref="Int4"/>.</param>
-    /// <param name="next">What it would end with; becomes what <paramref name="before"/> and the step make.</param>
-    /// <param name="norm">Euclidean norm of how far the model moves by the rounded step.</param>
-    /// <returns>The step; null where a value is not finite, and nothing was changed.</returns>
+    /// <param name="next">
+    /// On entry, the unrounded next model. On return, <paramref name="before"/> plus the quantised step.
+    /// </param>
+    /// <param name="norm">The Euclidean norm of the model's change after quantisation.</param>
+    /// <returns>The step, or null if a value is not finite, in which case nothing is changed.</returns>
     public static CodedUpdate? Round(UpdateCompression compression, ModelVector before, ModelVector next, ulong runSeed, RoundNumber round, out double norm)
     {
         float[] step = LargeVectors.AllocateUninitialized(next.Dimension);
@@ -43,10 +45,8 @@ internal static class ModelStep
         return coded;
     }
 
-    /// <summary>The next model, from the one before and the file of a step.</summary>
-    /// <returns>
-    /// Null where the file is no step of such a model. Whether it is the right one, the next model's digest says.
-    /// </returns>
+    /// <summary>Reconstructs the next model from the previous one and a step file.</summary>
+    /// <returns>Null if the file is not a step for this model shape. The caller must verify the result's digest.</returns>
     public static ModelVector? Take(byte[] file, ModelVector before)
     {
         foreach (UpdateCompression compression in (UpdateCompression[])[Int8, Int4])

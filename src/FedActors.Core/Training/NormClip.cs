@@ -11,15 +11,14 @@ internal static class NormClip
     // Three half units in the last place of a float32.
     private const double RoundingRoom = 3 * 5.9604644775390625e-8;
 
-    /// <returns>Whether the update was within the bound as it came.</returns>
+    /// <returns>Whether the update was within the bound before clipping.</returns>
     public static bool Clip(Span<float> update, double bound)
     {
         double norm = Math.Sqrt(Reductions.NormSquared(update));
         bool isWithin = norm <= bound;
         if (!isWithin)
         {
-            // A little less than bound / norm, so that the rounding of the factor and of each product never leaves the norm above
-            // the bound.
+            // Use slightly less than bound / norm, so that rounding never leaves the norm above the bound.
             TensorPrimitives.Multiply(update, (float)(bound / norm * (1 - RoundingRoom)), update);
         }
 

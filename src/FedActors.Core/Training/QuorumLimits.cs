@@ -1,11 +1,13 @@
 namespace FedActors.Core.Training;
 
-/// <summary>How far masks, privacy and robust rules let an operator change a run's quorum.</summary>
+/// <summary>The limits that secure aggregation, privacy and robust rules place on changes to a run's quorum.</summary>
 internal static class QuorumLimits
 {
     extension(QuorumChange change)
     {
-        /// <summary>The fewest sites whose updates can be masked together; 1 if the run has no masks.</summary>
+        /// <summary>
+        /// Returns the minimum number of sites whose updates can be masked together; 1 if the run has no masks.
+        /// </summary>
         public static int MaskedMin(RunOptions run)
         {
             int sites = 1;
@@ -17,7 +19,7 @@ internal static class QuorumLimits
             return sites;
         }
 
-        /// <summary>Why the run cannot take this change, as a clause; null if it can.</summary>
+        /// <summary>Returns the reason why the run cannot accept this change, or null if it can.</summary>
         public string? Validate(RunOptions run) => change.UploadsMin switch
         {
             _ when change.MembersMin < 1 || change.UploadsMin < 1 => "a run needs at least 1 site",
@@ -28,7 +30,7 @@ internal static class QuorumLimits
                 + $"{(run.Encryption is null ? "privacy.mechanism" : "aggregation.encryption")} "
                 + "promises the sites, and cannot change during the run",
             { } many when many > run.QuorumMax =>
-                $"a round has at most {run.QuorumMax} updates, so that run.uploads-min cannot be {many}",
+                $"a round has at most {run.QuorumMax} updates, so run.uploads-min cannot be {many}",
             { } few when run.Rule is { } rule && few < rule.UpdatesMin =>
                 $"aggregation.rule = {rule.Name} needs {rule.UpdatesMin} updates in every round",
             _ => null,

@@ -1,11 +1,11 @@
 namespace FedActors.Core.Training;
 
-/// <summary>
-/// What a run is for its regions: they send the sum of their centres' updates, or the mean, and nothing else of them.
-/// </summary>
+/// <summary>Adapts a run's options for its regions, which send only the sum or the mean of their sites' updates.</summary>
 internal static class RegionOptions
 {
-    /// <summary>The run of a region: what looks at more than one update, or at more than one round, is done above.</summary>
+    /// <summary>
+    /// Returns the options of a region's run. Features that span several updates or rounds are left to the parent run.
+    /// </summary>
     public static RunOptions Of(RunOptions run) => run with
     {
         IsRegion = true,
@@ -13,8 +13,8 @@ internal static class RegionOptions
         Versions = null,
         Late = LateUpdatePolicy.Refuse,
         Selection = new SelectionOptions(),
-        // The noise of a private run is added above. Where updates are masked the centres add it, for which a region has no
-        // place: RunOptions refuses it by this setting.
+        // The parent run adds the noise of a private run. With masked updates the sites would add it, which regions do not
+        // support, so the setting is kept for RunOptions to refuse.
         Privacy = run.Encryption is null ? null : run.Privacy,
         TimeBudget = null,
         TargetAccuracy = null,
@@ -27,13 +27,16 @@ internal static class RegionOptions
     };
 
     /// <summary>
-    /// Why sums of regions cannot be added up in a run with these settings, as a sentence; null where they can. A region then
-    /// answers by the mean, as one centre.
+    /// Returns the reason why region sums cannot be added in a run with these settings, or null. If they cannot, a region sends
+    /// its mean like a single site.
     /// </summary>
     public static string? ValidateSums(RunOptions run) =>
-        run.Rule is { } rule ? $"aggregation.rule = {rule.Name} looks at each centre's update, and a region sends the sum of them; take mean"
-        : run.Versions is not null ? "run.mode puts versions in the place of rounds, and a region's sum is that of a round; take rounds"
-        : run.Privacy is not null ? "privacy is accounted by who is drawn and how many are in the sum, and a region decides that for itself; take privacy.mechanism = none"
-        : run.Late == LateUpdatePolicy.Carry ? "run.late = carry gives late updates a lesser weight, and the weights in a region's sum are fixed; take refuse"
+        run.Rule is { } rule ? $"aggregation.rule = {rule.Name} needs each site's update, but a region sends only their sum; "
+            + "use mean"
+        : run.Versions is not null ? "run.mode is asynchronous, but a region's sum belongs to a round; use rounds"
+        : run.Privacy is not null ? "privacy accounting depends on which sites are sampled and how many are in the sum, but a "
+            + "region decides that itself; use privacy.mechanism = none"
+        : run.Late == LateUpdatePolicy.Carry ? "run.late = carry discounts late updates, but the weights in a region's sum are "
+            + "fixed; use refuse"
         : null;
 }

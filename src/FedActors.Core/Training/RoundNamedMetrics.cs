@@ -1,6 +1,6 @@
 namespace FedActors.Core.Training;
 
-/// <summary>Puts the named metrics of a closed round into its record, with the reason if some are missing.</summary>
+/// <summary>Adds the named metrics of a closed round to its record, with the reason if some are missing.</summary>
 internal static class RoundNamedMetrics
 {
     private const int ProblemLengthMax = 1000;
@@ -40,7 +40,8 @@ internal static class RoundNamedMetrics
     }
 
     /// <summary>
-    /// Why <c>run.best-by</c> has nothing to compare in a round; null if it has, or the round evaluates only the first model.
+    /// Returns the reason why <c>run.best-by</c> has no value in a round; null if it has one, or if the round evaluates only
+    /// the initial model.
     /// </summary>
     public static string? MissingGoal(MetricGoal? goal, RoundPlan plan, RoundMetrics metrics, CloseResult result)
     {

@@ -1,9 +1,6 @@
 namespace FedActors.Core.Training;
 
-/// <summary>
-/// The updates of a round under a robust rule: kept, each for itself, until the round closes and the rule makes one vector of
-/// them.
-/// </summary>
+/// <summary>Holds a round's individual updates until the round closes and the robust rule combines them.</summary>
 internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, AggregatorPorts ports) : ISumWork
 {
     private UpdateStack? _stack;
@@ -11,10 +8,10 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
 
     public bool IsIntact => true;
 
-    /// <summary>The model before the last committed one: a rule may learn from it where the last round went.</summary>
+    /// <summary>The model before the last committed one, from which a rule can derive the last round's change.</summary>
     public Sha256Digest? Before { get; set; }
 
-    /// <summary>Another aggregator has committed that round; the model before it must not make room for others.</summary>
+    /// <summary>Restores state from a round that another aggregator committed, and retains that round's starting model.</summary>
     public void Recall(RoundRecord last)
     {
         Before = last.Model;
@@ -37,7 +34,7 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
     /// <summary>The rule's vector, once <see cref="Combine"/> has run.</summary>
     public IClosedSum Total() => _stack!;
 
-    /// <summary>Once an attempt: a close that is tried again finds the rule's vector there.</summary>
+    /// <summary>Applies the rule once per attempt. A retried close reuses the result.</summary>
     public void Combine(RoundPlan plan, ModelVector model)
     {
         if (_stack is not { IsCombined: false } stack)
@@ -52,7 +49,8 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
         }
 
         ModelVector before = ports.Models.Find(digest) ?? throw new MalformedInputException(
-            $"run {options.RunId}", $"aggregation.rule = {rule.Name} starts from the model's last change, and the model {digest.Short} from before it is not in the store any more. Restore the store from a copy that has it.");
+            $"run {options.RunId}", $"aggregation.rule = {rule.Name} needs the model's last change, but the previous model "
+                + $"{digest.Short} is not in the store any more. Restore the store from a copy that has it.");
         stack.Combine(rule, options.Seed, plan.Round, ports.Ranges, model.Values, before.Values);
     }
 }

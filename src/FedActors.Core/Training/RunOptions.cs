@@ -1,71 +1,73 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// A training run: the kernel's options, and what training, privacy and regions add. Its overrides connect these to the kernel's
-/// seams.
+/// The options of a training run: the kernel's options plus those for training, privacy and regions. Its overrides connect them
+/// to the kernel's extension points.
 /// </summary>
 public sealed record RunOptions : RoundOptions, IScheduleFactory
 {
-    /// <summary>Less work for slow centres.</summary>
+    /// <summary>Gives slow sites less work.</summary>
     public TaskSizingOptions TaskSizing { get; init; } = new();
 
-    /// <summary>
-    /// What tasks need of a node's machine: nodes that say they lack it are not selected. Null where anybody can do them.
-    /// </summary>
+    /// <summary>The tasks' hardware requirements. Nodes that report less are not selected. Null if there are none.</summary>
     public TaskDemand? Demand { get; init; }
 
-    /// <summary>Stop once the evaluated accuracy reaches this share in (0, 1]; null for never.</summary>
+    /// <summary>The run stops once the evaluated accuracy reaches this value, in (0, 1]; null for no target.</summary>
     public double? TargetAccuracy { get; init; }
 
     /// <summary>
-    /// Stop once the evaluated loss falls to this, or, where the aggregator has no test examples, the median of the losses that
-    /// the centres found; null for never.
+    /// The run stops once the evaluated loss falls to this value; null for no target. If the aggregator has no test examples,
+    /// the median of the sites' losses is used.
     /// </summary>
     public double? TargetLoss { get; init; }
 
-    /// <summary>By what the best committed model is told and kept; null keeps the last ones only.</summary>
+    /// <summary>
+    /// The metric by which the best committed model is chosen and retained; null retains only the most recent models.
+    /// </summary>
     public ModelMeasure? BestBy { get; init; }
 
     /// <summary>The name of the script's metric, if <see cref="BestBy"/> is <see cref="ModelMeasure.Named"/>.</summary>
     public string? BestMetric { get; init; }
 
-    /// <summary>Which end of that metric is best; null only for a name whose direction is known.</summary>
+    /// <summary>
+    /// Whether higher or lower values of that metric are better. May be null only if the metric's direction is known from its
+    /// name.
+    /// </summary>
     public MetricDirection? BestDirection { get; init; }
 
-    /// <summary>Stop once the best model has this value or a better one; null for never.</summary>
+    /// <summary>The run stops once the best model reaches this value; null for no target.</summary>
     public double? Target { get; init; }
 
-    /// <summary>What the best model is chosen by; null if none is kept, or the direction is unknown.</summary>
+    /// <summary>
+    /// The metric and direction for choosing the best model; null if none is tracked or the direction is unknown.
+    /// </summary>
     internal MetricGoal? Goal => BestBy is not { } by ? null
         : by != ModelMeasure.Named ? MetricGoal.Of(by)
         : BestMetric is { } name && (BestDirection ?? MetricGoal.DirectionOf(name)) is { } direction
             ? new MetricGoal(name, direction == MetricDirection.Max) : null;
 
-    /// <summary>Stop when the best model has not been surpassed for so many rounds; 0 for never.</summary>
+    /// <summary>The run stops if the best model has not improved for this many rounds; 0 disables early stopping.</summary>
     public int Patience { get; init; }
 
     /// <summary>
-    /// How the step of each round is rounded, so that nodes which have the model before fetch only that; plain where models are
-    /// fetched whole.
+    /// The quantisation of each round's step, which nodes with the previous model download instead of the whole model.
     /// </summary>
     public UpdateCompression Download { get; init; } = UpdateCompression.None;
 
-    /// <summary>Client-level differential privacy; null where none is promised.</summary>
+    /// <summary>The client-level differential privacy settings; null for none.</summary>
     public ClientPrivacy? Privacy { get; init; }
 
-    /// <summary>Secure aggregation; null where updates are sent in the clear.</summary>
+    /// <summary>The secure aggregation settings; null if updates are sent unmasked.</summary>
     public SecAggOptions? Encryption { get; init; }
 
-    /// <summary>
-    /// What makes one vector of a round's updates where their mean is not to be trusted; null takes the exact mean.
-    /// </summary>
+    /// <summary>The robust rule that combines a round's updates; null uses the exact mean.</summary>
     public IRobustRule? Rule { get; init; }
 
     /// <summary>How the server's learning rate changes from round to round.</summary>
     public LearningRateSchedule ServerSchedule { get; init; } = LearningRateSchedule.Constant;
 
     /// <summary>
-    /// Whether this run is a region of another: that asks for each round, makes the models, and says when it is over.
+    /// Whether this run is a region of a parent run, which requests each round, computes the models and ends the run.
     /// </summary>
     public bool IsRegion { get; init; }
 
@@ -78,15 +80,14 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>Whether the run only evaluates its first model.</summary>
     internal bool IsEvaluation => EvaluationOnly.IsAskedBy(Local);
 
-    /// <summary>Whether the run promises that no loss leaves a centre.</summary>
+    /// <summary>Whether the run guarantees that sites disclose no losses.</summary>
     public bool WithholdsLosses => Privacy is not null || Encryption is not null || Local.ExamplePrivacy is not null;
 
-    /// <summary>The bound on the norm of what leaves a centre: that of privacy, or of training; 0 for none.</summary>
+    /// <summary>The bound on an update's norm, from the privacy settings or else the training settings; 0 for none.</summary>
     internal override double ClipNorm => Privacy?.ClipNorm ?? Local.ClipNorm ?? 0;
 
     /// <summary>
-    /// What the first round asks of each centre of a full cohort where updates are hidden and private, noise included; null where
-    /// they are not both.
+    /// The masking and noise parameters of the first round with a full cohort; null unless updates are both masked and private.
     /// </summary>
     public MaskedTask? NoisyTask =>
         Privacy is null ? null : SecureSum.NoisyTask(SlotsMax, FixedPointScale.For(UpdateValueMax, 1, Math.Max(1, SlotsMax)));
@@ -97,11 +98,11 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
 
     private SecureSum SecureSum => new(RunId, CohortSize, UploadsMin, ClipNorm, Privacy, Encryption);
 
-    /// <summary>How many hide each other's updates: a round's cohort, or those who make a version.</summary>
+    /// <summary>The number of sites that are masked together: a round's cohort, or a version's buffer size.</summary>
     public int MaskedMax => Versions?.BufferSize ?? SlotsMax;
 
     /// <summary>
-    /// The weight of an update that counts in full, where versions take the place of rounds; the ring of masked ones is narrower.
+    /// The weight of an undiscounted update in an asynchronous run. It is smaller for masked updates, whose ring is narrower.
     /// </summary>
     internal override long FullWeight => Encryption?.WeightMax ?? VersionOptions.FullWeight;
 
@@ -110,15 +111,15 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <remarks>An evaluation has only one round.</remarks>
     internal override bool WaitsForPopulation => IsEvaluation;
 
-    internal override string? RegionRefusal => IsRegion ? "a region has centres and no regions of its own" : null;
+    internal override string? RegionRefusal => IsRegion ? "a region can contain only sites, not other regions" : null;
 
     internal override bool TakesRegionSums => Queries is null && RegionOptions.ValidateSums(this) is null;
 
     internal override RoundRules CreateRules() => Queries is null ? new TrainingRules(this) : new QueryRules(this, IsRegion);
 
     /// <remarks>
-    /// All updates weigh the same with privacy, because the noise hides a site of weight 1, and with a robust rule, because
-    /// attackers would announce the most examples.
+    /// All updates have weight 1 with privacy, because the noise is calibrated to that weight, and with a robust rule, because
+    /// attackers would claim the most examples.
     /// </remarks>
     internal override long WeightOf(IUpdateWeighting weighting, long examples) => Privacy is not null || Rule is not null ? 1
         : base.WeightOf(weighting, Math.Min(examples, Encryption?.WeightMax ?? examples));
@@ -129,7 +130,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         : HidesUpdates && Versions is { } versions ? new MaskedBufferSchedule(run, versions)
         : null;
 
-    /// <summary>A computation with this run's name, timers and receipts, and nothing of its training.</summary>
+    /// <summary>
+    /// Returns the options for a computation with this run's name, timers and receipts, but none of its training settings.
+    /// </summary>
     /// <exception cref="ArgumentException">The cohort is not valid, or too small for masks.</exception>
     internal RunOptions ForQueries(QueryOptions queries) => queries.Validate() is { } error ? throw new ArgumentException(error) : new()
     {
@@ -155,10 +158,10 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         ReconnectGrace = ReconnectGrace,
     };
 
-    /// <summary>The same run, once its model is known.</summary>
-    /// <param name="dimension">d.</param>
+    /// <summary>Returns these options adapted to the model's size.</summary>
+    /// <param name="dimension">The number of values in the model.</param>
     /// <exception cref="MalformedInputException">
-    /// The model is too large for how updates are compressed, hidden or summed.
+    /// The model is too large for the run's compression, secure aggregation or regions.
     /// </exception>
     public RunOptions ForModel(int dimension)
     {
@@ -174,9 +177,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
             : sized;
     }
 
-    /// <summary>Checks every bound.</summary>
+    /// <summary>Validates all settings and returns this instance.</summary>
     /// <exception cref="ArgumentException">
-    /// A setting is out of range; the message names it, what was found and what is allowed.
+    /// A setting is out of range. The message gives its name, its value and the allowed range.
     /// </exception>
     public override RunOptions Validated()
     {
@@ -189,31 +192,32 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         Require(Target is null || (BestBy is not null && double.IsFinite(Target.Value)), "target", Target,
             "a finite number, with best-by");
         Require(Patience >= 0, "patience", Patience, "0 (never) or more");
-        Require(Patience == 0 || BestBy is not null, "patience", Patience, "0 without best-by, which says what is to improve");
-        Require(Privacy?.Validate(CohortSize) is null, "privacy", Privacy?.Validate(CohortSize) ?? "", "settings that agree");
+        Require(Patience == 0 || BestBy is not null, "patience", Patience, "0 without best-by, which names the metric that "
+            + "must improve");
+        Require(Privacy?.Validate(CohortSize) is null, "privacy", Privacy?.Validate(CohortSize) ?? "", "consistent settings");
         Require(Privacy is null || OverSelection == 1, "over-selection", OverSelection,
-            "1 where privacy is on: who comes first must not decide who counts");
+            "1 if privacy is on: the order of arrival must not decide which updates count");
         Require(Privacy is null || Late == LateUpdatePolicy.Refuse, "late", Late,
-            "refuse where privacy is on: a centre counts once in a sum");
+            "refuse if privacy is on: a site may count only once in a sum");
         Require(Encryption is null || ClipNorm > 0, "clip-norm", "none",
-            "a bound where updates are masked: masked values cannot be checked, so that the ring has room only for clipped ones");
+            "a bound if updates are masked: masked values cannot be checked, so the ring is sized for clipped ones");
         Require(Encryption is null || Late == LateUpdatePolicy.Refuse, "late", Late,
-            "refuse where updates are masked: their masks are those of one round");
+            "refuse if updates are masked: masks are valid for only one round");
         Require(Encryption is null || Privacy?.Mechanism != PrivacyMechanism.Central, "privacy.mechanism", "central",
-            "distributed where updates are masked");
+            "distributed if updates are masked");
         Require(Encryption is not null || Privacy?.Mechanism != PrivacyMechanism.Distributed, "privacy.mechanism",
-            "distributed", "central where updates are not masked: a share of the noise hides no single update");
+            "distributed", "central if updates are not masked: a share of the noise does not hide an individual update");
         string? hiding = Sum.ValidateCohort(MaskedMax, ClipNorm);
-        Require(hiding is null, "aggregation.encryption", hiding ?? "", "a cohort that can hide its members");
+        Require(hiding is null, "aggregation.encryption", hiding ?? "", "a cohort that is large enough to hide each update");
         if (Selection.ValidateFor(this) is { } refused)
         {
             throw new ArgumentException($"{refused.Setting}: {refused.Flaw}");
         }
 
         Require(Rule is null || (Encryption is null && Privacy is null), "aggregation.rule", Rule?.Name ?? "",
-            "mean where updates are masked, or their sum is private: a rule looks at each of them");
+            "mean if updates are masked or their sum is private: a robust rule needs each individual update");
         Require(Rule is null || Late == LateUpdatePolicy.Refuse, "late", Late,
-            "refuse with a robust rule: a centre has one vote in a round");
+            "refuse with a robust rule: a site has one vote in a round");
         Require(Rule is null || UploadsMin >= Rule.UpdatesMin,
             "uploads-min (quorum)", UploadsMin, $"{Rule?.UpdatesMin} or more with {Rule?.Name}: {Rule?.UpdatesMinReason}");
         if (IsRegion && RegionOptions.ValidateSums(this) is { } flaw)
@@ -230,9 +234,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     }
 
     /// <summary>
-    /// Whether each task says which update of its centre was the last to count: what a centre keeps for itself, a control variate
-    /// or what compression left over, is that of this update, whatever became of the answers to later ones. Where updates may
-    /// count in later rounds, the answers say it.
+    /// Whether each task carries the site's last counted round. The site then uses the state saved with that update, such as a
+    /// control variate or compression residual, even if later answers were lost. If updates may count in later rounds, the
+    /// answers provide this instead.
     /// </summary>
     public override bool TellsLastCounted => Versions is null && Late == LateUpdatePolicy.Refuse
         && (Local.Strategy is not null || Local.Compression.ErrorFeedback || SitesKeepState);
@@ -240,20 +244,21 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>Whether the sites' trainers may keep state from round to round, as scripts do.</summary>
     internal bool SitesKeepState { get; init; }
 
-    /// <summary>What the strategy's step may depend on beside the updates of a round.</summary>
-    /// <param name="count">How many updates are in its sum.</param>
+    /// <summary>Returns the context of a round for the strategy's server step.</summary>
+    /// <param name="count">The number of updates in the round's sum.</param>
     public ServerRound ServerRoundOf(RoundNumber round, int count) => new(count, Math.Max(Population, count), ServerSchedule.At(round.Value));
 
     private void RequireVersions(VersionOptions versions)
     {
-        Require(!TaskSizing.Enabled, "task-sizing", "enabled", "none without rounds: no centre has a deadline to be fitted into");
+        Require(!TaskSizing.Enabled, "task-sizing", "enabled", "none without rounds: sites have no deadline to size their "
+            + "tasks for");
         Require(Privacy is null, "privacy.mechanism", Privacy?.Mechanism,
-            "none without rounds: who comes first decides who counts, and a centre may count twice in a sum");
+            "none without rounds: the order of arrival decides which updates count, and a site may count twice in a sum");
         Require(Rule is null || !versions.Mixes, "aggregation.rule", Rule?.Name,
-            "mean where every model makes a version: there are no others that it could be held against");
+            "mean if every update produces a version: there are no other updates to compare it with");
         Require(Encryption is null || !versions.Mixes, "aggregation.encryption", Encryption?.Kind,
-            "none where every model makes a version: one alone cannot be hidden");
+            "none if every update produces a version: a single update cannot be hidden");
         Require(!versions.Mixes || (!Local.GradientOnly && Local.Compression == UpdateCompression.None), "mode", "fedasync",
-            "centres that send whole models in float32");
+            "sites that send whole models in float32");
     }
 }

@@ -1,10 +1,10 @@
 namespace FedActors.Core.Selection;
 
-/// <summary>Which ways of selecting agree with the other settings of a training run.</summary>
+/// <summary>Checks that the selection method is compatible with the other settings of a training run.</summary>
 public static class SelectionRules
 {
     /// <summary>
-    /// Why a run cannot choose so: the setting to change, and a sentence on what was found there; null where it can.
+    /// Returns the setting to change and an error message if the run cannot use this selection method; otherwise null.
     /// </summary>
     public static (string Setting, string Flaw)? ValidateFor(this SelectionOptions selection, RunOptions run)
     {
@@ -16,13 +16,17 @@ public static class SelectionRules
             : run.Local.ExamplePrivacy is not null ? "with training.example-privacy"
             : null;
         string? flaw = run.Privacy?.Mechanism == PrivacyMechanism.Central && kind is not (SelectionKind.Auto or SelectionKind.Poisson)
-                ? "but with privacy.mechanism = central the account counts on everybody's being drawn in secret with the same chance; set selection.name = auto."
+                ? "but with privacy.mechanism = central, the accounting requires every site to be sampled in secret with the "
+                    + "same probability; set selection.name = auto."
             : run.Versions is not null && kind is not (SelectionKind.Auto or SelectionKind.Uniform)
-                ? "but with run.mode other than rounds a centre is asked again as soon as it is free, so that there is no cohort to choose; set selection.name = uniform."
-            : withheld is not null ? $"which goes by the centres' losses, but {withheld} no loss leaves a centre; set selection.name = fedcs or uniform."
+                ? "but with run.mode other than rounds, a site gets a new task as soon as it is free, so there is no cohort to "
+                    + "choose; set selection.name = uniform."
+            : withheld is not null ? $"which uses the sites' losses, but {withheld} no loss leaves a site; set selection.name = "
+                + "fedcs or uniform."
             : kind != SelectionKind.Poisson ? null
             : run.Encryption is not null ? "but with aggregation.encryption other than none a cohort needs the size that its masks were planned for; set selection.name = uniform."
-            : run.OverSelection != 1 ? $"which takes whoever was drawn, with run.over-selection = {run.OverSelection}, which takes whoever comes first; set over-selection = 1."
+            : run.OverSelection != 1 ? $"which uses every sampled site, but run.over-selection = {run.OverSelection} uses only "
+                + "the first to answer; set over-selection = 1."
             : null;
         return flaw is null ? null : ("selection.name", $"found {name}, {flaw}");
     }

@@ -1,9 +1,9 @@
 namespace FedActors.Core.Training;
 
-/// <summary>When training has reached its target, or no longer improves.</summary>
+/// <summary>Decides whether training has reached its target or stopped improving.</summary>
 internal static class StoppingCriteria
 {
-    /// <summary>Why the run ends with this committed round; null where it goes on.</summary>
+    /// <summary>Returns the reason why the run ends after this committed round, or null if it continues.</summary>
     public static (RunEndReason Reason, string Detail)? TargetMet(RunOptions options, RoundRecord record)
     {
         RoundMetrics metrics = record.Metrics;
@@ -17,8 +17,7 @@ internal static class StoppingCriteria
             return (RunEndReason.TargetReached, $"accuracy {metrics.EvaluatedAccuracy:0.####} reached the target {accuracy:0.####}");
         }
 
-        // What centres say of the loss is a claim: one of them alone must not end the run, so that their median counts and not
-        // their mean.
+        // The sites' losses are unverified. Use their median instead of their mean, so that one site cannot end the run.
         if (options.TargetLoss is { } loss && (metrics.EvaluatedLoss ?? metrics.LocalLossMedian) is { } reached && reached <= loss)
         {
             return (RunEndReason.TargetReached, $"loss {reached:0.####} reached the target {loss:0.####}");

@@ -1,30 +1,31 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What the tasks of a run need of a node's machine.</summary>
+/// <summary>The hardware and trainer that a run's tasks require of a node.</summary>
 /// <param name="Parameters">d: the model's length.</param>
 public sealed record TaskDemand(string Trainer, long Parameters)
 {
-    // The received model, the update, a gradient and the trainer's own copy: no trainer does with less.
+    // The minimum number of model copies in memory: the received model, the update, a gradient and the trainer's working copy.
     private const int CopiesMin = 4;
 
     /// <summary>Bytes of a model, float32[d].</summary>
     public long ModelBytes => Parameters * sizeof(float);
 
-    /// <summary>The least memory that training takes, in bytes.</summary>
+    /// <summary>The minimum memory for training, in bytes.</summary>
     public long MemoryBytesMin => CopiesMin * ModelBytes;
 
-    /// <summary>Why a node that says this of itself cannot do the tasks, as a sentence; null where it can.</summary>
+    /// <summary>Returns the reason why a node with these capabilities cannot run the tasks, or null if it can.</summary>
     public string? Missing(Capabilities node) =>
         !node.Trainers.Contains(Trainer, StringComparer.Ordinal)
-            ? $"the run needs a trainer of the kind {Trainer}; it names {(node.Trainers.Count == 0 ? "none" : string.Join(", ", node.Trainers))}"
+            ? $"the run needs a trainer of the kind {Trainer}; the node has "
+                + $"{(node.Trainers.Count == 0 ? "none" : string.Join(", ", node.Trainers))}"
         : node.MemoryBytes < MemoryBytesMin
-            ? $"training takes {MemoryBytesMin} bytes of memory or more; it has {node.MemoryBytes}"
+            ? $"training takes {MemoryBytesMin} bytes of memory or more; the node has {node.MemoryBytes}"
         : null;
 
-    /// <summary>How long the model takes down to that node, in seconds; 0 where its link has not been measured.</summary>
+    /// <summary>Returns the node's download time for the model, in seconds; 0 if its link has not been measured.</summary>
     public double DownloadSeconds(Capabilities? node) => node?.DownloadBytesPerSecond is { } speed ? ModelBytes / speed : 0;
 
-    /// <summary>How long an update takes up from that node, in seconds; 0 where its link has not been measured.</summary>
+    /// <summary>Returns the node's upload time for an update, in seconds; 0 if its link has not been measured.</summary>
     public double UploadSeconds(Capabilities? node, UpdateCompression compression) =>
         node?.UploadBytesPerSecond is { } speed ? Parameters * compression.BitsPerValue / 8 / speed : 0;
 }

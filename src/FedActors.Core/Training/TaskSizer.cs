@@ -1,33 +1,32 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Learns each centre's pace from how long its slots took, and asks a slow one for as many steps as it can do in time beside its
-/// transfers; of a step that takes too long by itself, for a smaller one. What a centre claims of its link, or of the steps it
-/// took when its time was up, only divides the time that the aggregator has seen: a false claim makes its own tasks too small or
-/// too large and nobody else's.
+/// Estimates each site's speed from its past tasks, and gives a slow site only as many steps as it can finish in time after
+/// transfers. If even one step is too slow, the batch size is reduced. A site's reported link speed and step count only
+/// apportion the time that the aggregator measured, so a false report affects only that site's tasks.
 /// </summary>
 /// <remarks>
-/// Less local work for slow clients is the partial work of T. Li et al., "Federated optimization in heterogeneous networks"
-/// (FedProx), MLSys 2020, section 3; the weight of such an update stays that of its examples. Where no link was measured a time
-/// holds transfers too; asking for work in proportion comes closer to the target with each round all the same.
+/// This is the partial work of T. Li et al., "Federated optimization in heterogeneous networks" (FedProx), MLSys 2020, section
+/// 3. The update's weight is still its example count. If no link speed was measured, the time includes transfers, but
+/// proportional sizing still converges on the target.
 /// </remarks>
 internal sealed class TaskSizer(RunOptions options)
 {
-    // A task that was missed may have needed any time; twice the time it had is the next guess.
+    // The true duration of an overdue task is unknown, so it is estimated as twice the time allowed.
     private const double OverdueFactor = 2;
 
-    // The same size as last time is worth more than the exact one: what is finished, or being trained, then answers the next
-    // question too.
+    // Keep the previous size if the new one is within this fraction, so that finished or running work also satisfies the next
+    // task.
     private const double SameShare = 0.2;
 
-    // Whatever a centre says of its link, some of its time was training.
+    // The minimum fraction of a task's time that is attributed to training, whatever link speed the site reports.
     private const double TrainingShareMin = 0.1;
 
     private readonly Dictionary<ClientId, Pace> _paces = [];
 
     private bool IsOn => options.TaskSizing.Enabled && !options.Local.GradientOnly;
 
-    /// <summary>Goes on with the sizes of the last committed round.</summary>
+    /// <summary>Restores the task sizes of the last committed round.</summary>
     public void Recall(RoundRecord last)
     {
         foreach (SizedSlot sized in last.Sized)
@@ -36,7 +35,7 @@ internal sealed class TaskSizer(RunOptions options)
         }
     }
 
-    /// <summary>Takes in how long the slots of an ended attempt took.</summary>
+    /// <summary>Records the durations of the slots of an ended attempt.</summary>
     public void Learn(RoundPlan plan, IEnumerable<SlotTime> times)
     {
         if (!IsOn)
@@ -60,9 +59,7 @@ internal sealed class TaskSizer(RunOptions options)
         }
     }
 
-    /// <summary>
-    /// How long that client trains at most, so that its update is there in time; null where it does all that is asked.
-    /// </summary>
+    /// <summary>Returns the client's training time limit, which leaves time for the upload; null if task sizing is off.</summary>
     public SlotBudget? BudgetOf(Capabilities? node, Instant now, TimeSpan deadline)
     {
         if (!IsOn)
@@ -75,7 +72,7 @@ internal sealed class TaskSizer(RunOptions options)
         return new SlotBudget(now + TimeSpan.FromSeconds(until), Math.Min(up + down, deadline.TotalSeconds));
     }
 
-    /// <summary>What that client is asked, or null where it is asked what all are.</summary>
+    /// <summary>Returns the client's reduced training settings, or null if it gets the full task.</summary>
     public LocalTraining? LocalOf(ClientId client, long examples, RoundNumber round, TimeSpan deadline, double linkSeconds = 0)
     {
         if (!IsOn || !_paces.TryGetValue(client, out Pace pace))
@@ -106,7 +103,7 @@ internal sealed class TaskSizer(RunOptions options)
         return full with { Steps = isMuchTheSame ? Math.Min(pace.Size.Steps, full.Steps) : steps };
     }
 
-    /// <summary>As many as were asked for, or, where the centre's time was up before that, as many as it says.</summary>
+    /// <summary>Returns the number of steps requested or, if the site ran out of time, the number that it reported.</summary>
     private static int StepsDone(RoundPlan plan, PlannedSlot slot, LocalTraining local, SlotTime time)
     {
         int asked = local.StepsOn(slot.ExamplesMax);
@@ -116,13 +113,13 @@ internal sealed class TaskSizer(RunOptions options)
 
     private static long Examples(int batch, long examples) => Math.Clamp(batch == 0 ? examples : batch, 1, Math.Max(1, examples));
 
-    /// <summary>How much a task asks for.</summary>
-    /// <param name="Steps">Optimiser steps; 0 where what was asked was too much.</param>
-    /// <param name="Batch">Examples of a step; 0 for all.</param>
+    /// <summary>The amount of work in a task.</summary>
+    /// <param name="Steps">The number of optimiser steps; 0 if the last task was too large.</param>
+    /// <param name="Batch">The batch size; 0 for all examples.</param>
     private readonly record struct Size(int Steps, int Batch);
 
-    /// <summary>What is known of a client.</summary>
-    /// <param name="SecondsPerExample">Its time to train on one example once; 0 where none was observed yet.</param>
-    /// <param name="Size">What it was asked last time and did.</param>
+    /// <summary>A client's observed speed.</summary>
+    /// <param name="SecondsPerExample">The client's training time per example; 0 if not yet observed.</param>
+    /// <param name="Size">The size of the client's last completed task.</param>
     private readonly record struct Pace(double SecondsPerExample, Size Size, RoundNumber Round);
 }

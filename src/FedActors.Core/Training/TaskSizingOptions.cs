@@ -1,16 +1,16 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// Whether slow centres are asked to do less, so that they are in time with something instead of late with everything.
+/// Options for giving slow sites less work, so that they deliver a partial update on time instead of a full one late.
 /// </summary>
 public sealed record TaskSizingOptions
 {
-    /// <summary>Off, all centres are asked the same.</summary>
+    /// <summary>Whether tasks are sized. If false, all sites get the same task.</summary>
     public bool Enabled { get; init; }
 
-    /// <summary>The share of the deadline that a task is to take, in (0, 1].</summary>
+    /// <summary>The fraction of the deadline that a task should take, in (0, 1].</summary>
     public double Target { get; init; } = 0.8;
 
-    /// <summary>Nobody is asked for fewer optimiser steps.</summary>
+    /// <summary>The minimum number of optimiser steps in a task.</summary>
     public int StepsMin { get; init; } = 1;
 }

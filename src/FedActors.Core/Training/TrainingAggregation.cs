@@ -1,8 +1,8 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Training as the aggregator's work: the sum is one of model updates, and the strategy's step makes the next model from their mean,
-/// or from what a robust rule makes of them.
+/// The aggregator's work in a training run: it sums model updates, and the strategy's step computes the next model from their
+/// mean or from a robust rule's aggregate.
 /// </summary>
 internal sealed class TrainingAggregation : IAggregation
 {
@@ -28,7 +28,9 @@ internal sealed class TrainingAggregation : IAggregation
 
     public bool CanClose => _model is not null;
 
-    /// <summary>The aggregation of a run. A region takes no step of its own: its parent run makes the models.</summary>
+    /// <summary>
+    /// Creates the aggregation for a run. A region applies no server step, because its parent run computes the models.
+    /// </summary>
     public static IAggregation For(RunOptions options, AggregatorPorts ports) =>
         options is { IsRegion: true, Queries.IsMasked: var isMasked } ? new RegionQueryAggregation(isMasked, ports.Above!, ports.Models)
         : options.Queries is { } queries ? new QueryAggregation(options.RunId, queries, ports.Queries!, ports.Models, ports.ServerVectors!)
@@ -54,17 +56,17 @@ internal sealed class TrainingAggregation : IAggregation
 
     public void OpenSum(RoundEffect.OpenSum attempt) => Sum.Open(attempt, Dimension, _buffers);
 
-    /// <summary>Makes, measures and stores the next model.</summary>
+    /// <summary>Computes, evaluates and stores the next model.</summary>
     public CloseResult Close(RoundPlan plan, Func<IClosedSum> total)
     {
         ModelVector model = PresentModel(plan);
         IClosedSum sum = total();
         _ruled?.Combine(plan, model);
 
-        // Before the digest: that of a sum without its noise would disclose the sum.
+        // Add the noise before computing the digest, because the digest of a noiseless sum would disclose that sum.
         double? nextClip = Sum.Release(plan);
 
-        // A rounded step starts from the model before, and a round that closes in place overwrites that.
+        // A quantised step needs the previous model, which closing in place overwrites.
         ModelVector? before = _options.Download.IsPlain ? null : _ports.ClosesInPlace ? model.Copy() : model;
         ModelVector next = _ports.ClosesInPlace ? model
             : new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
@@ -106,12 +108,12 @@ internal sealed class TrainingAggregation : IAggregation
         _ruled?.Before = committed.Model;
     }
 
-    /// <summary>The model that the round started from; read again if an attempt that was not committed has overwritten it.</summary>
+    /// <summary>Returns the round's starting model, reloading it if an uncommitted attempt has overwritten it.</summary>
     private ModelVector PresentModel(RoundPlan plan)
     {
         if (_isModelOverwritten)
         {
-            // Released first, so that there is never a second array.
+            // Release the old array first, so that two are never in memory at once.
             _model = _next = null;
             _model = _ports.Models.Find(plan.Model) ?? throw new MalformedInputException(
                 $"run {_options.RunId}",
@@ -123,7 +125,7 @@ internal sealed class TrainingAggregation : IAggregation
         return _model!;
     }
 
-    /// <summary>The model on the aggregator's test examples, and its value by the measure that chooses the best model.</summary>
+    /// <summary>Evaluates the model on the aggregator's test examples, and returns its value for the best-model metric.</summary>
     private (Evaluation?, double?) Evaluate(ModelVector model)
     {
         Evaluation? evaluation = _ports.Strategy.HasGlobalModel ? _ports.Evaluator?.Evaluate(model.Memory) : null;
@@ -131,7 +133,9 @@ internal sealed class TrainingAggregation : IAggregation
             : evaluation.Metrics.ValueOf(goal.Name) ?? _options.BestBy?.Of(_ports.Evaluator!, model.Memory, evaluation));
     }
 
-    /// <summary>In parallel for a large model: hashing the sum, which is twice as long, takes about as long as storing the model.</summary>
+    /// <summary>
+    /// Stores the model and hashes the sum, in parallel for a large model because both take about equally long.
+    /// </summary>
     private (Sha256Digest Model, Sha256Digest Sum, Sha256Digest? ServerVectors) Store(ModelVector model, IClosedSum sum)
     {
         Sha256Digest stored = default, summed = default;

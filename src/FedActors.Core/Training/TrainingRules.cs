@@ -1,7 +1,7 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// What training decides in a run's machines: the size of tasks, the metrics in a record, and when a target is reached.
+/// The training-specific rules for a run's machines: task sizes, the metrics in records, and stopping criteria.
 /// </summary>
 internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 {
@@ -30,8 +30,8 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
     {
         UpdateNote[] own = [.. notes.Where((_, index) => plan.Has(record.Accepted[index].Key))];
 
-        // What sites measured has no noise on it, so it stays out of the record of a private or masked round.
-        // A version is measured by all its updates, whichever version they started from.
+        // Site metrics carry no noise, so they are omitted from the record of a private or masked round. A version's metrics
+        // include all its updates, whichever version they started from.
         IReadOnlyList<UpdateNote> measured = record.Privacy is not null || plan.Masked is not null ? []
             : options.Versions is null ? own : notes;
         RoundMetrics metrics = RoundNamedMetrics.AddTo(RoundMeans.Of(measured, result), plan, own, result);

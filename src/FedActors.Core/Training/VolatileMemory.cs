@@ -1,8 +1,6 @@
 namespace FedActors.Core.Training;
 
-/// <summary>
-/// A centre's memory that ends with whoever holds it: for simulations and for runs within one process. Safe for many threads.
-/// </summary>
+/// <summary>An in-memory <see cref="ICentreMemory"/> for simulations and single-process runs. Thread-safe.</summary>
 internal sealed class VolatileMemory : ICentreMemory
 {
     private readonly Dictionary<string, List<Entry>> _kept = [];
@@ -20,7 +18,8 @@ internal sealed class VolatileMemory : ICentreMemory
         lock (_kept)
         {
             List<Entry> entries = _kept.TryGetValue(name, out List<Entry>? there) ? there : _kept[name] = [];
-            // What is older than the last that holds will not be asked for again, nor what later rounds of an earlier try left.
+            // Keep only the last confirmed entry before this round. Older entries, and later ones from an earlier attempt, are
+            // never needed again.
             Entry? last = entries.LastOrDefault(entry => entry.Holds && entry.Round.Value < round.Value);
             entries.Clear();
             entries.AddRange(last is null ? [] : [last]);

@@ -92,7 +92,7 @@ public sealed class PolicyClientTests : IDisposable
         Assert.Empty(Tell(Commit(1, "one", "start")).OfType<ClientEffect.Report>());
         Assert.Empty(Tell(Commit(1, "one", "start")).OfType<ClientEffect.Report>());
         Sent<AggregatorMessage.TaskAccepted>(Ask(2));
-        Assert.Contains("the record of round 1 was seen to be", Assert.Single(Tell(Commit(2, "two", "other")).OfType<ClientEffect.Report>()).Message, StringComparison.Ordinal);
+        Assert.Contains("but the record of round 1 was", Assert.Single(Tell(Commit(2, "two", "other")).OfType<ClientEffect.Report>()).Message, StringComparison.Ordinal);
 
         // Not even a later round, in the next life of this process, that goes on from there.
         _machine = Machine(null);
@@ -110,7 +110,7 @@ public sealed class PolicyClientTests : IDisposable
         List<ClientEffect> effects = Ask(2, model: "other", after: link);
 
         Assert.Equal("policy: chain", Sent<AggregatorMessage.TaskDeclined>(effects).Reason);
-        Assert.Contains("Round 1 was told with record", effects.OfType<ClientEffect.Report>().First().Message, StringComparison.Ordinal);
+        Assert.Contains("Round 1 was reported with record", effects.OfType<ClientEffect.Report>().First().Message, StringComparison.Ordinal);
         _memory = new SiteMemory(() => new DateOnly(2026, 11, 23));
         _machine = Machine(null);
         Sent<AggregatorMessage.TaskAccepted>(Ask(2, model: "next", after: link));
@@ -149,7 +149,7 @@ public sealed class PolicyClientTests : IDisposable
         CountersignedReceipt receipt = ReceiptOf(Offer(1, Terms with { Receipts = ReceiptDemand.Required }), "record");
         Assert.Empty(Tell(new ClientMessage.Receipted(receipt)).OfType<ClientEffect.Report>());
         Assert.Equal("policy: chain", Sent<AggregatorMessage.TaskDeclined>(Ask(1)).Reason);
-        Assert.Contains("was told with record", Assert.Single(Tell(Commit(1, "another", "start")).OfType<ClientEffect.Report>()).Message, StringComparison.Ordinal);
+        Assert.Contains("was reported with record", Assert.Single(Tell(Commit(1, "another", "start")).OfType<ClientEffect.Report>()).Message, StringComparison.Ordinal);
     }
 
     [Fact]

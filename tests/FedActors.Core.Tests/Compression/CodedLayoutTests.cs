@@ -61,10 +61,10 @@ public sealed class CodedLayoutTests
     }
 
     [Theory]
-    [InlineData(new[] { 3, 2 }, "index 1 is 2 after 3; indices ascend and lie below 4.")]
-    [InlineData(new[] { 2, 2 }, "index 1 is 2 after 2; indices ascend and lie below 4.")]
-    [InlineData(new[] { -1, 2 }, "index 0 is -1 after -1; indices ascend and lie below 4.")]
-    [InlineData(new[] { 0, 4 }, "index 1 is 4 after 0; indices ascend and lie below 4.")]
+    [InlineData(new[] { 3, 2 }, "index 1 is 2 after 3; indices must be ascending and below 4.")]
+    [InlineData(new[] { 2, 2 }, "index 1 is 2 after 2; indices must be ascending and below 4.")]
+    [InlineData(new[] { -1, 2 }, "index 0 is -1 after -1; indices must be ascending and below 4.")]
+    [InlineData(new[] { 0, 4 }, "index 1 is 4 after 0; indices must be ascending and below 4.")]
     public void Indices_that_do_not_ascend_within_the_update_are_refused(int[] indices, string message)
     {
         var plan = new CodePlan(new UpdateCompression { TopShare = 0.5 }, UpdateParts.Model(4));

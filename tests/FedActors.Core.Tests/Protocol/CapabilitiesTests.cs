@@ -41,7 +41,7 @@ public sealed class CapabilitiesTests
         run.Says(1, new AggregatorMessage.Hello(100, null, Good with { Trainers = ["synthetic"] }));
         Assert.Contains("trainer of the kind managed; it names synthetic", Unfit(run));
         run.Says(2, new AggregatorMessage.Hello(100, null, Good with { MemoryBytes = demand.MemoryBytesMin - 1 }));
-        Assert.Contains("16777216 bytes of memory or more; it has 16777215", Unfit(run));
+        Assert.Contains("16777216 bytes of memory or more; the node has 16777215", Unfit(run));
         Assert.Null(run.Machine.Round);
         run.Hello(3).Completes();
         Assert.Equal([3], run.Cohort);

@@ -132,7 +132,7 @@ public sealed class SafetensorsReaderTests
     {
         byte[] file = SafetensorsWriter.ToArray(Model());
         Refused(ModelShape.Of(("a", [3]), ("s", [])), "tensor 'z' is not part of the model");
-        Refused(ModelShape.Of(("a", [3]), ("s", []), ("z", [4, 2])), "tensor 'z' has the shape [2, 4]; the model says [4, 2]");
+        Refused(ModelShape.Of(("a", [3]), ("s", []), ("z", [4, 2])), "tensor 'z' has the shape [2, 4]; the model expects [4, 2]");
         Refused(ModelShape.Of(("a", [3]), ("s", []), ("z", [2, 4]), ("more", [1])), "tensor 'more' is missing");
 
         void Refused(ModelShape expected, string says)

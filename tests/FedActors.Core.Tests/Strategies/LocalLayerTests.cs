@@ -31,7 +31,7 @@ public sealed class LocalLayerTests
     }
 
     [Theory]
-    [InlineData("fedper", null, "do not tell which is the last one (bn1, conv1, fc, layer1): name those that stay in strategy.fedper.parameters")]
+    [InlineData("fedper", null, "cannot be identified from the layer names (bn1, conv1, fc, layer1): list the local tensors in strategy.fedper.parameters")]
     [InlineData("fedper", "head.*", "\"head.*\" matches no tensor of the model, which has bn1.weight, conv1.weight, fc.weight, layer1.weight")]
     [InlineData("fedbn", "fc.* norm", "\"norm\" matches no tensor of the model")]
     [InlineData("fedbn", "*", "nothing of the model would be shared")]

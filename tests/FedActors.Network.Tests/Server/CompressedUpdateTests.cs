@@ -83,7 +83,7 @@ public sealed class CompressedUpdateTests
         Assert.Contains("must be finite", scale.Detail, StringComparison.Ordinal);
         Problem place = await Refused(seed, Sha256Digest.Of(read), Changed(file, data + 4 + 3, 0x7F));
         Assert.Equal((422, Reasons.BadTensors), (place.Status, place.Reason));
-        Assert.Contains("indices ascend", place.Detail, StringComparison.Ordinal);
+        Assert.Contains("indices must be ascending", place.Detail, StringComparison.Ordinal);
         Assert.Equal(0, seed.Spool.Count);
     }
 

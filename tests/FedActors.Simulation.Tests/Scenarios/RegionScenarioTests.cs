@@ -38,9 +38,9 @@ public sealed class RegionScenarioTests
     }
 
     [Theory]
-    [InlineData("aggregation.rule=median", "looks at each centre's update")]
-    [InlineData("run.mode=fedbuff | run.uploads-min=1", "versions in the place of rounds")]
-    [InlineData("run.late=carry", "take refuse")]
+    [InlineData("aggregation.rule=median", "needs each site's update")]
+    [InlineData("run.mode=fedbuff | run.uploads-min=1", "run.mode is asynchronous")]
+    [InlineData("run.late=carry", "use refuse")]
     [InlineData("run.cohort=5 | run.uploads-min=5", "take fewer regions")]
     [InlineData("membership.on-demand=true", "must know its own")]
     [InlineData("faults.script=[{ at = 1s, kind = aggregator-crash, region = 6 }]", "from 0 to 5")]
