@@ -1,4 +1,5 @@
 using FedActors.Analyses.Models;
+using FedActors.Analyses.TreeFiles;
 
 namespace FedActors.Cli.Studies;
 
@@ -15,6 +16,7 @@ internal static class StudyFiles
         [
             ("result.json", Encoding.UTF8.GetBytes(StudyJson.ToObject(result).ToJsonString())),
             .. facts.Plan is { } plan ? FittedModelFile.All(plan, result, facts.Run, missingWords) : [],
+            .. TreeModelFile.Of(result, missingWords) is { } trees ? [("model.safetensors", trees.ToBytes())] : ((string, byte[])[])[],
         ];
         Directory.CreateDirectory(directory);
         foreach ((string name, byte[] bytes) in files)

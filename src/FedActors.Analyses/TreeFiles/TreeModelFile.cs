@@ -1,0 +1,81 @@
+using FedActors.Analyses.Models;
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.TreeFiles;
+
+/// <summary>
+/// Boosted trees as a safetensors file: <see cref="TreeTensors"/>, and the schema of the columns as a note. The file names no run
+/// and no site, so equal models have equal files.
+/// </summary>
+/// <param name="MissingWords">The tables' markers for missing values, besides the usual ones.</param>
+internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> MissingWords)
+{
+    /// <summary>The note that marks a file as boosted trees. Its value is the version of the format.</summary>
+    public const string Note = "fedactors.trees";
+
+    private const string Version = "1";
+
+    public Schema Schema => field ??= new Schema
+    {
+        Columns = [.. Model.Features.Select(column => FittedModel.ReadingOf(column, column.Levels))],
+        Label = new SchemaLabel(Model.Label.Name)
+        {
+            Classes = Model.Label.Levels ?? [], IsYesNo = Model.Label.Levels is { } classes && Wording.AreYesNo(classes),
+        },
+        MissingWords = MissingWords,
+    };
+
+    public ModelCard Card => new() { Schema = Schema };
+
+    /// <summary>The digest of the tensors, as for every other model.</summary>
+    public Sha256Digest Digest => ModelFile.Digest(TreeTensors.Of(Model));
+
+    /// <summary>Returns the ensemble in a run's result, or null if the run did not train trees.</summary>
+    public static TreeModelFile? Of(StudyResult result, IReadOnlyList<string>? missingWords = null) =>
+        result.Analyses.FirstOrDefault(analysis => analysis.Kind == "trees")?.Model is { } json
+            ? new TreeModelFile(TreeModel.Read(json), missingWords ?? []) : null;
+
+    /// <summary>Returns the ensemble in a file, or null if the file has another kind of model.</summary>
+    /// <exception cref="MalformedInputException">The file is damaged.</exception>
+    public static TreeModelFile? Open(string path)
+    {
+        using FileStream file = File.OpenRead(path);
+        return Read(file, path);
+    }
+
+    /// <inheritdoc cref="Open"/>
+    public static TreeModelFile? Read(Stream file, string source)
+    {
+        IReadOnlyDictionary<string, string> notes = SafetensorsReader.ReadNotes(file, source);
+        if (!notes.TryGetValue(Note, out string? version))
+        {
+            return null;
+        }
+
+        if (version != Version)
+        {
+            throw new MalformedInputException(
+                source, $"its trees have format \"{Cells.Shorten(version)}\"; this release reads format {Version}. Upgrade FedActors.");
+        }
+
+        try
+        {
+            Schema schema = ModelCard.Read(notes, source).Schema is { Picture: null } table ? table
+                : throw new InvalidDataException("the schema of the columns is missing");
+            var label = new StudyColumn(schema.Label.Name, schema.Label.IsClass ? schema.Label.Classes : null);
+            return new TreeModelFile(
+                TreeTensors.Read(SafetensorsReader.ReadModel(file, source), label, [.. schema.Columns.Select(ColumnOf)]),
+                schema.MissingWords);
+        }
+        catch (InvalidDataException error)
+        {
+            throw new MalformedInputException(source, $"its trees are damaged: {error.Message}. Export the model again from its run.");
+        }
+    }
+
+    public byte[] ToBytes() =>
+        SafetensorsWriter.ToArray(TreeTensors.Of(Model), new Dictionary<string, string>(Card.ToNotes()) { [Note] = Version });
+
+    private static StudyColumn ColumnOf(SchemaColumn column) =>
+        new(column.Name, column.HasCategories ? column.Categories : null) { Unit = column.Unit, IsDate = column.Kind == ColumnKind.Date };
+}
