@@ -42,6 +42,20 @@ public sealed class InProcessQueriesTests
         Assert.Equal(50, _journal.Read("sums").Count);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Run_with_a_lagging_checkpoint_repeats_the_rounds_after_it(bool isMasked)
+    {
+        using var stop = new CancellationTokenSource();
+        var source = new Counting(rounds: 500) { Interval = 1000 };
+        int committed = Run(source, sites: 3, isMasked, stop: stop).End.CommittedRounds;
+
+        Assert.Equal(6L * 500 * 501 / 2, BitConverter.ToInt64(Run(source, sites: 3, isMasked).Result));
+        Assert.Equal(500 + committed, _journal.Read("sums").Count);
+        Assert.Single(_journal.Read("sums").SkipLast(1).DistinctBy(record => record.ServerVectors));
+    }
+
     [Fact]
     public void Two_sites_cannot_mask() =>
         Assert.Contains("Masks need 3 or more sites", Assert.Throws<ArgumentException>(() => Run(new Counting(1), 2, isMasked: true)).Message);
@@ -66,6 +80,15 @@ public sealed class InProcessQueriesTests
     private sealed class Counting(int rounds) : IQuerySource
     {
         public int Length { get; init; } = 1;
+
+        /// <summary>The number of rounds between checkpoints.</summary>
+        public int Interval { get; init; } = 1;
+
+        public bool IsCheckpointDue(ReadOnlyMemory<byte> state) => BitConverter.ToInt64(state.Span) % Interval == 0;
+
+        public (byte[] State, bool MayLag) Restore(byte[] checkpoint) => (checkpoint, Interval > 1);
+
+        public Query Describe(byte[] query) => new(query, Length);
 
         public byte[] Start() => Bytes([1, 0]);
 
