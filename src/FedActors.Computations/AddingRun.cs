@@ -1,20 +1,20 @@
 namespace FedActors.Computations;
 
 /// <summary>
-/// A short run beside another, whose "model" is the sum of what all sites tell: the same rounds, masks, receipts and records as training has, so that what a site tells is
-/// as well hidden as its updates, and what came of it can be verified.
+/// A short auxiliary run whose "model" is the sum of the vectors that the sites report. It uses the same rounds, masks,
+/// receipts and records as training, so the reported values are as well protected as updates and the result can be verified.
 /// </summary>
-/// <param name="Length">How many elements a site's part has.</param>
-/// <param name="Sites">How many sites take part.</param>
-/// <param name="NormMax">No site's part is longer: masked values live in a ring that has room up to a bound.</param>
+/// <param name="Length">The length of each site's vector.</param>
+/// <param name="Sites">The number of participating sites.</param>
+/// <param name="NormMax">The maximum norm of a site's vector, which determines the range of the ring for masked values.</param>
 internal sealed record AddingRun(string Name, string Description, string TrainerKind, int Length, int Rounds, int Sites, double NormMax)
 {
-    // Sums are short work, and a site that is gone is not waited for as long as one that trains. But what is missing here is missing from the scales of every model,
-    // so that a site whose connection breaks has time to come back.
+    // Sums are quick to compute, so the deadline is shorter than for training. A disconnected site still gets time to
+    // reconnect, because missing its sums would affect the scaling of every model.
     private static readonly TimeSpan DeadlineMax = TimeSpan.FromSeconds(30), ReconnectGrace = TimeSpan.FromSeconds(10);
 
-    /// <summary>The run as a configuration.</summary>
-    /// <param name="main">The run that it stands beside.</param>
+    /// <summary>Creates the configuration of the auxiliary run.</summary>
+    /// <param name="main">The run that it belongs to.</param>
     public FederationOptions Of(FederationOptions main)
     {
         RunOptions run = main.Run;
@@ -50,7 +50,7 @@ internal sealed record AddingRun(string Name, string Description, string Trainer
         };
     }
 
-    /// <summary>What its rounds work on.</summary>
+    /// <summary>Creates the seed node's task for the auxiliary run.</summary>
     public static SeedTask TaskOf(FederationOptions sums)
     {
         ModelShape shape = ModelShape.Flat(sums.Model.Parameters);

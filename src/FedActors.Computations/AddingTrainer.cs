@@ -1,19 +1,19 @@
 namespace FedActors.Computations;
 
 /// <summary>
-/// Answers the rounds of an <see cref="AddingRun"/>. It is the one adapter that carries column statistics and test scores as
-/// float32 updates, which nodes of every release can send. Any new sum over sites is an <see cref="IComputation{TState, TQuery}"/>.
+/// Answers the rounds of an <see cref="AddingRun"/>. It sends column statistics and test scores as float32 updates, which nodes
+/// of every release support. Implement any new sum over sites as an <see cref="IComputation{TState, TQuery}"/> instead.
 /// </summary>
-/// <param name="length">How many elements an answer has.</param>
+/// <param name="length">The length of an answer.</param>
 internal sealed class AddingTrainer(int length, int rounds, long examples, AddingTrainer.Answer answer) : ITrainer
 {
-    /// <summary>Writes the site's part of a round, counted from 1.</summary>
+    /// <summary>Writes the site's contribution to a round. Rounds are numbered from 1.</summary>
     /// <param name="totals">The sum of all earlier rounds.</param>
     public delegate void Answer(int round, ReadOnlySpan<float> totals, Span<float> part);
 
     public long Examples => examples;
 
-    /// <summary>A script's metrics, which travel under the same masks; null for none.</summary>
+    /// <summary>A script's metrics, which are sent under the same masks; null for none.</summary>
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
     public ModelShape Shape => ModelShape.Flat(length);
@@ -29,7 +29,7 @@ internal sealed class AddingTrainer(int length, int rounds, long examples, Addin
         update.Clear();
         answer(task.Round.Value, model, update);
 
-        // The aggregator subtracts a gradient.
+        // Negate the answer, because the aggregator subtracts it as a gradient.
         System.Numerics.Tensors.TensorPrimitives.Negate(update, update);
         return new TrainingOutcome.Trained(Math.Max(1, examples), Steps: 0, TrainLoss: null, GlobalModel: null) { Metrics = Metrics };
     }

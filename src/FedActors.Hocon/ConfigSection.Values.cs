@@ -1,25 +1,25 @@
 namespace FedActors.Hocon;
 
-/// <content>Reading settings, and lists of them.</content>
+/// <content>Reads typed values and lists.</content>
 internal sealed partial class ConfigSection
 {
     private delegate bool Reading<T>(string text, out T value);
 
     /// <summary>
-    /// A whole number of 32 bits in [<paramref name="min"/>, <paramref name="max"/>]; 1e3 and "10" are whole numbers too.
+    /// Reads a 32-bit integer in [<paramref name="min"/>, <paramref name="max"/>]. The forms 1e3 and "10" are accepted.
     /// </summary>
     public int Int(string name, int fallback, int min = int.MinValue, int max = int.MaxValue) => (int)Long(name, fallback, min, max);
 
-    /// <summary>A whole number of 64 bits in [<paramref name="min"/>, <paramref name="max"/>].</summary>
+    /// <summary>Reads a 64-bit integer in [<paramref name="min"/>, <paramref name="max"/>].</summary>
     public long Long(string name, long fallback, long min = long.MinValue, long max = long.MaxValue) =>
         Read<long>(name, TryWhole, n => n >= min && n <= max, WholeWanted(min, max), Example(min, max, fallback)) ?? fallback;
 
     /// <summary>
-    /// A finite number from <paramref name="min"/> to <paramref name="max"/>; not a number and infinities are refused.
+    /// Reads a finite number from <paramref name="min"/> to <paramref name="max"/>. NaN and infinities are rejected.
     /// </summary>
-    /// <param name="fallback">The value where it is absent; it is not checked.</param>
-    /// <param name="minExclusive">Whether <paramref name="min"/> itself is refused.</param>
-    /// <param name="maxExclusive">Whether <paramref name="max"/> itself is refused.</param>
+    /// <param name="fallback">The value to return if the setting is absent. It is not validated.</param>
+    /// <param name="minExclusive">Whether <paramref name="min"/> itself is excluded.</param>
+    /// <param name="maxExclusive">Whether <paramref name="max"/> itself is excluded.</param>
     public double Double(
         string name,
         double fallback,
@@ -33,18 +33,18 @@ internal sealed partial class ConfigSection
         return Read<double>(name, TryNumber, Allowed, NumberWanted(min, max, minExclusive, maxExclusive), example) ?? fallback;
     }
 
-    /// <summary>True, yes or on; false, no or off.</summary>
+    /// <summary>Reads a boolean: true, yes or on; false, no or off.</summary>
     public bool Bool(string name, bool fallback) =>
         Read<bool>(name, TryBoolean, _ => true, "true, yes or on, or false, no or off", "true") ?? fallback;
 
-    /// <summary>A text; numbers and booleans are given as they were written.</summary>
+    /// <summary>Reads a string. Numbers and booleans are returned as they were written.</summary>
     public string String(string name, string fallback) => ReadText(name) ?? fallback;
 
-    /// <summary>As <see cref="String"/>, for a setting that must be there and must not be empty.</summary>
+    /// <summary>Like <see cref="String"/>, for a setting that is required and must not be empty.</summary>
     public string RequiredString(string name)
     {
         var text = ReadText(name) ?? throw MissingAt(name, "a text", "\"...\"");
-        return text.Length > 0 ? text : throw Error(name, "found an empty text; wanted is a text with at least one character.");
+        return text.Length > 0 ? text : throw Error(name, "found an empty text; expected at least one character.");
     }
 
     private string? ReadText(string name) => Find(name, out var path) switch
@@ -54,7 +54,9 @@ internal sealed partial class ConfigSection
         var other => throw Wrong(other, path, "a text", $"{path[^1]} = \"...\""),
     };
 
-    /// <summary>One member of an enum, written with hyphens, best in lower case: <c>TrimmedMean</c> is <c>trimmed-mean</c>.</summary>
+    /// <summary>
+    /// Reads a member of an enum, written with hyphens and in any case: <c>TrimmedMean</c> is <c>trimmed-mean</c>.
+    /// </summary>
     public TEnum Choice<TEnum>(string name, TEnum fallback)
         where TEnum : struct, Enum => ReadChoice<TEnum>(name) ?? fallback;
 
@@ -80,7 +82,8 @@ internal sealed partial class ConfigSection
     }
 
     /// <summary>
-    /// A duration with a unit (ns us ms s m h d, or their long names; ms without one), zero or more unless bounded otherwise.
+    /// Reads a duration with a unit (ns, us, ms, s, m, h, d or their long names; the default is ms). The default minimum is
+    /// zero.
     /// </summary>
     public TimeSpan Duration(string name, TimeSpan fallback, TimeSpan? min = null, TimeSpan? max = null)
     {
@@ -93,7 +96,7 @@ internal sealed partial class ConfigSection
     }
 
     /// <summary>
-    /// A size in bytes, with a unit (kB, MB, ... are powers of 1000; KiB, MiB, ... powers of 1024), zero or more.
+    /// Reads a size in bytes, with a unit (kB, MB and so on are powers of 1000; KiB, MiB and so on are powers of 1024).
     /// </summary>
     public long SizeBytes(string name, long fallback, long min = 0, long max = long.MaxValue)
     {
@@ -101,13 +104,11 @@ internal sealed partial class ConfigSection
         return Read<long>(name, Units.TrySize, n => n >= min && n <= max, Units.SizeWanted + "," + bounds, SizeExample(fallback, min, max)) ?? fallback;
     }
 
-    /// <summary>A list of texts; null stands for "absent", and then the fallback (by default an empty list) is given.</summary>
+    /// <summary>Reads a list of strings. If the setting is absent or null, returns the fallback, or an empty list.</summary>
     public IReadOnlyList<string> Strings(string name, IReadOnlyList<string>? fallback = null) => ReadList<string>(
         name, (text, out value) => (value = text) is not null, _ => true, "a text", "[\"one\", \"two\"]") ?? fallback ?? [];
 
-    /// <summary>
-    /// A list of finite numbers, each from <paramref name="min"/> to <paramref name="max"/>; not a number is refused.
-    /// </summary>
+    /// <summary>Reads a list of finite numbers, each from <paramref name="min"/> to <paramref name="max"/>.</summary>
     public IReadOnlyList<double> Doubles(
         string name,
         IReadOnlyList<double>? fallback = null,
@@ -119,7 +120,7 @@ internal sealed partial class ConfigSection
         return ReadList<double>(name, TryNumber, n => n >= min && n <= max, wanted, $"[{example}, {example}]") ?? fallback ?? [];
     }
 
-    /// <summary>A list of whole numbers of 32 bits, each from <paramref name="min"/> to <paramref name="max"/>.</summary>
+    /// <summary>Reads a list of 32-bit integers, each from <paramref name="min"/> to <paramref name="max"/>.</summary>
     public IReadOnlyList<int> Ints(
         string name, IReadOnlyList<int>? fallback = null, int min = int.MinValue, int max = int.MaxValue)
     {
@@ -138,7 +139,8 @@ internal sealed partial class ConfigSection
     }
 
     /// <summary>
-    /// The values of a list. An object whose names are all positions is a list too, as .properties files write them.
+    /// Returns the items of a list. An object whose keys are all indices also counts as a list, as written in .properties
+    /// files.
     /// </summary>
     private IReadOnlyList<HoconValue>? ListOf(string name, string wanted, string example)
     {
@@ -182,7 +184,7 @@ internal sealed partial class ConfigSection
     {
         if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value))
             return true;
-        // The comparison with the double refuses what decimal rounds to a whole number, such as 1e-30.
+        // The comparison with the double rejects values that decimal rounds to a whole number, such as 1e-30.
         if (!decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
             || number != decimal.Truncate(number)
             || number is < long.MinValue or > long.MaxValue
@@ -220,13 +222,13 @@ internal sealed partial class ConfigSection
         return "a number" + low + (low.Length > 0 && high.Length > 0 ? " and" : "") + high;
     }
 
-    // The usual value is the best example; where there is none, a small one.
+    // Uses the default value as the example, or a small number in range if the default is not valid.
     private static string Example(long min, long max, long? usual = null) =>
         (usual >= min && usual <= max ? usual.Value : Math.Clamp(10, min, max)).ToString(CultureInfo.InvariantCulture);
 
     private static string NumberExample(double min, double max, double? usual = null)
     {
-        // Each is inside the bounds whether or not they are exclusive; of a narrow range far from zero only the middle is.
+        // Pick a candidate strictly inside the bounds. For a narrow range far from zero, only the midpoint qualifies.
         double[] small = [0.5, 1.5, min + 1, max - 1, min / 2 + max / 2];
         var value = usual ?? small.FirstOrDefault(n => n > min && n < max, min);
         return value.ToString("R", CultureInfo.InvariantCulture);

@@ -1,11 +1,11 @@
 namespace FedActors.Hocon;
 
 /// <summary>
-/// Reads settings by name and type, remembers every name that was asked for, and so finds the settings nobody knows.
+/// Reads typed settings by name. It records every name that is queried, so that it can report unknown settings.
 /// </summary>
 /// <remarks>
-/// A name may be a path (<c>network.port</c>), which reads through the inner section. A setting that is <c>null</c> counts as
-/// absent. Every failure is a <see cref="HoconException"/> that says what was found, what is wanted, and gives an example.
+/// A name may be a path such as <c>network.port</c>. A setting that is <c>null</c> counts as absent. Every failure is a
+/// <see cref="HoconException"/> that says what was found and what was expected, and gives an example.
 /// </remarks>
 internal sealed partial class ConfigSection
 {
@@ -26,20 +26,22 @@ internal sealed partial class ConfigSection
         _origin = origin;
     }
 
-    /// <summary>The full path of this section, an empty text at the root.</summary>
+    /// <summary>The full path of this section; empty at the root.</summary>
     public string Path => KeyPath.Show(_path);
 
     /// <summary>The section as it was parsed.</summary>
     public HoconObject Value => _object;
 
-    /// <summary>The inner section of that name; where it is absent, one without settings, so that defaults apply.</summary>
+    /// <summary>Returns the named subsection. If it is absent, returns an empty section, so that defaults apply.</summary>
     public ConfigSection Section(string name)
     {
         var at = At(name, out var last);
         return at.SectionOf(last);
     }
 
-    /// <summary>The sections of a list such as <c>groups = [{ ... }, { ... }]</c>; empty where it is absent.</summary>
+    /// <summary>
+    /// Returns the sections of a list such as <c>groups = [{ ... }, { ... }]</c>, or an empty list if it is absent.
+    /// </summary>
     public IReadOnlyList<ConfigSection> SectionList(string name)
     {
         var at = At(name, out var last);
@@ -58,13 +60,13 @@ internal sealed partial class ConfigSection
         return children;
     }
 
-    /// <summary>Whether the setting is there and not null; asking makes its name known.</summary>
+    /// <summary>Whether the setting is present and not null. The query marks the name as known.</summary>
     public bool HasValue(string name) => Find(name, out _) is not null;
 
-    /// <summary>The setting with all that is in it as JSON, for readers of their own; null where it is absent.</summary>
+    /// <summary>Returns the setting and its contents as JSON, for custom readers, or null if it is absent.</summary>
     public string? Json(string name) => Find(name, out _)?.ToCanonicalJson();
 
-    /// <summary>A section with any keys as JSON, with numbers as they are written; null where it is absent.</summary>
+    /// <summary>Returns a section with any keys as JSON, with numbers in their original form, or null if it is absent.</summary>
     public string? FreeSection(string name) => Find(name, out var path) switch
     {
         null => null,
@@ -74,7 +76,7 @@ internal sealed partial class ConfigSection
 
     public bool HasList(string name) => Find(name, out _) is HoconArray;
 
-    /// <summary>Where the setting's value was written; this section's own place where it is absent.</summary>
+    /// <summary>Returns the location of the setting's value, or of this section if the setting is absent.</summary>
     public HoconOrigin OriginOf(string path)
     {
         var at = this;
@@ -89,15 +91,11 @@ internal sealed partial class ConfigSection
         }
     }
 
-    /// <summary>
-    /// Builds the error for a setting whose value is readable but not allowed, placed where the setting stands.
-    /// </summary>
+    /// <summary>Creates the error for a setting with an invalid value, located at that setting.</summary>
     public HoconException Error(string path, string problem) =>
         new(OriginOf(path), KeyPath.Show([.. _path, .. KeyPathParser.Parse(path).Names]), problem);
 
-    /// <summary>
-    /// Throws for the first setting, in file order, that nothing has asked for, in this section and those inside it.
-    /// </summary>
+    /// <summary>Throws for the first setting, in file order, that was never queried, in this section or any subsection.</summary>
     public void RejectUnknown()
     {
         foreach (var (name, field) in _object.Fields)
@@ -165,10 +163,10 @@ internal sealed partial class ConfigSection
 
     private HoconException Missing(IReadOnlyList<string> path, string wanted, string example) =>
         new(_origin, KeyPath.Show(path),
-            $"found no such setting, which is required: {wanted}; write for example {path[^1]} = {example}.");
+            $"this required setting is missing; expected {wanted}, for example {path[^1]} = {example}.");
 
     private static HoconException Wrong(HoconValue found, IReadOnlyList<string> path, string wanted, string example) =>
-        new(found.Origin, KeyPath.Show(path), $"found {Show(found)}; wanted is {wanted}, for example {example}.");
+        new(found.Origin, KeyPath.Show(path), $"found {Show(found)}; expected {wanted}, for example {example}.");
 
     private static string Show(HoconValue value) => value switch
     {

@@ -1,27 +1,22 @@
 namespace FedActors.Hocon;
 
 /// <summary>
-/// Reads HOCON, the configuration language of lightbend/config, into a resolved tree whose values know where they were written.
+/// Parses HOCON, the configuration language of lightbend/config, into a resolved tree in which every value records its source
+/// location.
 /// </summary>
 /// <remarks>
-/// <para>
-/// Supported: all of JSON; comments with <c>#</c> and <c>//</c>; omitted root braces; <c>=</c>, <c>:</c> or nothing before
-/// <c>{</c>; a newline for a comma, and one trailing comma; duplicate keys (objects merge, others override, null resets);
-/// unquoted and triple-quoted strings; concatenation of strings, lists and objects; path keys with quoted parts;
-/// <c>${x}</c> and <c>${?x}</c>, resolved last, with self reference looking back and environment fallback; <c>+=</c>;
-/// <c>include "x"</c>, <c>file("x")</c> and <c>required(...)</c>, relative to the including file, with substitutions tried
-/// first relative to the place of the include; <c>.conf</c>, <c>.json</c> and <c>.properties</c> files, in UTF-8, or in UTF-16
-/// or UTF-32 with a mark. A lone carriage return ends a line, as a line feed does.
-/// </para>
-/// <para>
-/// Not supported, and an error where written: <c>url()</c> and <c>classpath()</c> includes; <c>include</c> and <c>+=</c>
-/// inside a list. Periods (weeks, months, years) are not read. <c>.json</c> files are read with the same leniency as <c>.conf</c>.
-/// </para>
-/// <para>
-/// Bounded, so that a hostile text ends in a <see cref="HoconException"/>: 16 MiB a file, 128 levels of nesting, includes 32
-/// deep and 1,000 in number, substitutions 400 levels deep (a concatenation is a level), 4 million resolution steps,
-/// 4 million values in the result (each 64 characters of a text count as one), 16 million characters a concatenated text.
-/// </para>
+/// <para>Supported: all of JSON; <c>#</c> and <c>//</c> comments; omitted root braces; <c>=</c>, <c>:</c> or nothing before
+/// <c>{</c>; newlines as commas, and one trailing comma; duplicate keys (objects merge, other values override, null resets);
+/// unquoted and triple-quoted strings; concatenation of strings, lists and objects; path keys with quoted parts; <c>${x}</c>
+/// and <c>${?x}</c>, resolved last, with self-references and fallback to the environment; <c>+=</c>; <c>include "x"</c>,
+/// <c>file("x")</c> and <c>required(...)</c>, relative to the including file, with substitutions tried first relative to the
+/// include's path; and <c>.conf</c>, <c>.json</c> and <c>.properties</c> files in UTF-8, or in UTF-16 or UTF-32 with a
+/// byte-order mark. A lone carriage return ends a line. <c>.json</c> files are parsed as leniently as <c>.conf</c>
+/// files.</para> <para>Not supported, and reported as errors: <c>url()</c> and <c>classpath()</c> includes; <c>include</c> and
+/// <c>+=</c> inside a list; and periods (weeks, months, years).</para> <para>Limits, which turn hostile input into a
+/// <see cref="HoconException"/>: 16 MiB per file; 128 levels of nesting; 1,000 includes, 32 deep; substitutions 400 deep (a
+/// concatenation counts as a level); 4 million resolution steps; 4 million values in the result (every 64 characters of a
+/// string count as one); and 16 million characters per concatenated string.</para>
 /// </remarks>
 internal static class HoconDocument
 {
@@ -33,7 +28,7 @@ internal static class HoconDocument
     }
 
     /// <summary>
-    /// Reads and resolves a text, whose root must be an object; <paramref name="sourceName"/> stands in its origins.
+    /// Parses and resolves text whose root must be an object. <paramref name="sourceName"/> identifies it in locations.
     /// </summary>
     public static HoconObject ParseText(string text, string sourceName = "(text)", HoconParseOptions? options = null)
     {
@@ -41,7 +36,7 @@ internal static class HoconDocument
         return Resolve(Parser.RequireObject(ParseSyntax(text, sourceName, options), ""), options);
     }
 
-    /// <summary>Reads and resolves a text whose root may also be a list, as JSON allows.</summary>
+    /// <summary>Parses and resolves text whose root may also be a list, as JSON allows.</summary>
     public static HoconValue ParseValue(string text, string sourceName = "(text)", HoconParseOptions? options = null)
     {
         options ??= new HoconParseOptions();
@@ -53,8 +48,8 @@ internal static class HoconDocument
     }
 
     /// <summary>
-    /// Writes the override <c>path=value</c> for a text out of a list of values: <c>10</c> and <c>[1, 2]</c> are read as HOCON, and
-    /// a text that would be cut or refused as such, because it has a comma for example, is put in quotes.
+    /// Builds the override <c>path=value</c> for one item of a list of values. Valid HOCON such as <c>10</c> or <c>[1, 2]</c>
+    /// is used as it is. Other text, for example text with a comma, is quoted.
     /// </summary>
     public static string Assignment(string path, string text)
     {
@@ -66,7 +61,7 @@ internal static class HoconDocument
         }
         catch (HoconException)
         {
-            // Not HOCON, and so a text.
+            // The text is not valid HOCON, so treat it as a string.
         }
 
         return isOneValue ? $"{path}={text}" : $"{path}={new HoconScalar(HoconKind.String, text, default).ToJson()}";

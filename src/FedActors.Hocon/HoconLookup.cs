@@ -4,8 +4,10 @@ namespace FedActors.Hocon;
 
 internal static class HoconLookup
 {
-    /// <summary>Finds the value of a path such as <c>network.port</c>; names with dots are put in double quotes.</summary>
-    /// <returns>False where a name of the path is absent or stands on something that is not an object.</returns>
+    /// <summary>
+    /// Finds the value at a path such as <c>network.port</c>. Names that contain dots must be in double quotes.
+    /// </summary>
+    /// <returns>False if a name in the path is absent, or its parent is not an object.</returns>
     public static bool TryFind(this HoconObject root, string path, [NotNullWhen(true)] out HoconValue? value)
     {
         value = root;

@@ -1,4 +1,4 @@
-// These need no using here and in projects that refer to this one.
+// These namespaces are imported here and in the projects that reference this one.
 global using FedActors.Learning.Attacks;
 global using FedActors.Learning.Kernels;
 global using FedActors.Learning.Models;

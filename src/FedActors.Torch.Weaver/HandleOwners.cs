@@ -6,12 +6,13 @@ using Mono.Cecil.Rocks;
 namespace FedActors.Torch.Weaver;
 
 /// <summary>
-/// Has methods that call native code keep the objects whose handles they pass. TorchSharp 0.107 reads the handle and forgets the object: garbage that is collected in that moment takes
-/// the tensor or the number away that native code works on.
+/// Rewrites methods that call native code so that they keep alive the objects whose handles they pass. TorchSharp 0.107 reads a
+/// handle without keeping its owner reachable, so a garbage collection can free a tensor or scalar that native code is still
+/// using.
 /// </summary>
 internal static class HandleOwners
 {
-    /// <summary>Changes all methods that call native code; returns how many.</summary>
+    /// <summary>Rewrites all methods that call native code, and returns their number.</summary>
     public static int KeepAlive(ModuleDefinition module)
     {
         MethodReference keepAlive = module.ImportReference(typeof(GC).GetMethod(nameof(GC.KeepAlive)));
@@ -34,7 +35,8 @@ internal static class HandleOwners
         body.InitLocals = true;
         foreach (Instruction read in body.Instructions.Where(ReadsHandle).ToArray())
         {
-            // Its owner may lie on the stack only. The instruction keeps its place, because others may jump to it.
+            // The owner may exist only on the stack, so store it in a local. Modify the instruction in place, because it may be
+            // a branch target.
             var owner = new VariableDefinition(method.Module.TypeSystem.Object);
             body.Variables.Add(owner);
             code.InsertAfter(read, Instruction.Create(OpCodes.Stloc, owner));
@@ -42,7 +44,7 @@ internal static class HandleOwners
             (read.OpCode, read.Operand) = (OpCodes.Dup, null);
         }
 
-        // Arguments and variables, too: lists of tensors are read elsewhere.
+        // Also keep arguments and locals alive, because the handles in lists of tensors are read in other methods.
         Instruction[] given = [.. method.Parameters.Where(parameter => IsObject(parameter.ParameterType)).Select(parameter => Instruction.Create(OpCodes.Ldarg, parameter))];
         Instruction[] held = [.. body.Variables.Where(variable => IsObject(variable.VariableType)).Select(variable => Instruction.Create(OpCodes.Ldloc, variable))];
         Instruction[] self = method.HasThis && !method.DeclaringType.IsValueType ? [Instruction.Create(OpCodes.Ldarg, body.ThisParameter)] : [];
@@ -63,7 +65,7 @@ internal static class HandleOwners
 
     private static bool CallsNative(Instruction instruction) => instruction.Operand is MethodDefinition { IsPInvokeImpl: true };
 
-    /// <summary>Whether it takes an object from the stack and gives its pointer.</summary>
+    /// <summary>Whether the instruction pops an object and pushes its native handle.</summary>
     private static bool ReadsHandle(Instruction instruction) => instruction.Operand switch
     {
         MethodReference { HasThis: true, HasParameters: false } called => called.ReturnType.MetadataType == MetadataType.IntPtr && IsOwner(called.DeclaringType),

@@ -11,7 +11,7 @@ using ModuleDefinition module = ModuleDefinition.ReadModule(from);
 int changed = HandleOwners.KeepAlive(module);
 Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(to))!);
 module.Write(to);
-Console.WriteLine($"{changed} methods keep what native code reads");
+Console.WriteLine($"{changed} methods now keep their native handles' owners alive");
 
-// A version of TorchSharp that calls native code in another way would be left as it is.
+// Fail if few methods changed: a TorchSharp version that calls native code differently would be left unprotected.
 return changed > 1000 ? 0 : 1;

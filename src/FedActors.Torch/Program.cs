@@ -1,9 +1,9 @@
 using TorchSharp;
 
-// FedActors starts this program beside itself and speaks to it over its standard streams: docs/TRAINERS.md.
+// FedActors starts this program as a child process and communicates with it over its standard streams; see docs/TRAINERS.md.
 if (NetworkSource.Parse(args) is not { } source)
 {
-    Console.Error.WriteLine($"This program is started by FedActors where model.kind asks for it. Usage: {NetworkSource.Usage}");
+    Console.Error.WriteLine($"FedActors starts this program when model.kind requires it. Usage: {NetworkSource.Usage}");
     return 2;
 }
 
@@ -13,7 +13,7 @@ if (TorchLibrary.Load() is { } flaw)
     return 1;
 }
 
-// Sums of more threads would differ from machine to machine.
+// Use one thread, because multi-threaded sums would differ between machines.
 torch.set_num_threads(1);
 TrainerLoop.Run(new NetworkTrainer(source));
 return 0;

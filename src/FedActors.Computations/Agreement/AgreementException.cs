@@ -1,11 +1,13 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>The sites' tables do not go together; the message names the sites, what each has, and the setting that mends it.</summary>
+/// <summary>
+/// The sites' tables are incompatible. The message names the sites, what each one has, and the setting that fixes the problem.
+/// </summary>
 internal sealed class AgreementException(string message) : Exception(message)
 {
-    /// <summary>The setting of the run's analyses to correct, such as <c>reference</c>; null if it is none in particular.</summary>
+    /// <summary>The analysis setting to correct, such as <c>reference</c>; null if no particular setting is at fault.</summary>
     public string? Setting { get; init; }
 
-    /// <summary>Whether the run's file is wrong, so that waiting for a site to correct its table would not help.</summary>
+    /// <summary>Whether the run file is at fault, so that waiting for a site to correct its table would not help.</summary>
     public bool IsOfSettings => Setting is not null;
 }

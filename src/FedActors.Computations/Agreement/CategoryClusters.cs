@@ -1,11 +1,13 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>Sites by the words that they use: those that share one, even by way of others, are together.</summary>
-/// <param name="Words">All their words, each in one spelling.</param>
+/// <summary>A group of sites that are connected, directly or indirectly, by shared levels of a category.</summary>
+/// <param name="Words">The levels of all sites in the group, each in one spelling.</param>
 internal sealed record CategoryClusters(IReadOnlyList<string> Sites, IReadOnlyList<string> Words)
 {
-    /// <summary>Two or more of these say, mostly, the same in other words.</summary>
-    /// <param name="sites">What each site has; those without words belong nowhere.</param>
+    /// <summary>
+    /// Groups the sites. More than one group usually means that the sites use different names for the same levels.
+    /// </summary>
+    /// <param name="sites">The levels of each site. Sites without levels are in no group.</param>
     public static IReadOnlyList<CategoryClusters> Of(IEnumerable<(string Site, IReadOnlyList<string> Words)> sites)
     {
         var found = new List<(List<(string Site, IReadOnlyList<string> Words)> Sites, HashSet<string> Keys)>();

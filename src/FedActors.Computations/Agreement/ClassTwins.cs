@@ -1,11 +1,13 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>Two classes that no site has together and that stand in each other's place: mostly one, which people call by two words.</summary>
-/// <param name="Usual">The one that more sites have, and who.</param>
+/// <summary>
+/// Two classes that never occur at the same site and appear to replace each other. They are probably two names for one class.
+/// </summary>
+/// <param name="Usual">The class that more sites use, and those sites.</param>
 internal sealed record ClassTwins((string Word, CategoryClusters Found) Usual, (string Word, CategoryClusters Found) Other)
 {
-    /// <summary>The first such pair; null where each site only lacks what it has no rows of.</summary>
-    /// <param name="sites">What each site has; those without classes say nothing.</param>
+    /// <summary>Returns the first such pair, or null if the sites merely lack examples of some classes.</summary>
+    /// <param name="sites">The classes of each site. Sites without classes are ignored.</param>
     public static ClassTwins? Of(IEnumerable<(string Site, IReadOnlyList<string> Words)> sites)
     {
         Told[] told = [.. sites.Where(each => each.Words.Count > 0).Select(each => new Told(each.Site, each.Words, [.. each.Words.Select(CategoryKey.Of)]))];
@@ -35,7 +37,7 @@ internal sealed record ClassTwins((string Word, CategoryClusters Found) Usual, (
             return false;
         }
 
-        // Of words that look alike, one may stand at a site that lacks further classes.
+        // If the names are similar, the pair counts even if one of the sites also lacks other classes.
         HashSet<string> besideOne = [.. one.Sites.SelectMany(site => site.Keys).Except(pair)], besideOther = [.. other.Sites.SelectMany(site => site.Keys).Except(pair)];
         bool areSpecialised = besideOne.All(word => GenericClassNames.SaysNone(word) || GenericClassNames.NamesOne(word)) && GenericClassNames.NamesOne(one.Word) && GenericClassNames.NamesOne(other.Word);
         return (Wording.AreAlike(one.Word, other.Word) && (besideOne.IsSubsetOf(besideOther) || besideOther.IsSubsetOf(besideOne)))

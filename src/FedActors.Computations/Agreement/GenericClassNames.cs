@@ -1,7 +1,8 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
-/// Tells classes such as "none" and "ill", which many words say, from the name of one disease or fault: sites that specialise have "none" in common, and each its own disease.
+/// Distinguishes generic class names, such as "none" and "ill", which have many synonyms, from the name of a specific disease
+/// or fault. Specialised sites share the class "none", and each has its own disease.
 /// </summary>
 internal static class GenericClassNames
 {
@@ -22,9 +23,9 @@ internal static class GenericClassNames
         "enfermo", "positivo", "caso", "maligno", "fallo", "defecto", "malo", "malato", "guasto", "difetto", "doente", "falha", "defeito", "ziek", "positief", "kwaadaardig", "chory", "sjuk", "syk", "syg",
     ];
 
-    /// <summary>Whether the class is what has nothing of interest.</summary>
+    /// <summary>Whether the class name means that nothing was found, such as "normal" or "negative".</summary>
     public static bool SaysNone(string word) => Wording.YesOrNo(word) == false || None.Contains(Wording.Key(word)) || Wording.Key(word).Split(' ') is ["no" or "not" or "non" or "without" or "kein" or "keine" or "ohne" or "sans" or "sin" or "senza" or "sem" or "geen" or "bez", _, ..];
 
-    /// <summary>Whether the class names something of its own, and neither all that is of interest nor a code.</summary>
+    /// <summary>Whether the class name is specific: neither a generic positive or negative term nor a code.</summary>
     public static bool NamesOne(string word) => word.Any(char.IsLetter) && !word.Any(char.IsDigit) && Wording.YesOrNo(word) is null && !Some.Contains(Wording.Key(word)) && !SaysNone(word);
 }

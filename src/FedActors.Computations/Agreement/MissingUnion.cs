@@ -1,11 +1,14 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>Finds what stands for a missing value in a run from what its sites say.</summary>
+/// <summary>Combines the sites' missing-value markers into those of the run.</summary>
 internal static class MissingUnion
 {
-    /// <summary>What any site names, unless it is a value elsewhere. The usual words count beside them, except where all sites say that they do not.</summary>
-    /// <param name="values">The categories and classes of all sites.</param>
-    /// <param name="notes">Is told what a site has not said itself.</param>
+    /// <summary>
+    /// Returns every site's markers, except those that are a real value at some site. The built-in markers also apply unless
+    /// all sites disable them.
+    /// </summary>
+    /// <param name="values">The levels and classes of all sites.</param>
+    /// <param name="notes">Receives a note if markers are applied to a site that did not declare them.</param>
     public static IReadOnlyList<string> Of(IReadOnlyList<(string Site, SiteTable Table)> sites, IEnumerable<string> values, List<string> notes)
     {
         if (sites.All(each => each.Table.MissingWords is null))
@@ -18,7 +21,10 @@ internal static class MissingUnion
         string[] silent = [.. sites.Where(each => each.Table.MissingWords is null).Select(each => each.Site)];
         if (words.Length > 0 && silent.Length > 0)
         {
-            notes.Add($"{string.Join(", ", words.Take(5).Select(word => $"\"{word}\""))} also counts as missing at {string.Join(", ", silent.Take(5))}{(silent.Length > 5 ? ", ..." : "")}, because other sites say so; data.csv.missing of a site goes before");
+            notes.Add(
+                $"{string.Join(", ", words.Take(5).Select(word => $"\"{word}\""))} also counts as missing at "
+                + $"{string.Join(", ", silent.Take(5))}{(silent.Length > 5 ? ", ..." : "")}, because other sites declare it; a "
+                + "site's own data.csv.missing takes precedence");
         }
 
         return sites.All(each => each.Table.MissingWords?.Contains("") == true) ? ["", .. words] : words;

@@ -1,10 +1,10 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>Whether a run's model can predict what the sites' tables have.</summary>
+/// <summary>Checks that a run's model can predict the label of the sites' tables.</summary>
 internal static class ModelFit
 {
-    /// <summary>Says what to change where it cannot.</summary>
-    /// <param name="schema">What the sites have; null where they do not say it.</param>
+    /// <summary>Throws an <see cref="AgreementException"/> that names the fix if the model does not fit the label.</summary>
+    /// <param name="schema">The sites' schema; null if they do not disclose it.</param>
     public static void Require(FederationOptions run, Schema? schema)
     {
         ModelKind kind = run.Model.Kind;
@@ -13,19 +13,30 @@ internal static class ModelFit
             ? kind switch
             {
                 ModelKind.Cnn or ModelKind.Resnet18 when FederatedTaskFactory.IsToldBySites(run) =>
-                    "no site tells what its pictures are like. Say it in the run's file, for example data.declared { picture = [1, 28, 28], classes = 10 }.",
-                ModelKind.Linear when declared > 0 => $"no site tells what its table has, and data.declared.classes = {declared}; model.kind = linear predicts a number. Set data.declared.classes = 0.",
+                    "no site reports the shape of its images. Declare it in the run file, for example data.declared { picture "
+                    + "= [1, 28, 28], classes = 10 }.",
+                ModelKind.Linear when declared > 0 =>
+                    $"no site describes its table, and data.declared.classes = {declared}, but model.kind = linear predicts a "
+                    + "number. Set data.declared.classes = 0.",
                 ModelKind.Softmax or ModelKind.Logistic when declared == 0 =>
-                    $"no site tells what its table has, and data.declared.classes = 0 stands for a number; model.kind = {kind.ToString().ToLowerInvariant()} tells classes apart. Set model.kind = linear or mlp.",
-                ModelKind.Logistic when declared > 2 => $"no site tells what its table has, and data.declared.classes = {declared}; model.kind = logistic tells 2 apart. Set model.kind = softmax or mlp.",
+                    "no site describes its table, and data.declared.classes = 0 means regression, but model.kind = "
+                    + $"{kind.ToString().ToLowerInvariant()} predicts classes. Set model.kind = linear or mlp.",
+                ModelKind.Logistic when declared > 2 =>
+                    $"no site describes its table, and data.declared.classes = {declared}, but model.kind = logistic supports "
+                    + "only 2 classes. Set model.kind = softmax or mlp.",
                 _ => null,
             }
             : !schema.Label.IsClass && kind is ModelKind.Softmax or ModelKind.Logistic
-            ? $"the sites predict the number \"{schema.Label.Name}\"; model.kind = {kind.ToString().ToLowerInvariant()} tells classes apart. Set model.kind = linear or mlp at the seed, or data.csv.regression = false at the sites."
+            ? $"the sites predict the number \"{schema.Label.Name}\"; model.kind = {kind.ToString().ToLowerInvariant()} "
+                + "predicts classes. Set model.kind = linear or mlp at the seed node, or data.csv.regression = false at the "
+                + "sites."
             : schema.Label.IsClass && kind == ModelKind.Linear
-            ? $"the sites predict the classes of \"{schema.Label.Name}\"; model.kind = linear predicts a number. Set model.kind = softmax or mlp at the seed, or data.csv.regression = true at the sites."
+            ? $"the sites predict the classes of \"{schema.Label.Name}\"; model.kind = linear predicts a number. Set model.kind "
+                + "= softmax or mlp at the seed node, or data.csv.regression = true at the sites."
             : schema.Label.Classes.Count > 2 && kind == ModelKind.Logistic
-            ? $"the sites have {schema.Label.Classes.Count} classes of \"{schema.Label.Name}\" ({string.Join(", ", schema.Label.Classes.Take(10))}); model.kind = logistic tells 2 apart. Set model.kind = softmax or mlp at the seed."
+            ? $"the sites have {schema.Label.Classes.Count} classes of \"{schema.Label.Name}\" "
+                + $"({string.Join(", ", schema.Label.Classes.Take(10))}); model.kind = logistic supports only 2. Set model.kind "
+                + "= softmax or mlp at the seed node."
             : null;
         if (flaw is not null)
         {

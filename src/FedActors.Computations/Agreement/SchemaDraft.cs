@@ -1,12 +1,15 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>What the sites' tables have in common, before anybody has summed a column.</summary>
+/// <summary>The common schema of the sites' tables, before the column statistics are known.</summary>
 /// <param name="Schema">
-/// Columns, kinds, categories and classes. Numbers are divided by a power of two that no site's root mean square exceeds, so that sums can be kept finely.
+/// The columns, kinds, levels and classes. To keep sums precise, each numeric column is divided by a power of two that is at
+/// least every site's root mean square.
 /// </param>
-/// <param name="RowsUnit">A power of two that no site's rows exceed: as many rows are 1 in the sums.</param>
+/// <param name="RowsUnit">
+/// The unit of row counts in the sums: a power of two that is at least every site's number of rows.
+/// </param>
 internal sealed record SchemaDraft(Schema Schema, long RowsUnit)
 {
-    /// <summary>What people should know, as sentences: columns that are passed over, and why.</summary>
+    /// <summary>Notes for the user, such as which columns are skipped and why.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -1,26 +1,28 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
-/// Makes one schema of what several sites tell of their tables. Columns belong together by name, classes and categories by their words, in whichever spelling.
-/// What could only be guessed is refused with the names of the sites.
+/// Merges the sites' table descriptions into one schema. Columns, classes and levels are matched by name, ignoring differences
+/// in spelling. Ambiguous cases are rejected with the names of the sites involved.
 /// </summary>
-/// <param name="sites">The sites by name, in the order of their numbers; one or more.</param>
-/// <param name="written">What the run's file says of the schema: it is not asked for, and nothing is guessed; null where it says nothing.</param>
+/// <param name="sites">The sites' names and tables, ordered by site number; at least one.</param>
+/// <param name="written">
+/// The schema from the run file, which takes precedence over the sites' descriptions; null if there is none.
+/// </param>
 internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> sites, Schema? written = null)
 {
-    /// <summary>More categories than this are free text, not a category.</summary>
+    /// <summary>A column with more levels than CategoriesMax is treated as free text.</summary>
     private const int CategoriesMax = 1000, RowsMagnitudeMax = 28, PercentMagnitude = 7;
 
     private readonly List<string> _notes = [];
 
-    // Where sites say what their file calls otherwise.
+    // The setting with which sites map their own spellings, for use in messages.
     private readonly string _spellings = sites.Any(each => each.Table.Picture is not null) ? "data.pictures.spellings" : "data.csv.spellings";
 
     /// <summary>The highest disclosure threshold of the sites.</summary>
     public int CellMin => sites.Max(each => each.Table.CellMin ?? DataSetRules.CellMinDefault);
 
-    /// <summary>The schema without scales.</summary>
-    /// <exception cref="AgreementException">The tables do not go together.</exception>
+    /// <summary>Returns the merged schema, without means and standard deviations.</summary>
+    /// <exception cref="AgreementException">The tables are incompatible.</exception>
     public SchemaDraft Run()
     {
         if (sites.Any(each => each.Table.Picture is not null))
@@ -44,7 +46,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         {
             if (ReasonAgainst(group) is { } reason)
             {
-                _notes.Add($"column \"{group.Name}\" is passed over: {reason}");
+                _notes.Add($"column \"{group.Name}\" is skipped: {reason}");
                 ignored.Add(group.Name);
                 continue;
             }
@@ -52,7 +54,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             SchemaColumn column = Column(group);
             if (column.Categories.Count > CategoriesMax)
             {
-                _notes.Add($"column \"{group.Name}\" is passed over: the sites have {column.Categories.Count} different values in it");
+                _notes.Add(
+                    $"column \"{group.Name}\" is skipped: the sites have {column.Categories.Count} different values in it");
                 ignored.Add(group.Name);
                 continue;
             }
@@ -60,24 +63,32 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             columns.Add(column.HasCategories ? column : column with { Deviation = Math.Pow(2, group.Found.Max(found => found.Column.Magnitude + (column.Unit == SchemaColumn.Percent && found.Column.IsPercent ? PercentMagnitude : 0))) });
         }
 
-        string[] shared = [.. groups.Where(group => group.Found.Count == sites.Count).Select(group => $"column \"{group.Name}\" is passed over: ")];
+        string[] shared = [.. groups.Where(group => group.Found.Count == sites.Count).Select(group =>
+            $"column \"{group.Name}\" is skipped: ")];
         if (columns.Count == 0 && shared.Length > 0)
         {
-            throw new AgreementException($"nothing is left to learn from beside \"{label.Name}\". All sites have these columns, and each has a reason against it: "
-                + $"{string.Join("; ", _notes.Where(note => shared.Any(note.StartsWith)))}. `fedactors data show FILE` shows how each is read.");
+            throw new AgreementException(
+                $"no feature column is left to predict \"{label.Name}\". Every column that all sites have was excluded: "
+                + $"{string.Join("; ", _notes.Where(note => shared.Any(note.StartsWith)))}. `fedactors data show FILE` shows "
+                + "how each column is read.");
         }
 
         if (columns.Count == 0)
         {
-            throw new AgreementException($"the sites have no column in common beside \"{label.Name}\": {Listed(sites.Select(each => (One(each.Site), each.Table.Columns.Select(column => column.Name))))}. Name the columns alike, or map them with data.csv.spellings.");
+            throw new AgreementException(
+                $"the sites have no column in common except \"{label.Name}\": "
+                + $"{Listed(sites.Select(each => (One(each.Site), each.Table.Columns.Select(column => column.Name))))}. Use the "
+                + "same column names, or map them with data.csv.spellings.");
         }
 
         return Draft(columns, label, ignored);
     }
 
-    /// <summary>The columns that all sites describe, without the selection and the scales that training needs.</summary>
-    /// <param name="notes">Receives what a reader should know about them.</param>
-    /// <exception cref="AgreementException">The sites disagree on the kind or the unit of one.</exception>
+    /// <summary>
+    /// Returns the columns that all sites describe, without the feature selection and scaling that training needs.
+    /// </summary>
+    /// <param name="notes">Receives notes for the user about the columns.</param>
+    /// <exception cref="AgreementException">The sites disagree on the kind or unit of a column.</exception>
     public IReadOnlyList<SchemaColumn> Columns(List<string> notes)
     {
         SchemaColumn[] columns = [.. Groups().Where(group => group.Found.Count == sites.Count).Select(Column)];
@@ -85,13 +96,15 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         return columns;
     }
 
-    /// <summary>Pictures have no columns: sites agree on classes, and have pictures of one size.</summary>
+    /// <summary>Merges image descriptions. The sites must agree on the classes and the image size.</summary>
     private SchemaDraft Pictures()
     {
         IGrouping<PictureShape?, (string Site, SiteTable Table)>[] alike = [.. sites.GroupBy(each => PictureShape.Of(each.Table.Picture))];
         return alike is [{ Key: { } shape }] ? new SchemaDraft(new Schema { Columns = [], Picture = shape, Label = written?.Label ?? Label() }, RowsUnit: 1) { Notes = _notes }
-            : throw new AgreementException($"the sites' examples are not alike: {string.Join("; ", alike.Select(same => $"{Have(same.Select(each => each.Site))} {(same.Key is null ? "a table" : $"pictures of {same.Key} (channels, height, width)")}"))}. "
-                + "Set data.pictures.size and data.pictures.grey alike at all sites.");
+            : throw new AgreementException(
+                "the sites' examples differ in shape: "
+                + $"{string.Join("; ", alike.Select(same => $"{Have(same.Select(each => each.Site))} {(same.Key is null ? "a table" : $"images of {same.Key} (channels, height, width)")}"))}. "
+                + "Use the same data.pictures.size and data.pictures.grey at all sites.");
     }
 
     private SchemaDraft Draft(IReadOnlyList<SchemaColumn> columns, SchemaLabel label, IReadOnlyList<string> ignored) => new(
@@ -109,7 +122,9 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         if (sites.Select(each => each.Table.Classes is null).Distinct().Count() > 1)
         {
             (string Site, SiteTable)[] values = [.. sites.Where(each => each.Table.Classes is null)];
-            throw new AgreementException($"{Names(values)} {(values.Length > 1 ? "predict" : "predicts")} a number (data.csv.regression = true) and {Names(sites.Except(values))} a class. Set data.csv.regression alike at all sites.");
+            throw new AgreementException(
+                $"{Names(values)} {(values.Length > 1 ? "predict" : "predicts")} a number (data.csv.regression = true) and "
+                + $"{Names(sites.Except(values))} a class. Use the same data.csv.regression at all sites.");
         }
 
         if (sites[0].Table.Classes is null)
@@ -123,12 +138,17 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         return classes.Count >= 2
             ? new SchemaLabel(name) { Classes = classes, IsYesNo = isYesNo }
             : throw new AgreementException(
-                $"the sites name {(classes.Count == 0 ? "no class" : "the same class")} in \"{name}\"{(classes.Count == 0 ? "" : $": {classes[0]}")}. Two or more are needed, "
-                + $"and a site does not name a class that has fewer than {CellMin} rows there (node.policy.cell-min). Name the classes in the run's file: "
-                + $"data.schema = {{ label = {Quoted(name)}, classes = [...] }}. Or choose another column with data.label, or wait for more sites with run.members-min.");
+                $"the sites report {(classes.Count == 0 ? "no class" : "only one class")} in "
+                + $"\"{name}\"{(classes.Count == 0 ? "" : $": {classes[0]}")}. Two or more are needed, and a site does not "
+                + $"report a class with fewer than {CellMin} rows (node.policy.cell-min). List the classes in the run file: "
+                + $"data.schema = {{ label = {Quoted(name)}, classes = [...] }}. Or choose another column with data.label, or "
+                + "wait for more sites with run.members-min.");
     }
 
-    /// <summary>A site with fewer classes may have no such rows, or mean by one class what others tell apart: only people know.</summary>
+    /// <summary>
+    /// Adds a note if a site has fewer classes than the others. It may simply have no such rows, or it may combine classes that
+    /// other sites distinguish; only the user can tell.
+    /// </summary>
     private void NoteMissing(string name, IReadOnlyList<string> classes)
     {
         (IReadOnlyList<string>, IEnumerable<string>)[] fewer = [.. sites
@@ -136,13 +156,16 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             .Select(each => (One(each.Site), (IEnumerable<string>)each.Words))];
         if (fewer.Length > 0 && classes.Count > 2)
         {
-            _notes.Add($"not every site has all {classes.Count} classes of \"{name}\": {Listed(fewer)}{(fewer.Length > 5 ? $"; and {fewer.Length - 5} more" : "")}. If a class means more there than elsewhere, make them alike with {_spellings}");
+            _notes.Add(
+                $"not every site has all {classes.Count} classes of \"{name}\": "
+                + $"{Listed(fewer)}{(fewer.Length > 5 ? $"; and {fewer.Length - 5} more" : "")}. If a class there covers "
+                + $"several classes of other sites, align them with {_spellings}");
         }
     }
 
     /// <summary>
-    /// Sites whose classes have no word in common, not even by way of others, mostly say the same in other words, and so do those where one word stands in the place of another:
-    /// then no class may be guessed.
+    /// Rejects classes that are probably the same under different names: groups of sites with no class in common, or one class
+    /// name that appears to replace another.
     /// </summary>
     private void RefuseStrangers(string name, bool isYesNo)
     {
@@ -150,15 +173,15 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         if (clusters.Count > 1)
         {
             throw new AgreementException(
-                $"the sites have no class of \"{name}\" in common: {Listed(clusters)}. "
-                + $"If they mean the same by other words, {HowToMap(clusters)}. If all of these are classes, {HowToDeclare(name)}.");
+                $"the sites have no class of \"{name}\" in common: {Listed(clusters)}. If these are different names for the "
+                + $"same classes, {HowToMap(clusters)}. If they are all distinct classes, {HowToDeclare(name)}.");
         }
 
         if (!isYesNo && ClassTwins.Of(sites.Select(each => (each.Site, each.Table.Classes!))) is { } twins)
         {
             ((string usual, CategoryClusters most), (string other, CategoryClusters few)) = (twins.Usual, twins.Other);
 
-            // Numbers are codes, of which one mostly stands for another throughout; in other columns they are something else.
+            // Numeric codes are mapped only within the label column, because they mean something else in other columns.
             string howToMap = usual.Concat(other).Any(char.IsLetter) ? $"set at {Names(few.Sites)}: {_spellings} = {{ {Quoted(other)} = {Quoted(usual)} }}"
                 : HowToMap([most, few], sites.First(each => each.Site == few.Sites[0]).Table.Label);
             throw new AgreementException(
@@ -170,23 +193,24 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     private string HowToDeclare(string name)
     {
         IReadOnlyList<string> classes = United(sites.SelectMany(each => each.Table.Classes!), out _);
-        return classes.Count > 20 ? "write all classes into the run's file (data.schema)"
-            : $"say so in the run's file: data.schema = {{ label = {Quoted(name)}, classes = [{string.Join(", ", classes.Select(Quoted))}] }}";
+        return classes.Count > 20 ? "list all classes in the run file (data.schema)"
+            : $"declare them in the run file: data.schema = {{ label = {Quoted(name)}, classes = "
+                + $"[{string.Join(", ", classes.Select(Quoted))}] }}";
     }
 
     private static string Quoted(string word) => word.All(char.IsLetter) ? word : $"\"{word.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    /// <summary>The words that most sites have stay; the others are mapped to them.</summary>
+    /// <summary>Suggests how to map the other sites' levels to those that most sites use.</summary>
     private string HowToMap(IReadOnlyList<CategoryClusters> clusters, string? column = null)
     {
         CategoryClusters[] byUse = [.. clusters.OrderByDescending(cluster => cluster.Sites.Count)];
         string Setting(CategoryClusters odd) =>
             $"{_spellings} = {{ {(column is null ? "" : $"{Quoted(column)} {{ ")}{string.Join(", ", odd.Words.Take(5).Select(word => $"\"{word}\" = ..."))} {(column is null ? "" : "} ")}}}";
-        return $"say at {string.Join(", and at ", byUse.Skip(1).Take(5).Select(odd => $"{Names(odd.Sites)} which is which: {Setting(odd)}"))} "
-            + $"with {string.Join(" or ", byUse[0].Words.Take(5).Select(word => $"\"{word}\""))} in the place of the dots";
+        return $"set at {string.Join(", and at ", byUse.Skip(1).Take(5).Select(odd => $"{Names(odd.Sites)}: {Setting(odd)}"))}, "
+            + $"replacing the dots with {string.Join(" or ", byUse[0].Words.Take(5).Select(word => $"\"{word}\""))}";
     }
 
-    /// <summary>The columns by what all their spellings have in common, in the order of the first site that has each.</summary>
+    /// <summary>Groups the sites' columns by normalised name, in order of first appearance.</summary>
     private IEnumerable<Group> Groups()
     {
         var groups = new Dictionary<string, Group>(StringComparer.Ordinal);
@@ -201,7 +225,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
                     groups.Add(key, group = new Group([]));
                 }
 
-                // The type of a column in a few rows is a guess, which must not contradict a larger site.
+                // A column kind inferred from a few rows is unreliable, so it must not conflict with that of a larger site.
                 group.Found.Add((site, table.IsSmall && hasLarger ? new SiteColumn(column.Name, ColumnKind.Category) { Words = [] } : column));
             }
         }
@@ -209,7 +233,10 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         return groups.Values;
     }
 
-    /// <summary>Columns whose names differ in a few letters are mostly the same, and nobody should lose one without a word. All are told at once, with the names that more sites have.</summary>
+    /// <summary>
+    /// Rejects column names that differ by only a few letters, because they are probably the same column and would otherwise be
+    /// dropped silently. All cases are reported together, each with the name that more sites use.
+    /// </summary>
     private void RefuseMisspelled(Group[] groups)
     {
         var found = new List<(string Site, string Name, Group Usual)>();
@@ -228,14 +255,18 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
         if (found.Count > 0)
         {
-            string told = string.Join("; ", found.Take(5).Select(each => $"{Have(each.Usual.Found.Select(has => has.Site))} a column \"{each.Usual.Name}\", {each.Site} has none and one named \"{each.Name}\""));
+            string told = string.Join("; ", found.Take(5).Select(each =>
+                $"{Have(each.Usual.Found.Select(has => has.Site))} a column \"{each.Usual.Name}\", but {each.Site} has "
+                + $"\"{each.Name}\" instead"));
             string howToMap = string.Join(", and ", found.GroupBy(each => each.Site).Take(5).Select(site =>
                 $"at {site.Key}: data.csv.spellings = {{ {string.Join(", ", site.Select(each => $"\"{each.Name}\" = \"{each.Usual.Name}\""))} }}"));
-            throw new AgreementException($"{told}. If they are the same, map {(found.Count == 1 ? "it" : "them")} {howToMap}; if not, leave both out with data.csv.ignored.");
+            throw new AgreementException(
+                $"{told}. If they are the same, map {(found.Count == 1 ? "it" : "them")} {howToMap}; if not, exclude both with "
+                + "data.csv.ignored.");
         }
     }
 
-    /// <summary>Why a column is not learnt from; null where it is.</summary>
+    /// <summary>Returns the reason why a column cannot be a feature, or null if it can.</summary>
     private string? ReasonAgainst(Group group)
     {
         (string Site, SiteTable Table)[] without = [.. sites.Where(each => !group.Found.Exists(found => found.Site == each.Site))];
@@ -250,11 +281,13 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             return $"at {Names(against.Select(found => found.Site))} {against[0].Column.PassedOver}";
         }
 
-        // Zip codes begin with 0 in some regions only.
+        // Postal codes start with 0 in only some regions, so other sites may read the same column as numbers.
         (string Site, SiteColumn Column)[] codes = [.. group.Filled.Where(found => found.Column.Words is { } words && words.All(word => word.All(char.IsAsciiDigit)) && words.Any(word => word is ['0', _, ..]))];
-        return group.Filled.Length == 0 ? CellMin > 1 ? $"no site has {CellMin} values in it that it may describe (node.policy.cell-min)" : "no site has a value in it"
+        return group.Filled.Length == 0 ? CellMin > 1 ? $"no site has {CellMin} values in it that it may disclose "
+            + "(node.policy.cell-min)" : "no site has a value in it"
             : codes.Length > 0 && group.Filled.Any(found => found.Column.Words is null)
-                ? $"{Have(codes.Select(found => found.Site))} codes that begin with 0 in it, and others numbers. To learn from it, name it in data.csv.categorical at all sites"
+                ? $"{Have(codes.Select(found => found.Site))} codes that begin with 0 in it, and other sites have numbers. To "
+                    + "use it as a feature, list it in data.csv.categorical at all sites"
             : null;
     }
 
@@ -264,42 +297,52 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         ColumnKind[] kinds = [.. filled.Select(found => found.Column.Kind).Distinct()];
         if (kinds is [ColumnKind.Number] or [ColumnKind.Date])
         {
-            // 3.5 % is 0.035 beside shares, and 3.5 beside numbers a hundred times as large.
+            // Read 3.5 % as 0.035 if other sites write fractions, and as 3.5 if their numbers are about a hundred times larger.
             (string Site, SiteColumn Column)[] percent = [.. filled.Where(found => found.Column.IsPercent)];
             (string Site, SiteColumn Column)[] plain = [.. filled.Where(found => percent.Length > 0 && !found.Column.IsPercent && found.Column.Magnitude - percent.Max(each => each.Column.Magnitude) > PercentMagnitude / 2)];
             if (plain.Length > 0)
             {
-                _notes.Add($"column \"{group.Name}\" has percentages at {Names(percent.Select(found => found.Site))} and no sign behind them at {Names(plain.Select(found => found.Site))}: 12 % counts as 12");
+                _notes.Add(
+                    $"column \"{group.Name}\" has percentages at {Names(percent.Select(found => found.Site))} and numbers "
+                    + $"without a percent sign at {Names(plain.Select(found => found.Site))}: 12 % counts as 12");
                 return new SchemaColumn(group.Name, kinds[0]) { Unit = SchemaColumn.Percent };
             }
 
             (string Site, SiteColumn Column)[] told = [.. filled.Where(found => found.Column.Unit is not null)];
             return told.DistinctBy(found => found.Column.Unit).Count() < 2 ? new SchemaColumn(group.Name, kinds[0]) { Unit = told.FirstOrDefault().Column?.Unit }
-                : throw new AgreementException($"column \"{group.Name}\" has another unit at each site: {string.Join(", ", told.Take(5).Select(found => $"{found.Column.Unit} at {found.Site}"))}. "
-                    + "Convert the values, or leave the column out with data.csv.ignored.");
+                : throw new AgreementException(
+                    $"column \"{group.Name}\" has different units at the sites: "
+                    + $"{string.Join(", ", told.Take(5).Select(found => $"{found.Column.Unit} at {found.Site}"))}. Convert the "
+                    + "values, or exclude the column with data.csv.ignored.");
         }
 
         if (kinds.Length == 2 && kinds.Contains(ColumnKind.Number) && kinds.Contains(ColumnKind.Date))
         {
             string At(ColumnKind kind) => Names(filled.Where(found => found.Column.Kind == kind).Select(found => found.Site));
-            throw new AgreementException($"column \"{group.Name}\" has dates at {At(ColumnKind.Date)} and numbers at {At(ColumnKind.Number)}, as spreadsheets save dates whose cells have the format of numbers. "
-                + "Save it as dates there, or leave it out with data.csv.ignored at all sites.");
+            throw new AgreementException(
+                $"column \"{group.Name}\" has dates at {At(ColumnKind.Date)} and numbers at {At(ColumnKind.Number)}. "
+                + "Spreadsheets save dates as numbers if the cells have a number format. Save the column as dates there, or "
+                + "exclude it with data.csv.ignored at all sites.");
         }
 
-        // Numbers that are 0 or 1 everywhere go with words that mean no and yes; other numbers go with no words.
+        // A numeric column is compatible with a text column only if its values are 0 and 1 and the text means no and yes.
         (string Site, SiteColumn Column)[] numbers = [.. filled.Where(found => found.Column.Words is null)], words = [.. filled.Where(found => found.Column.Words is not null)];
         IReadOnlyList<string> categories = CategoriesOf(group, [.. words.SelectMany(found => found.Column.Words!)], out bool isYesNo, out string? other);
         if (numbers.Length > 0 && !(isYesNo && numbers.All(found => found.Column.IsBinary)))
         {
             string shown = string.Join(", ", categories.Take(3).Select(word => $"\"{word}\""));
             throw new AgreementException(
-                $"column \"{group.Name}\" has {(kinds.Contains(ColumnKind.Date) ? "dates" : "numbers")} at {Names(numbers.Select(found => found.Site))} and words at {Names(words.Select(found => found.Site))}, such as {shown}. "
-                + "Correct the values, map them with data.csv.spellings, declare the column with data.csv.categorical at all sites, or leave it out with data.csv.ignored.");
+                $"column \"{group.Name}\" has {(kinds.Contains(ColumnKind.Date) ? "dates" : "numbers")} at "
+                + $"{Names(numbers.Select(found => found.Site))} and text at {Names(words.Select(found => found.Site))}, such "
+                + $"as {shown}. Correct the values, map them with data.csv.spellings, declare the column with "
+                + "data.csv.categorical at all sites, or exclude it with data.csv.ignored.");
         }
 
         if (!isYesNo && CategoryClusters.Of(words.Select(found => (found.Site, found.Column.Words!))) is { Count: > 1 } clusters)
         {
-            _notes.Add($"column \"{group.Name}\": {Listed(clusters)}, and no word in common. If they mean the same, {HowToMap(clusters)}");
+            _notes.Add(
+                $"column \"{group.Name}\": {Listed(clusters)}, with no level in common. If they mean the same, "
+                + $"{HowToMap(clusters)}");
         }
 
         return new SchemaColumn(group.Name, isYesNo && categories.Count == 2 ? ColumnKind.YesNo : ColumnKind.Category)
@@ -308,7 +351,9 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         };
     }
 
-    /// <summary>The named categories of a column, and one more for the rare ones that no site names.</summary>
+    /// <summary>
+    /// Returns the disclosed levels of a column, plus one catch-all level if some are too rare for any site to disclose.
+    /// </summary>
     private IReadOnlyList<string> CategoriesOf(Group group, string[] named, out bool isYesNo, out string? other)
     {
         other = null;
@@ -318,7 +363,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             return United(named, out isYesNo);
         }
 
-        // The rare value of a yes-or-no column is the other answer.
+        // In a yes/no column, the undisclosed rare level must be the opposite answer.
         if (withRare.All(column => column.Kind == ColumnKind.YesNo) && named.All(word => Wording.YesOrNo(word) is not null))
         {
             return United(named.Concat(["no", "yes"]), out isYesNo);
@@ -326,13 +371,18 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
         isYesNo = false;
         other = named.FirstOrDefault(word => CategoryKey.Of(word) == SchemaColumn.Other) ?? SchemaColumn.Other;
-        _notes.Add($"column \"{group.Name}\": categories that no site has {CellMin} rows of become \"{other}\" (node.policy.cell-min)");
+        _notes.Add(
+            $"column \"{group.Name}\": levels with fewer than {CellMin} rows at every site become \"{other}\" "
+            + "(node.policy.cell-min)");
         IReadOnlyList<string> all = Distinct([.. named, other]);
         other = all.First(word => CategoryKey.Of(word) == SchemaColumn.Other);
         return all;
     }
 
-    /// <summary>All words, each in its most usual spelling, in ordinal order; where all mean no or yes, these two.</summary>
+    /// <summary>
+    /// Returns the distinct levels in ordinal order, each in its most common spelling. If they all mean no or yes, returns one
+    /// level for each.
+    /// </summary>
     internal static IReadOnlyList<string> United(IEnumerable<string> words, out bool isYesNo)
     {
         string[] all = [.. words];

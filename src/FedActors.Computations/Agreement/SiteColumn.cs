@@ -1,40 +1,48 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>What a site tells of one column.</summary>
-/// <param name="Name">As its file calls it.</param>
-/// <param name="Kind">What its values are; a category without words where there are none, which goes with any kind.</param>
+/// <summary>A site's description of one column.</summary>
+/// <param name="Name">The column's name in the site's file.</param>
+/// <param name="Kind">
+/// The kind of values. A column without values is described as a category without levels, which is compatible with any kind.
+/// </param>
 internal sealed record SiteColumn(string Name, ColumnKind Kind)
 {
-    /// <summary>The words of a category; null for numbers and dates.</summary>
+    /// <summary>The levels of a category; null for numbers and dates.</summary>
     public IReadOnlyList<string>? Words { get; init; }
 
-    /// <summary>Whether it also has categories that are too rare here to be named.</summary>
+    /// <summary>Whether the column also has levels that are too rare at this site to disclose.</summary>
     public bool HasOther { get; init; }
 
-    /// <summary>For numbers: the least exponent of two that their root mean square does not exceed, so that sums can be kept finely.</summary>
+    /// <summary>For numbers, the base-2 logarithm of the root mean square, rounded up. It is used to keep sums precise.</summary>
     public int Magnitude { get; init; }
 
-    /// <summary>What stands behind each number, such as °C; null for nothing.</summary>
+    /// <summary>The unit written after each number, such as °C; null for none.</summary>
     public string? Unit { get; init; }
 
-    /// <summary>Whether its numbers are percentages, which count as shares unless other sites leave the sign out.</summary>
+    /// <summary>
+    /// Whether the numbers are percentages. They are read as fractions unless other sites omit the percent sign.
+    /// </summary>
     public bool IsPercent { get; init; }
 
     /// <summary>Whether all numbers are 0 or 1, which another site may write as no and yes.</summary>
     public bool IsBinary { get; init; }
 
-    /// <summary>Whether an empty cell means no there, as beside crosses.</summary>
+    /// <summary>Whether an empty cell means no, as in a column of tick marks.</summary>
     public bool IsTicked { get; init; }
 
-    /// <summary>Why the site would not learn from it, such as that every value is different; null where it would.</summary>
+    /// <summary>
+    /// Why the site would not use the column as a feature, for example because every value is different; null if it would.
+    /// </summary>
     public string? PassedOver { get; init; }
 
-    /// <summary>Whether it says nothing of what the column holds: too few of the site's rows have a value.</summary>
+    /// <summary>Whether the description says nothing about the column's contents, because too few rows have a value.</summary>
     [JsonIgnore]
     public bool IsEmpty => Words is { Count: 0 } && PassedOver is null;
 
-    /// <summary>What a site may say of a column within its disclosure threshold.</summary>
-    /// <param name="declared">The values that the site's settings list for it. They rest on no row, so they are named however rare they are.</param>
+    /// <summary>Describes a column within the site's disclosure threshold.</summary>
+    /// <param name="declared">
+    /// The levels declared in the site's settings. They are not derived from rows, so they are disclosed however rare they are.
+    /// </param>
     public static SiteColumn Of(ColumnProfile column, int cellMin, IReadOnlyList<string>? declared = null)
     {
         if (column.Present < cellMin)
@@ -42,7 +50,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
             return new SiteColumn(column.Name, ColumnKind.Category) { Words = declared ?? [] };
         }
 
-        // What never changes at one site may do so between sites.
+        // A column that is constant at one site may still vary between sites.
         string? reason = column.IsConstant && !Identifiers.TellWhose(column.Name, column.Categories) ? null : column.PassedOver;
         if (column.Kind is ColumnKind.Number or ColumnKind.Date)
         {
@@ -62,7 +70,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
         };
     }
 
-    /// <summary>The categories or classes that a site may name.</summary>
+    /// <summary>Returns the levels or classes that a site may disclose.</summary>
     internal static IReadOnlyList<string> Named(ColumnProfile column, int cellMin, IReadOnlyList<string>? declared) =>
         [.. column.Categories.Where(category => category.Count >= cellMin).Select(category => category.Value).Concat(declared ?? []).DistinctBy(CategoryKey.Of)];
 

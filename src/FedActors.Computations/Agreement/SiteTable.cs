@@ -1,52 +1,62 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>What a site tells of its table before a run begins: names, kinds, words and orders of magnitude, but no row and no sum.</summary>
-/// <param name="Label">The column that it has to predict, as its file calls it.</param>
-/// <param name="Columns">The other columns in the order of its file.</param>
+/// <summary>
+/// A site's description of its table before a run starts: names, kinds, levels and orders of magnitude. It contains no rows or
+/// sums.
+/// </summary>
+/// <param name="Label">The name of the label column in the site's file.</param>
+/// <param name="Columns">The other columns, in file order.</param>
 internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns)
 {
-    /// <summary>The classes that enough of its rows have, as they are spelled there; null where it predicts a number.</summary>
+    /// <summary>The classes that have enough rows to be disclosed, in the site's spelling; null for regression.</summary>
     public IReadOnlyList<string>? Classes { get; init; }
 
-    /// <summary>Where a site has pictures and no columns: channels, height and width; null for a table.</summary>
+    /// <summary>The channels, height and width of the site's images; null for a table.</summary>
     public IReadOnlyList<int>? Picture { get; init; }
 
-    /// <summary>For a number to predict: as <see cref="SiteColumn.Magnitude"/>.</summary>
+    /// <summary>For regression, the magnitude of the label, as in <see cref="SiteColumn.Magnitude"/>.</summary>
     public int Magnitude { get; init; }
 
-    /// <summary>The least power of two that its rows do not exceed.</summary>
+    /// <summary>The base-2 logarithm of the number of rows, rounded up.</summary>
     public int RowsMagnitude { get; init; }
 
-    /// <summary>What it takes for missing beside the usual words, as in <see cref="Schema.MissingWords"/>; null for nothing.</summary>
+    /// <summary>The site's additional missing-value markers, as in <see cref="Schema.MissingWords"/>; null for none.</summary>
     public IReadOnlyList<string>? MissingWords { get; init; }
 
-    /// <summary>Whether it also gives sums over its rows: counts, means and squares.</summary>
+    /// <summary>Whether the site also contributes column sums: counts, means and sums of squares.</summary>
     public bool GivesSums { get; init; } = true;
 
-    /// <summary>Its disclosure threshold, which the seed applies to totals; null from nodes that have none.</summary>
+    /// <summary>The site's disclosure threshold, which the seed node applies to totals; null if the node has none.</summary>
     public int? CellMin { get; init; }
 
-    /// <summary>Whether it has fewer rows than that, so that it says only what its columns are called and whether they hold numbers.</summary>
+    /// <summary>
+    /// Whether the site has fewer rows than its threshold. It then discloses only its column names and whether they are
+    /// numeric.
+    /// </summary>
     public bool IsSmall { get; init; }
 
-    /// <summary>The names in the run's <c>data.ignored</c> that are no column which the site offers; null for none.</summary>
+    /// <summary>The names in the run's <c>data.ignored</c> that match no column offered by the site; null for none.</summary>
     public IReadOnlyList<string>? Lacks { get; init; }
 
-    /// <summary>From a region in a run of analyses: the tables of its sites, by their names; else null.</summary>
+    /// <summary>For a region in an analysis run, the tables of its sites by name; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, SiteTable>? Parts { get; init; }
 
-    /// <summary>What a site with pictures may say.</summary>
-    /// <param name="pictures">How it would read them by itself.</param>
-    /// <param name="counts">Its pictures of each class; null if the names of the classes do not come from its pictures.</param>
+    /// <summary>Describes a site's images within its disclosure threshold.</summary>
+    /// <param name="pictures">The schema that the site derives from its own images.</param>
+    /// <param name="counts">
+    /// The number of images of each class; null if the class names do not come from the site's images.
+    /// </param>
     public static SiteTable Of(Schema pictures, IReadOnlyList<long>? counts, int cellMin) => new(pictures.Label.Name, [])
     {
         Classes = [.. pictures.Label.Classes.Where((_, i) => counts is null || counts[i] >= cellMin)], Picture = pictures.Picture!.ToArray(),
         GivesSums = false, CellMin = cellMin,
     };
 
-    /// <summary>What a site with a table may say. Columns that the site or the run excludes are not mentioned.</summary>
-    /// <exception cref="MalformedInputException">It has no column to predict.</exception>
+    /// <summary>
+    /// Describes a site's table within its disclosure threshold. Columns that the site or the run excludes are omitted.
+    /// </summary>
+    /// <exception cref="MalformedInputException">The table has no label column.</exception>
     public static SiteTable Of(TableProfile profile, TableOptions options, int cellMin)
     {
         ColumnProfile answer = SchemaFit.Require(profile, options.Label!);

@@ -1,9 +1,13 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>What a site says about the columns of a study before it computes: kinds, units and the levels of its complete rows.</summary>
+/// <summary>
+/// Describes a site's columns before a study starts: their kinds, units, and the levels that occur in complete rows.
+/// </summary>
 internal static class StudyDescription
 {
-    /// <summary>Numbers that the study uses as a category keep their kind, and have words as well.</summary>
+    /// <summary>
+    /// Describes a table. A numeric column that the study uses as a category keeps its kind and also lists its levels.
+    /// </summary>
     public static SiteTable Of(StudyTable table, int cellMin) => new("", [.. table.Columns.Select(column => Describe(table, column, cellMin))])
     {
         CellMin = cellMin,
@@ -11,7 +15,9 @@ internal static class StudyDescription
         MissingWords = table.Options.MissingWords,
     };
 
-    /// <summary>A region passes its sites' descriptions on, so that columns are agreed as if each took part itself.</summary>
+    /// <summary>
+    /// A region forwards its sites' descriptions, so that columns are merged as if each site took part directly.
+    /// </summary>
     public static SiteTable OfRegion(IEnumerable<(string Site, SiteTable Table)> sites) =>
         new("", []) { GivesSums = false, Parts = sites.ToDictionary(each => each.Site, each => each.Table) };
 

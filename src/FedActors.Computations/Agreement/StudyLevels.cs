@@ -3,12 +3,12 @@ namespace FedActors.Computations.Agreement;
 /// <summary>Decides the levels of a study's category and their order, as R's <c>factor</c> does.</summary>
 internal static class StudyLevels
 {
-    // Looking for similar words compares every pair, which takes minutes for a column of identifiers.
+    // The search for similar levels compares every pair, which would take minutes for a column of identifiers.
     private const int ComparedMax = 50;
 
-    /// <param name="merged">The column as training would take it.</param>
-    /// <param name="found">What each site says about it.</param>
-    /// <exception cref="AgreementException">The stated reference is none of the levels.</exception>
+    /// <param name="merged">The column as merged for training.</param>
+    /// <param name="found">Each site's description of the column.</param>
+    /// <exception cref="AgreementException">The configured reference is not one of the levels.</exception>
     public static IReadOnlyList<string> Of(
         StudyPlan plan, string name, SchemaColumn merged, (string Site, SiteColumn Column)[] found, List<string> notes)
     {
@@ -21,13 +21,14 @@ internal static class StudyLevels
         if (isYesNo && distinct.Count > 2 && distinct.Any(word => Wording.Key(word) is [not ('y' or 'n' or '0' or '1')]))
         {
             notes.Add(
-                $"column \"{name}\": the sites' words {Cells.List(distinct)} are taken for {Cells.List(merged.Categories)}");
+                $"column \"{name}\": the sites' values {Cells.List(distinct)} are read as {Cells.List(merged.Categories)}");
         }
 
         if (found.Where(each => each.Column.IsTicked).Select(each => each.Site).ToArray() is [_, ..] ticked)
         {
-            notes.Add($"column \"{name}\": at {SchemaMerge.Names(ticked)} it has only ticks, so an empty cell counts as no. "
-                + "With \"\" in data.csv.missing there, it is missing");
+            notes.Add(
+                $"column \"{name}\": at {SchemaMerge.Names(ticked)} it has only ticks, so an empty cell counts as no. To treat "
+                + "it as missing, add \"\" to data.csv.missing there");
         }
 
         if (!isYesNo && StudyNeeds.For(plan.Levels, name) is null && !StudyNeeds.IsSite(name)
@@ -41,8 +42,8 @@ internal static class StudyLevels
             ?? (isYesNo ? merged.Categories : AreNumbers(distinct) ? [.. distinct.OrderBy(NumberOf)] : distinct));
     }
 
-    /// <summary>Moves the stated reference level to the front.</summary>
-    /// <exception cref="AgreementException">It is none of the levels.</exception>
+    /// <summary>Moves the configured reference level to the front.</summary>
+    /// <exception cref="AgreementException">The reference is not one of the levels.</exception>
     public static IReadOnlyList<string> Arrange(StudyPlan plan, string name, IReadOnlyList<string> levels)
     {
         if (StudyNeeds.For(plan.References, name) is not { } reference)
@@ -61,7 +62,10 @@ internal static class StudyLevels
 
     public static bool AreNumbers(IReadOnlyList<string>? levels) => levels?.All(level => NumberOf(level) is not null) == true;
 
-    /// <summary>Two levels that differ only in punctuation at their ends, or that are alike and never at the same site.</summary>
+    /// <summary>
+    /// Finds two levels that differ only in leading or trailing punctuation, or that are similar and never occur at the same
+    /// site.
+    /// </summary>
     private static (string, string)? Twins(IReadOnlyList<string> levels, (string Site, SiteColumn Column)[] found)
     {
         static string Bare(string level) => CategoryKey.Of(level.Trim('.', ',', ';', ':', '\'', '"'));

@@ -1,12 +1,15 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>Makes the columns of a study from the sites' descriptions. Unlike training, it drops no column and merges no rare level.</summary>
+/// <summary>
+/// Merges the sites' descriptions into the columns of a study. Unlike training, it drops no column and merges no rare level.
+/// </summary>
 internal sealed class StudyMerge
 {
     private readonly StudyPlan _plan;
     private readonly AnalysisNeeds _needs;
 
-    // Those that the seed asks, and the sites that have tables: a region's take its place.
+    // _members are the participants that the seed node queries. _sites are the sites with tables, with each region replaced by
+    // its sites.
     private readonly (string Site, SiteTable Table)[] _members, _sites;
     private readonly List<string> _notes = [];
 
@@ -17,8 +20,8 @@ internal sealed class StudyMerge
             : parts.OrderBy(part => part.Key, StringComparer.Ordinal).Select(part => ($"{each.Site}/{part.Key}", part.Value)))];
     }
 
-    /// <param name="sites">What <see cref="StudyDescription"/> gave at each site; one or more.</param>
-    /// <exception cref="AgreementException">The tables do not go together, or do not fit the plan.</exception>
+    /// <param name="sites">Each site's <see cref="StudyDescription"/>; at least one.</param>
+    /// <exception cref="AgreementException">The tables are incompatible with each other or with the plan.</exception>
     public static Study Run(StudyPlan plan, AnalysisNeeds needs, IReadOnlyList<(string Site, SiteTable Table)> sites) =>
         new StudyMerge(plan, needs, sites).Run();
 
@@ -28,11 +31,12 @@ internal sealed class StudyMerge
         var merge = new SchemaMerge([.. _sites.Select(each => (each.Site, each.Table with { Columns = [.. each.Table.Columns.Select(ForMerge)] }))]);
         var notes = new List<string>();
 
-        // "." expands in the order of the tables. Otherwise the order of the formulas is the one that readers expect.
+        // "." expands in table order. Otherwise use the order of the formulas, which readers expect.
         List<string> order = _needs.UsesAllColumns ? [] : [.. Named];
         List<StudyColumn> columns = [.. merge.Columns(notes).Where(IsUsable).Select(ColumnOf).OrderBy(column => (uint)order.IndexOf(column.Name))];
 
-        // Sites differ in their site column, and numbers may well differ from site to site.
+        // Drop notes about differing levels if differences are expected: in the site column, numeric levels and declared
+        // levels.
         _notes.AddRange(notes.Where(note => !columns.Any(column =>
             (StudyNeeds.IsSite(column.Name) || StudyLevels.AreNumbers(column.Levels) || StudyNeeds.For(_plan.Levels, column.Name) is not null)
             && note.StartsWith($"column \"{column.Name}\":", StringComparison.Ordinal))));
@@ -78,7 +82,7 @@ internal sealed class StudyMerge
 
     private SiteColumn ForMerge(SiteColumn column)
     {
-        // "not measured" in all rows of a site says nothing against the numbers of other sites.
+        // A text such as "not measured" in all rows of one site does not conflict with numbers at other sites.
         bool isBlank = column.Words?.All(word => Cells.Usual.IsMissingNumber(word)) == true && Found(column.Name).Any(found => found.Column.Words is null);
         return column.Words is null ? column : column with { Kind = ColumnKind.Category, HasOther = false, Words = isBlank ? [] : column.Words };
     }
@@ -98,7 +102,10 @@ internal sealed class StudyMerge
         }
     }
 
-    /// <summary>A column that is only described along with all others must not fail the run because no site may describe it.</summary>
+    /// <summary>
+    /// A column that is included only in a description of all columns is dropped if no site may disclose it, instead of failing
+    /// the run.
+    /// </summary>
     private bool IsUsable(SchemaColumn column)
     {
         if (_needs.UsesAllColumns || DataRequest.Names(Named, column.Name) || Found(column.Name).Any(each => !each.Column.IsEmpty))
@@ -106,13 +113,13 @@ internal sealed class StudyMerge
             return true;
         }
 
-        _notes.Add($"column \"{column.Name}\" is left out: no site has enough rows with the same kind of value to describe it");
+        _notes.Add($"column \"{column.Name}\" is omitted: no site has enough rows with the same kind of value to describe it");
         return false;
     }
 
     private StudyColumn ColumnOf(SchemaColumn merged)
     {
-        // Terms are named as the formula spells the column.
+        // Terms use the formula's spelling of the column name.
         string name = Named.FirstOrDefault(named => DataRequest.Names([merged.Name], named)) ?? merged.Name;
         (string Site, SiteColumn Column)[] found = Found(name);
         bool isStated = StudyNeeds.For(_plan.Levels, name) is not null || StudyNeeds.For(_plan.References, name) is not null || StudyNeeds.IsSite(name);

@@ -1,17 +1,20 @@
 namespace FedActors.Computations.Disclosure;
 
 /// <summary>
-/// The dominance rule of statistical disclosure control. If a few extreme values make up most of a column's variance, the largest
-/// follows from mean and deviation, so they are left out of both.
+/// The dominance rule of statistical disclosure control. If a few extreme values account for most of a column's variance, the
+/// largest could be inferred from the mean and standard deviation, so they are excluded from both.
 /// </summary>
 internal static class Dominance
 {
     private const double ShareMin = 0.8, DeviationsMin = 10;
 
-    /// <summary>The column as if its dominant values were like the others. It has no sample, so a second call changes nothing.</summary>
+    /// <summary>
+    /// Returns the column's statistics without the influence of dominant values. The result has no sample, so the method is
+    /// idempotent.
+    /// </summary>
     public static ColumnProfile Remove(ColumnProfile column, int cellMin)
     {
-        // The seed applies the threshold to the ones of a binary column.
+        // For a binary column, the seed node applies the threshold to the number of ones instead.
         if (column.Sample.Count <= cellMin || NumberDisclosure.IsBinary(column))
         {
             return column with { Sample = [] };
@@ -33,10 +36,12 @@ internal static class Dominance
         };
     }
 
-    /// <summary>The values without the fewest extremes that dominate them; empty if none do.</summary>
+    /// <summary>
+    /// Removes the smallest set of extreme values that dominates the rest. Returns an empty span if there is no such set.
+    /// </summary>
     private static ReadOnlySpan<double> WithoutFew(ReadOnlySpan<double> sorted, double mean, double squares, long present, int cellMin)
     {
-        // A long column's sample may lack some extremes, but none is farther away than this.
+        // The sample of a long column may miss some extreme values, but none is farther from the mean than this.
         double farthest = Math.Max(mean - sorted[0], sorted[^1] - mean), few = cellMin * farthest * farthest;
         double median = sorted[sorted.Length / 2];
         for (int removed = 1; removed < cellMin && sorted.Length > cellMin && few >= ShareMin * squares; removed++)
@@ -54,7 +59,7 @@ internal static class Dominance
         return [];
     }
 
-    /// <summary>The mean, and the sum of squares of so many values like these.</summary>
+    /// <summary>Returns the mean of the sample, and its sum of squares scaled to <paramref name="present"/> values.</summary>
     private static (double Mean, double Squares) Moments(ReadOnlySpan<double> values, long present)
     {
         var spread = default(RunningMoments);

@@ -1,10 +1,15 @@
 namespace FedActors.Computations.Disclosure;
 
-/// <summary>What a site may say of a numeric column. The result describes a possible column, so its figures cannot be checked against each other.</summary>
+/// <summary>
+/// Limits what a site discloses about a numeric column. The resulting statistics are mutually consistent, so comparing them
+/// reveals nothing more.
+/// </summary>
 internal static class NumberDisclosure
 {
-    /// <param name="rows">The number of rows that is disclosed beside it.</param>
-    /// <param name="isMasked">Whether the figures leave under masks, so that the seed applies the threshold to counts.</param>
+    /// <param name="rows">The row count that is disclosed with the statistics.</param>
+    /// <param name="isMasked">
+    /// Whether the statistics are sent masked, in which case the seed node applies the threshold to counts.
+    /// </param>
     public static ColumnProfile Limit(ColumnProfile column, long rows, int cellMin, bool isMasked)
     {
         if (column.Present < Math.Max(1, cellMin) || column.Quantiles.Count == 0)
@@ -24,7 +29,7 @@ internal static class NumberDisclosure
             present = rows - cellMin >= cellMin ? rows - cellMin : rows;
         }
 
-        // In a long column the extremes stand for a hundredth of the rows each, and are single rows.
+        // The minimum and maximum are single rows, so in a long column replace them with the nearest percentiles.
         IReadOnlyList<double> quantiles = cellMin > 1 && column.Present > column.Quantiles.Count && column.Quantiles is [_, var low, .., var high, _]
             ? [.. column.Quantiles.Select(each => Math.Clamp(each, low, high))] : column.Quantiles;
         return column with { Present = present, Squares = present == column.Present ? column.Squares : column.Squares * present / column.Present, Quantiles = quantiles };
@@ -33,7 +38,9 @@ internal static class NumberDisclosure
     public static bool IsBinary(ColumnProfile column) =>
         column.Kind == ColumnKind.Number && column.Quantiles.Count > 0 && column.Quantiles.All(value => value is 0 or 1);
 
-    /// <summary>The value that all but a few rows have, if there is one: mean and deviation would give those few away.</summary>
+    /// <summary>
+    /// Returns the value that all but a few rows share, or null. The mean and standard deviation would reveal those few rows.
+    /// </summary>
     private static double? DominantValue(ColumnProfile column, int cellMin)
     {
         IReadOnlyList<double> quantiles = column.Quantiles;
@@ -46,7 +53,8 @@ internal static class NumberDisclosure
 
         if (column.Present > quantiles.Count)
         {
-            // Two lower bounds: each inner quantile stands for a hundredth of the rows, and no row is farther away than the extremes.
+            // Two lower bounds on the number of other rows: each inner quantile represents 1 % of the rows, and no row lies
+            // beyond the extremes.
             double farthest = Math.Max(value - quantiles[0], quantiles[^1] - value);
             double squares = column.Squares + (column.Present * Math.Pow(column.Mean - value, 2));
             others = Math.Max((others - 2) * column.Present / (quantiles.Count - 1), squares / (farthest * farthest));

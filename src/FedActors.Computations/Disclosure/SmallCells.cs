@@ -1,15 +1,17 @@
 namespace FedActors.Computations.Disclosure;
 
-/// <summary>Suppresses counts below a threshold. Sites apply it to what leaves unmasked, and seeds to the totals that they publish.</summary>
+/// <summary>
+/// Suppresses counts below a threshold. Sites apply it to unmasked counts, and seed nodes to the totals that they publish.
+/// </summary>
 internal static class SmallCells
 {
     public static bool IsSmall(long count, int cellMin) => count > 0 && count < cellMin;
 
     /// <summary>
-    /// Sets small counts to 0. The rows that no count covers then are the total minus the counts, so that number must not be small either: if it
-    /// is, it takes rows from the largest count. Each count ends at or below its true value.
+    /// Sets small counts to 0. The remainder (the total minus the counts) must not be small either, so rows are moved to it
+    /// from the largest count if necessary. No count ever exceeds its true value.
     /// </summary>
-    /// <param name="rows">The total that is published beside the counts.</param>
+    /// <param name="rows">The total that is published with the counts.</param>
     public static void Suppress(Span<long> counts, long rows, int cellMin)
     {
         int largest = 0;
@@ -29,10 +31,10 @@ internal static class SmallCells
     }
 
     /// <summary>Moves the rows of sparse bins towards the median until each bin is empty or holds enough rows.</summary>
-    /// <param name="bins">Rows in each bin; estimates may be fractions.</param>
+    /// <param name="bins">The number of rows in each bin; estimates may be fractional.</param>
     public static void Merge(Span<double> bins, int cellMin)
     {
-        // Sums arrive as float32, so that five rows may read as 4.9999.
+        // Sums arrive as float32, so five rows may read as 4.9999.
         double least = cellMin - 0.01, total = 0;
         foreach (ref double bin in bins)
         {
@@ -58,7 +60,7 @@ internal static class SmallCells
         }
     }
 
-    /// <returns>The bin nearest to the middle that keeps its rows; -1 if there is none.</returns>
+    /// <returns>The non-empty bin nearest to the middle, or -1 if there is none.</returns>
     private static int Carry(Span<double> bins, int from, int middle, double least)
     {
         int kept = -1;

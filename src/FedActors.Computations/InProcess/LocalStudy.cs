@@ -1,6 +1,9 @@
 namespace FedActors.Computations.InProcess;
 
-/// <summary>Both halves of a study for a process that has all sites. The sites agree as on a cluster, with no threshold and no policy.</summary>
+/// <summary>
+/// The aggregator side and site side of a study that runs in one process. Columns are merged as on a cluster, but without
+/// thresholds or policies.
+/// </summary>
 internal sealed class LocalStudy
 {
     private readonly FederationOptions _options;
@@ -8,10 +11,10 @@ internal sealed class LocalStudy
     private readonly Func<int, string>? _regionOf;
     private readonly ConcurrentDictionary<(int Site, string Name), AnalysisResult> _kept = new();
 
-    /// <param name="options">The run, with masks decided.</param>
+    /// <param name="options">The run, after secure aggregation has been decided.</param>
     /// <param name="regionOf">The name of each site's region, by the site's position; null without regions.</param>
-    /// <exception cref="AgreementException">The tables do not go together.</exception>
-    /// <exception cref="AnalysisFailedException">An analysis does not fit their columns.</exception>
+    /// <exception cref="AgreementException">The tables are incompatible.</exception>
+    /// <exception cref="AnalysisFailedException">An analysis does not fit the tables' columns.</exception>
     public LocalStudy(
         FederationOptions options, AnalysisNeeds needs, IEnumerable<(string Site, StudyTable Table)> sites,
         Func<int, string>? regionOf = null)
@@ -30,7 +33,7 @@ internal sealed class LocalStudy
 
     public int SiteCount => _sites.Length;
 
-    /// <summary>The results that would stay at each site of a cluster.</summary>
+    /// <summary>The results that would stay at each site if the study ran on a cluster.</summary>
     public IReadOnlyList<(string Site, AnalysisResult Result)> Kept =>
         [.. _kept.OrderBy(each => each.Key.Name, StringComparer.Ordinal).ThenBy(each => each.Key.Site).Select(each => (_sites[each.Key.Site].Site, each.Value))];
 

@@ -1,20 +1,20 @@
 namespace FedActors.Computations.InProcess;
 
 /// <summary>The tables of all sites of a study, in one process.</summary>
-/// <param name="Sites">In the ordinal order of their names.</param>
-/// <param name="Notes">How the files were read, as lines for people.</param>
+/// <param name="Sites">The sites, in ordinal order of their names.</param>
+/// <param name="Notes">Lines for the user about how the files were read.</param>
 internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)> Sites, IReadOnlyList<string> Notes)
 {
-    /// <summary>Reads each site's file, or divides one table among the sites.</summary>
-    /// <param name="count">Into how many sites one table is divided; null for one site for each key.</param>
-    /// <param name="directory">Where the files are, whatever the configuration says; null to obey it.</param>
+    /// <summary>Reads each site's file, or partitions one table among the sites.</summary>
+    /// <param name="count">The number of sites to partition one table into; null for one site per key.</param>
+    /// <param name="directory">A directory that overrides the configured location of the files; null for no override.</param>
     /// <exception cref="MalformedInputException">A table is missing or damaged, or does not fit the analyses.</exception>
     public static LocalTables Read(FederationOptions options, AnalysisNeeds needs, int? count, string? directory)
     {
         var notes = new List<string>();
         SiteRows Open(string file)
         {
-            // The key stays readable, because nobody here has to keep it from the others.
+            // The key stays available as a column, because one process has no need to hide it from other sites.
             CsvOptions csv = options.Data.Csv with { File = file, Table = options.Data.Csv.Table with { Key = null } };
             SiteRows rows = SiteRows.OpenLocalForStudy(options.Data with { Csv = csv }, directory, needs.Columns);
             TableProfile profile = rows.Table.Profile;
@@ -50,6 +50,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             folders = [.. files.Select(file => Path.GetFileName(Path.GetDirectoryName(file)) ?? "")];
         return AreNames(stems) ? stems : AreNames(folders) ? folders : throw new MalformedInputException(
             "data.csv.files",
-            $"each site is named after its file or its folder, and these do not all differ: {Cells.List(files)}. List each file once, or rename it.");
+            $"each site is named after its file or folder, and these names are not unique: {Cells.List(files)}. List each file "
+            + "once, or rename it.");
     }
 }

@@ -1,7 +1,7 @@
 namespace FedActors.Computations.InProcess;
 
-/// <summary>Divides one table among the sites of a study, as <c>partition</c> says.</summary>
-/// <param name="count">How many sites; null for one site for each key.</param>
+/// <summary>Partitions one table among the sites of a study, according to the <c>partition</c> settings.</summary>
+/// <param name="count">The number of sites; null for one site per key.</param>
 internal sealed class SiteDivision(FederationOptions options, Table table, int? count)
 {
     private const int SitesMax = 1000;
@@ -15,7 +15,7 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
     private string? Key => options.Data.Csv.Table.Key;
 
     /// <summary>Reads the key of each row. Call it before <see cref="Divide"/>.</summary>
-    /// <returns>The column that divides the rows; null if none does.</returns>
+    /// <returns>The key column, or null if there is none.</returns>
     public DividingColumn? ReadKeys()
     {
         if (_place is not { } place)
@@ -33,15 +33,16 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
         return new DividingColumn(Key!, NamesSites);
     }
 
-    /// <summary>The sites in the ordinal order of their names, each with the positions of its rows.</summary>
-    /// <exception cref="MalformedInputException">The rows cannot be divided so.</exception>
+    /// <summary>Returns the sites in ordinal order of their names, each with the indices of its rows.</summary>
+    /// <exception cref="MalformedInputException">The rows cannot be partitioned as configured.</exception>
     public IReadOnlyList<(string Site, int[] Rows)> Divide(StudyTable rows, AnalysisNeeds needs)
     {
         if (NamesSites)
         {
             return _byKey.Count > SitesMax
-                ? throw new MalformedInputException(table.Profile.Source, $"the column \"{Key}\" (data.csv.key) names "
-                    + $"{_byKey.Count} sites, and one process runs at most {SitesMax}. Set data.centres to pack them into fewer.")
+                ? throw new MalformedInputException(table.Profile.Source,
+                    $"the column \"{Key}\" (data.csv.key) names {_byKey.Count} sites, but one process supports at most "
+                    + $"{SitesMax}. Set data.centres to combine them into fewer.")
                 : [.. Enumerable.Range(0, rows.AllRows).GroupBy(row => _keys[row])
                     .OrderBy(site => site.Key, StringComparer.Ordinal)
                     .Select(site => (site.Key, site.ToArray()))];
@@ -63,7 +64,7 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
     private string KeyOf(CellRows row, string cell)
     {
         string name = _cells.IsMissing(cell)
-            ? throw row.Refuse($"column \"{Key}\": the value is missing, and it decides the row's site. Fill it in.")
+            ? throw row.Refuse($"column \"{Key}\": the value is missing, but it determines the row's site. Fill it in.")
             : CategoryKey.Plain(table.Options.SpelledValue(cell, Key!));
         return _byKey.TryAdd(CategoryKey.Of(name), name) ? name : _byKey[CategoryKey.Of(name)];
     }
@@ -82,7 +83,8 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
             ? PartitionInput.Labelled(
                 [.. dealt.Select(row => double.IsNaN(outcome.Values[row]) ? 0 : (int)outcome.Values[row])], classes, keys)
             : throw new MalformedInputException(
-                "partition.kind", $"{SettingType.Kebab(options.Partition.Kind)} divides by class, and the first "
-                + "model of the run has no outcome with at most 100 values. Use iid, quantity, natural or continuous.");
+                "partition.kind",
+                    $"{SettingType.Kebab(options.Partition.Kind)} partitions by class, but the run's first model has no outcome "
+                    + "with at most 100 values. Use iid, quantity, natural or continuous.");
     }
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Computations.Scoring;
 
 /// <summary>
-/// The round after a run that masks its updates: the sites add up, under the same masks, what the last model answers to the examples that they keep for testing, so that its
-/// accuracy over all of them is known, and that of no site.
+/// The scoring round that follows a run with secure aggregation. The sites sum their test results for the final model under the
+/// same masks, which gives the overall accuracy without revealing that of any site.
 /// </summary>
 internal static class ScoresRun
 {
@@ -11,8 +11,8 @@ internal static class ScoresRun
 
     private const string Infix = ".scores-";
 
-    /// <summary>A site's part in the round.</summary>
-    /// <param name="tellsStep">Whether the site adds, without its name, the model's accuracy there to a twentieth.</param>
+    /// <summary>Creates a site's contribution to the round.</summary>
+    /// <param name="tellsStep">Whether the site also adds its own accuracy, anonymously and in steps of 1/20.</param>
     public static AddingTrainer PartOf(SiteScores scores, bool tellsStep) =>
         new(LengthFor(scores.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0), rounds: 1, examples: 1, (_, _, part) =>
         {
@@ -25,29 +25,37 @@ internal static class ScoresRun
             Metrics = scores.Metrics,
         };
 
-    /// <summary>Whether a run ends with it: sums without noise would break a promise of privacy.</summary>
+    /// <summary>
+    /// Whether a run ends with a scoring round. Runs with differential privacy do not, because the sums have no noise.
+    /// </summary>
     public static bool Follows(FederationOptions main) => main is { Data.Source: DataSource.Declared } or { Run.Local.WantsMetrics: true }
         && main is { DrawsUpdates: false, Run: { Encryption: not null, Privacy: null, Local.ExamplePrivacy: null } };
 
-    /// <summary>Which run's model that one is about, and which round made it; null where it is a run like others.</summary>
+    /// <summary>
+    /// Parses the name of a scoring run into the scored run and the round of its model. Returns null for any other run.
+    /// </summary>
     public static (string Run, int Round)? Of(string name) => name.LastIndexOf(Infix, StringComparison.Ordinal) is > 0 and var place
         && name[(place + Infix.Length)..].Split('-') is [var round, var epoch] && epoch.All(char.IsAsciiDigit)
         && int.TryParse(round, NumberStyles.None, CultureInfo.InvariantCulture, out int made) ? (name[..place], made) : null;
 
-    /// <summary>The run as a configuration.</summary>
-    /// <param name="round">Its last committed round.</param>
-    /// <param name="classes">How many classes the model tells; 0 where it gives values.</param>
-    /// <param name="outputs">How many values it gives; 0 where it tells classes.</param>
-    /// <param name="sites">How many sites take part.</param>
+    /// <summary>Creates the configuration of the scoring run.</summary>
+    /// <param name="round">The last committed round of the main run.</param>
+    /// <param name="classes">The number of classes; 0 for regression.</param>
+    /// <param name="outputs">The number of regression outputs; 0 for classification.</param>
+    /// <param name="sites">The number of participating sites.</param>
     public static FederationOptions For(FederationOptions main, int round, Epoch epoch, int classes, int outputs, int sites, int cellMin = DataSetRules.CellMinDefault)
     {
         int length = LengthFor(classes, outputs);
         FederationOptions sum = new AddingRun(
-            $"{main.Name}{Infix}{round}-{epoch.Value}", $"Adds up how good the model of round {round} of {main.Name} is.", Kind, length, Rounds: 1, sites,
+            $"{main.Name}{Infix}{round}-{epoch.Value}",
+                $"Sums the test scores of the model of round {round} of {main.Name}.", Kind, length, Rounds: 1, sites,
             ScoreDigits.ElementMax * Math.Sqrt(length)).Of(main);
         return sum with { CellMin = cellMin, Run = sum.Run with { Local = sum.Run.Local with { WantsMetrics = main.Run.Local.WantsMetrics } } };
     }
 
-    /// <summary>The length of a site's part. Named metrics travel beside it as in any masked round, so without answers it is one zero.</summary>
+    /// <summary>
+    /// The length of a site's vector. Named metrics are sent separately, as in any masked round, so without predictions the
+    /// vector is a single zero.
+    /// </summary>
     public static int LengthFor(int classes, int outputs) => classes + outputs == 0 ? 1 : ScoreDigits.LengthFor(classes, outputs);
 }

@@ -1,17 +1,24 @@
 namespace FedActors.Computations.Statistics;
 
 /// <summary>
-/// Where each sum over the rows of all sites stands in the flat vector that they add up, which travels as a model does, masked where the run masks updates. It is filled in
-/// two rounds: the first finds out about where a column's numbers lie, the second measures them from there, so that float32 is enough.
+/// The layout of the column statistics in the flat vector that the sites sum. The vector is sent like an update, masked if the
+/// run masks updates. The first round finds each column's approximate mean and scale, and the second measures relative to them,
+/// so that float32 is precise enough.
 /// </summary>
 internal sealed class ColumnLayout
 {
     public const int Rounds = 2;
 
-    /// <summary>Of a number, in each round: the share of rows that have it, the mean distance from the centre, the mean square of it.</summary>
+    /// <summary>
+    /// The elements per numeric column and round: the share of rows with a value, and the first and second moments about the
+    /// centre.
+    /// </summary>
     internal const int Moments = 3;
 
-    /// <summary>The histogram's edges, in deviations from the mean; one bin lies before the first and one behind the last.</summary>
+    /// <summary>
+    /// The histogram's bin edges, in standard deviations from the mean. There is one more bin below the first edge and one
+    /// above the last.
+    /// </summary>
     internal static readonly double[] Edges = [-10, -5, -3, -2.5, -2, -1.75, -1.5, -1.25, -1, -0.8, -0.6, -0.4, -0.2, 0, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 1.75, 2, 2.5, 3, 5, 10];
 
     private const int HistogramColumnsMax = 2000;
@@ -27,7 +34,7 @@ internal sealed class ColumnLayout
         Bins = Fields.Count <= HistogramColumnsMax ? Edges.Length + 1 : 0;
         _offsets = new int[Fields.Count];
 
-        // The first element is the rows themselves.
+        // Element 0 is the row count.
         int next = 1;
         for (int i = 0; i < Fields.Count; i++)
         {
@@ -40,29 +47,29 @@ internal sealed class ColumnLayout
 
     public SchemaDraft Draft { get; }
 
-    /// <summary>How many float32 elements the vector has.</summary>
+    /// <summary>The number of float32 elements in the vector.</summary>
     public int Length { get; }
 
-    /// <summary>The columns and, last, the label.</summary>
+    /// <summary>The columns, followed by the label.</summary>
     internal IReadOnlyList<Field> Fields { get; }
 
-    /// <summary>The parts of each number's histogram; 0 where there are too many columns for one.</summary>
+    /// <summary>The number of histogram bins per numeric column; 0 if there are too many columns for histograms.</summary>
     internal int Bins { get; }
 
-    /// <summary>So many rows are 1 in the vector.</summary>
+    /// <summary>The number of rows that a value of 1 in the vector represents.</summary>
     internal double RowsUnit => Draft.RowsUnit;
 
     internal long RowsOf(double share) => (long)Math.Round(Math.Max(0, share) * RowsUnit);
 
     internal int OffsetOf(int field) => _offsets[field];
 
-    /// <summary>Where the moments of a number begin.</summary>
+    /// <summary>Returns the offset of a numeric column's moments for a round.</summary>
     internal int MomentsOf(int field, int round) => _offsets[field] + ((round - 1) * Moments);
 
     internal int HistogramOf(int field) => _offsets[field] + (Rounds * Moments);
 
-    /// <summary>From where, and in which unit, a round measures a number.</summary>
-    /// <param name="sums">The vector after the round before.</param>
+    /// <summary>Returns the centre and unit relative to which a round measures a numeric column.</summary>
+    /// <param name="sums">The summed vector after the previous round.</param>
     /// <param name="round">1 or 2.</param>
     internal (double Centre, double Unit) FrameOf(ReadOnlySpan<float> sums, int field, int round)
     {
@@ -82,9 +89,9 @@ internal sealed class ColumnLayout
         return (present, mean, present > 0 ? Math.Sqrt(Math.Max(0, (moments[2] / present) - (mean * mean))) : 0);
     }
 
-    /// <summary>A column as it is summed.</summary>
-    /// <param name="Words">Its categories or classes; null for numbers.</param>
-    /// <param name="Unit">What no site's root mean square exceeds.</param>
-    /// <param name="Other">The category that counts all values which are not among the words; null for none.</param>
+    /// <summary>A column of the layout.</summary>
+    /// <param name="Words">The column's levels or classes; null for numbers.</param>
+    /// <param name="Unit">An upper bound on every site's root mean square.</param>
+    /// <param name="Other">The level that counts all unlisted values; null for none.</param>
     internal sealed record Field(string Name, IReadOnlyList<string>? Words, double Unit, string? Other = null);
 }

@@ -1,20 +1,24 @@
 namespace FedActors.Computations.Statistics;
 
-/// <summary>One site's part in the sums of all columns, from the profile of its table and within its disclosure threshold.</summary>
-/// <param name="layout">Where each sum stands.</param>
-/// <param name="isMasked">Whether the part leaves under masks. Counts are exact then, and the seed applies the threshold to their totals.</param>
+/// <summary>
+/// Computes one site's contribution to the column sums from its table profile, within its disclosure threshold.
+/// </summary>
+/// <param name="layout">The layout of the vector.</param>
+/// <param name="isMasked">
+/// Whether the contribution is sent masked. If so, counts are exact and the seed node applies the threshold to their totals.
+/// </param>
 internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int cellMin, bool isMasked)
 {
     /// <summary>
-    /// The rows that are counted. A few rows without a usable label are not: the number of training rows leaves too, and the difference would
-    /// give them away.
+    /// The reported row count. It excludes rows without a usable label if there are only a few, because the difference from the
+    /// reported number of training rows would reveal them.
     /// </summary>
     public long Rows { get; } = profile.Rows - (Unusable(layout.Fields[^1], profile) is var few && SmallCells.IsSmall(few, cellMin) ? few : 0);
 
-    /// <summary>Adds what this site's rows bring in a round.</summary>
+    /// <summary>Writes this site's contribution to a round.</summary>
     /// <param name="round">1 or 2.</param>
-    /// <param name="sums">The vector after the round before.</param>
-    /// <param name="part">Receives the part; as long as the vector.</param>
+    /// <param name="sums">The summed vector after the previous round.</param>
+    /// <param name="part">Receives the contribution. It must have the length of the vector.</param>
     public void Fill(int round, ReadOnlySpan<float> sums, Span<float> part)
     {
         part.Clear();
@@ -55,7 +59,7 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
         IReadOnlyList<string> words = wanted.Words!;
         if (column.Categories.Count == 0 && Wording.AreYesNo(words))
         {
-            // Written as 0 and 1 here, and as words elsewhere.
+            // This site writes the column as 0 and 1, and other sites write it as text.
             long ones = (long)Math.Round(column.Present * column.Mean), zeros = column.Present - ones;
             return Wording.YesOrNo(words[0]) == false ? [zeros, ones] : [ones, zeros];
         }
@@ -76,7 +80,7 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
 
     private long[] Limit(long[] counts)
     {
-        // Rows that are not counted are in some category of each other column; which one is not known here.
+        // The levels of the excluded rows are not known here, so subtract those rows from the largest count.
         int largest = Array.IndexOf(counts, counts.Max());
         counts[largest] = Math.Max(0, counts[largest] - Math.Max(0, counts.Sum() - Rows));
         SmallCells.Suppress(counts, Rows, isMasked ? 1 : cellMin);
@@ -100,7 +104,7 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
         {
             double below = bin == bins.Length - 1 ? 1 : ShareBelow(column.Quantiles, frame.Centre + (ColumnLayout.Edges[bin] * frame.Unit));
 
-            // Whole rows: the fractions of an interpolation would tell the values between which it was made.
+            // Round to whole rows, because interpolated fractions would reveal the quantiles that they were computed from.
             double rows = Math.Round(below * column.Present);
             (bins[bin], before) = (rows - before, rows);
         }
@@ -112,7 +116,7 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
         }
     }
 
-    /// <summary>The share of values below a bound, between two quantiles in proportion.</summary>
+    /// <summary>Estimates the fraction of values below a bound by linear interpolation between quantiles.</summary>
     private static double ShareBelow(IReadOnlyList<double> quantiles, double bound)
     {
         if (bound <= quantiles[0])

@@ -1,18 +1,18 @@
 namespace FedActors.Computations.Statistics;
 
-/// <summary>What all sites' rows together are like, as far as it may be published.</summary>
-/// <param name="Columns">The columns that are learnt from and, last, the one to predict.</param>
+/// <summary>The publishable statistics of all sites' rows together.</summary>
+/// <param name="Columns">The feature columns, followed by the label.</param>
 internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStatistics> Columns)
 {
-    /// <summary>How many sites were in time for each sum; null where that is not known.</summary>
+    /// <summary>The number of sites that contributed to every sum; null if unknown.</summary>
     public int? Sites { get; init; }
 
-    /// <summary>No figure rests on fewer rows; null from seeds that have no threshold.</summary>
+    /// <summary>The disclosure threshold that was applied; null if the seed node had none.</summary>
     public int? CellMin { get; init; }
 
-    /// <summary>Reads the sums of all sites.</summary>
-    /// <param name="layout">Where each stands.</param>
-    /// <param name="sums">The vector after the last round.</param>
+    /// <summary>Computes the statistics from the summed vector.</summary>
+    /// <param name="layout">The layout of the vector.</param>
+    /// <param name="sums">The summed vector after the last round.</param>
     public static FederationStatistics Of(ColumnLayout layout, ReadOnlySpan<float> sums, int cellMin)
     {
         var columns = new ColumnStatistics[layout.Fields.Count];
@@ -26,8 +26,8 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
     }
 
     /// <summary>
-    /// The statistics without the counts that differ by a few rows from those published before. A site that joins, another filter or
-    /// masks would otherwise reveal a small cell by subtraction.
+    /// Withholds the counts that differ by only a few rows from previously published ones. Otherwise a new site, a different
+    /// filter or a change of masking could reveal a small cell by subtraction.
     /// </summary>
     public FederationStatistics Beside(IReadOnlyList<FederationStatistics> published)
     {
@@ -54,7 +54,7 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
         return this with { Columns = [.. Columns.Select(Limit)] };
     }
 
-    /// <summary>The draft with the federation's scales and with what stands for missing values.</summary>
+    /// <summary>Completes the draft schema with the federation's means, standard deviations and fill values.</summary>
     public Schema Complete(Schema draft)
     {
         SchemaColumn[] columns = [.. draft.Columns.Zip(Columns, (column, found) => column.HasCategories
@@ -68,7 +68,10 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
         };
     }
 
-    /// <summary>A count whose difference from an earlier run's is small, or the least count if the difference of the remainders is.</summary>
+    /// <summary>
+    /// Finds a count that differs only slightly from an earlier run's. If instead the remainders differ only slightly, returns
+    /// the smallest count.
+    /// </summary>
     private CategoryCount? Revealing(List<CategoryCount> shown, long rowsBefore, IReadOnlyList<CategoryCount> before)
     {
         (CategoryCount Cell, long Difference)[] both = [.. shown.Join(
@@ -78,7 +81,7 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
             ?? (both.Length > 0 && IsSmall(Rows - rowsBefore - both.Sum(each => each.Difference)) ? both.MinBy(each => each.Cell.Count).Cell : null);
     }
 
-    /// <summary>A column that never changes says nothing: it becomes 0 and is not blown up.</summary>
+    /// <summary>A constant column gets scale 1, so that it becomes 0 instead of being divided by zero.</summary>
     private static double ScaleOf(ColumnStatistics column) => column.Deviation > 0 ? column.Deviation.Value : 1;
 
     private static ColumnStatistics Words(ColumnLayout layout, int field, ReadOnlySpan<float> sums, long rows, int cellMin)
@@ -107,7 +110,7 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
             return new ColumnStatistics(layout.Fields[field].Name, rows);
         }
 
-        // What is left of a column without any spread is rounding.
+        // Treat a standard deviation at the level of rounding error as zero.
         double mean = frame.Centre + (distance * frame.Unit), spread = deviation * frame.Unit;
         spread = spread > Math.Max(Math.Abs(frame.Centre), 1e-30) * 1e-6 ? spread : 0;
         double[] bins = [.. sums.Slice(layout.HistogramOf(field), layout.Bins).ToArray().Select(share => (double)layout.RowsOf(share))];

@@ -1,12 +1,15 @@
 namespace FedActors.Computations.Statistics;
 
-/// <summary>Estimates quantiles from the summed histogram of a column. No site discloses its extremes, and yet each estimate lies within the data.</summary>
+/// <summary>
+/// Estimates quantiles from the summed histogram of a column. Each estimate lies within the range of the data, although no site
+/// discloses its extremes.
+/// </summary>
 internal static class HistogramQuantiles
 {
     private static readonly double[] Shares = [0.05, 0.25, 0.5, 0.75, 0.95];
 
-    /// <param name="bins">Rows in each bin; sparse bins are merged in place.</param>
-    /// <param name="frame">What <see cref="ColumnLayout.Edges"/> are measured in.</param>
+    /// <param name="bins">The number of rows in each bin. Sparse bins are merged in place.</param>
+    /// <param name="frame">The centre and unit of <see cref="ColumnLayout.Edges"/>.</param>
     public static double[] Of(Span<double> bins, (double Centre, double Unit) frame, double mean, int cellMin)
     {
         SmallCells.Merge(bins, cellMin);
@@ -32,7 +35,8 @@ internal static class HistogramQuantiles
                 left -= bins[bin];
             }
 
-            // Where the data end within the outermost bins is not known; their inner edges are certain to lie within the data.
+            // The range of the data within the outermost bins is unknown, so use their inner edges, which certainly lie within
+            // it.
             double[] edges = ColumnLayout.Edges;
             double place = bin == first ? edges[first] : bin == last ? edges[last - 1]
                 : edges[bin - 1] + (left / bins[bin] * (edges[bin] - edges[bin - 1]));
@@ -46,7 +50,10 @@ internal static class HistogramQuantiles
 
     public static double[] OfZerosAndOnes(double mean) => [.. Shares.Select(share => share > 1 - mean ? 1.0 : 0.0)];
 
-    /// <summary>Whether a column holds only 0 and 1: its mean square then equals its mean, and its rows lie in the bins of these two.</summary>
+    /// <summary>
+    /// Whether a column holds only 0 and 1. Its mean square then equals its mean, and its rows lie in the bins of those two
+    /// values.
+    /// </summary>
     public static bool AreZerosAndOnes(ReadOnlySpan<double> bins, (double Centre, double Unit) frame, double mean, double deviation)
     {
         if (mean is <= 0 or >= 1 || Math.Abs((deviation * deviation / (mean * (1 - mean))) - 1) > 0.002)
@@ -62,7 +69,7 @@ internal static class HistogramQuantiles
             outside += Math.Abs(bin - BinOf(0)) <= 1 || Math.Abs(bin - BinOf(1)) <= 1 ? 0 : bins[bin];
         }
 
-        // Each site interpolates one row or so between the two.
+        // Allow a margin, because each site's interpolation places about one row between 0 and 1.
         return outside <= 0.25 * total;
     }
 }

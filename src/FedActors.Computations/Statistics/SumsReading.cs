@@ -2,11 +2,13 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Computations.Statistics;
 
-/// <summary>Reads one site's part of the column sums back into counts, means and deviations, for the site's log.</summary>
+/// <summary>
+/// Decodes one site's contribution to the column sums into counts, means and standard deviations, for the site's log.
+/// </summary>
 internal static class SumsReading
 {
-    /// <param name="sums">The vector after the round before.</param>
-    /// <param name="part">What <see cref="ColumnSums.Fill"/> has made.</param>
+    /// <param name="sums">The summed vector after the previous round.</param>
+    /// <param name="part">The output of <see cref="ColumnSums.Fill"/>.</param>
     public static JsonObject Of(ColumnLayout layout, int round, ReadOnlySpan<float> sums, ReadOnlySpan<float> part)
     {
         var columns = new JsonObject();

@@ -26,13 +26,15 @@ public sealed class ExampleSet
 
     public int TargetCount { get; }
 
-    /// <summary>What was subtracted from the targets before they were divided by <see cref="TargetDeviation"/>.</summary>
+    /// <summary>
+    /// The mean that was subtracted from the targets before they were divided by <see cref="TargetDeviation"/>.
+    /// </summary>
     public double TargetMean { get; private init; }
 
-    /// <summary>What one unit of the targets is in the units of those who know them: losses are told in theirs.</summary>
+    /// <summary>The size of one scaled target unit in the original units. Losses are reported in the original units.</summary>
     public double TargetDeviation { get; private init; } = 1;
 
-    /// <summary>How the features of an example make a picture; null where they are columns.</summary>
+    /// <summary>The image shape of each example's features; null if the examples are not images.</summary>
     public PictureShape? Picture { get; private init; }
 
     /// <summary>Whether examples carry class labels rather than regression targets.</summary>
@@ -47,8 +49,8 @@ public sealed class ExampleSet
     /// <summary>Row-major float32[Count x TargetCount]; empty for classification.</summary>
     public ReadOnlySpan<float> Targets => _targets;
 
-    /// <summary>Takes over labelled examples.</summary>
-    /// <exception cref="ArgumentException">Lengths do not fit together or a label is outside [0, classCount).</exception>
+    /// <summary>Creates a set of labelled examples, taking ownership of the arrays.</summary>
+    /// <exception cref="ArgumentException">The lengths are inconsistent, or a label is outside [0, classCount).</exception>
     public static ExampleSet Classification(float[] features, int featureCount, int[] labels, int classCount)
     {
         ThrowIfLengthsDiffer(features.Length, featureCount, labels.Length);
@@ -63,8 +65,8 @@ public sealed class ExampleSet
         return new ExampleSet(features, featureCount, labels, classCount, [], 0, labels.Length);
     }
 
-    /// <summary>Takes over examples with regression targets.</summary>
-    /// <exception cref="ArgumentException">Lengths do not fit together.</exception>
+    /// <summary>Creates a set of examples with regression targets, taking ownership of the arrays.</summary>
+    /// <exception cref="ArgumentException">The lengths are inconsistent.</exception>
     public static ExampleSet Regression(float[] features, int featureCount, float[] targets, int targetCount)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(targetCount);
@@ -72,13 +74,14 @@ public sealed class ExampleSet
         return new ExampleSet(features, featureCount, [], 0, targets, targetCount, targets.Length / targetCount);
     }
 
-    /// <summary>The same examples, which are pictures.</summary>
-    /// <exception cref="ArgumentException">Pictures of that shape have other features.</exception>
+    /// <summary>Returns the same examples, marked as images of the given shape.</summary>
+    /// <exception cref="ArgumentException">The shape does not match the number of features.</exception>
     public ExampleSet WithPicture(PictureShape? shape) => shape is not null && shape.Length != FeatureCount
-        ? throw new ArgumentException($"Pictures of {shape} have {shape.Length} features; the examples have {FeatureCount}.", nameof(shape))
+        ? throw new ArgumentException(
+            $"Images of {shape} have {shape.Length} features; the examples have {FeatureCount}.", nameof(shape))
         : new(_features, FeatureCount, _labels, ClassCount, _targets, TargetCount, Count) { TargetMean = TargetMean, TargetDeviation = TargetDeviation, Picture = shape };
 
-    /// <summary>The same examples, whose targets were made of others by (y - mean) / deviation.</summary>
+    /// <summary>Returns the same examples, recording that their targets were scaled as (y - mean) / deviation.</summary>
     public ExampleSet WithTargetScale(double mean, double deviation) =>
         new(_features, FeatureCount, _labels, ClassCount, _targets, TargetCount, Count) { TargetMean = mean, TargetDeviation = deviation };
 
@@ -104,7 +107,7 @@ public sealed class ExampleSet
         return new ExampleSet(features, FeatureCount, labels, ClassCount, targets, TargetCount, indices.Length) { TargetMean = TargetMean, TargetDeviation = TargetDeviation, Picture = Picture };
     }
 
-    /// <summary>A copy of the examples of some classes, which are numbered anew in the order given.</summary>
+    /// <summary>Copies the examples of the given classes, and renumbers the classes in the order given.</summary>
     public ExampleSet OfClasses(int[] classes)
     {
         int[] chosen = [.. Enumerable.Range(0, Count).Where(i => classes.Contains(_labels[i]))];
@@ -112,7 +115,10 @@ public sealed class ExampleSet
         return Classification(kept._features, FeatureCount, [.. chosen.Select(i => Array.IndexOf(classes, _labels[i]))], classes.Length).WithPicture(Picture);
     }
 
-    /// <summary>The same features with wrong answers: class y of C becomes C - 1 - y, a target its negative. Shares the features.</summary>
+    /// <summary>
+    /// Returns the examples with flipped labels: class y of C becomes C - 1 - y, and targets are negated. The features are
+    /// shared.
+    /// </summary>
     public ExampleSet Mislabelled() => new(
         _features, FeatureCount, [.. _labels.Select(label => ClassCount - 1 - label)], ClassCount, [.. _targets.Select(target => -target)], TargetCount, Count)
     {

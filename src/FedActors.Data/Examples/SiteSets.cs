@@ -1,16 +1,17 @@
 namespace FedActors.Data.Examples;
 
-/// <summary>The examples of every centre: what it trains on, and what it keeps for testing.</summary>
+/// <summary>The training and test examples of every site.</summary>
 internal sealed class SiteSets
 {
-    /// <summary>Takes over the sets; the i-th train and the i-th test set belong to centre i.</summary>
-    /// <param name="train">One set per centre, one centre or more, all with the same features and classes or targets.</param>
+    /// <summary>Takes ownership of the sets. The i-th training set and the i-th test set belong to site i.</summary>
+    /// <param name="train">One set per site, at least one, all with the same features and classes or targets.</param>
     public SiteSets(IReadOnlyList<ExampleSet> train, IReadOnlyList<ExampleSet> test)
     {
         ArgumentOutOfRangeException.ThrowIfZero(train.Count, nameof(train));
         if (train.Count != test.Count)
         {
-            throw new ArgumentException($"There are {train.Count} train sets and {test.Count} test sets; every centre has one of each.", nameof(test));
+            throw new ArgumentException(
+                $"There are {train.Count} training sets and {test.Count} test sets; every site needs one of each.", nameof(test));
         }
 
         Train = train;
@@ -22,10 +23,10 @@ internal sealed class SiteSets
 
     public IReadOnlyList<ExampleSet> Test { get; }
 
-    /// <summary>The test examples of all centres, in the order of the centres.</summary>
+    /// <summary>The test examples of all sites, in site order.</summary>
     public ExampleSet PooledTest { get; }
 
-    /// <summary>Draws each centre's sets from a stream of its own.</summary>
+    /// <summary>Generates each site's sets from its own random stream.</summary>
     public static SiteSets Draw(int centres, ulong seed, int stream, Func<SeededRandom, (ExampleSet Train, ExampleSet Test)> draw)
     {
         (ExampleSet Train, ExampleSet Test)[] sets =
@@ -33,8 +34,8 @@ internal sealed class SiteSets
         return new SiteSets([.. sets.Select(each => each.Train)], [.. sets.Select(each => each.Test)]);
     }
 
-    /// <summary>All examples of several sets of one kind, in their order.</summary>
-    /// <param name="sets">One or more, all with the same features and classes or targets.</param>
+    /// <summary>Concatenates several sets in order.</summary>
+    /// <param name="sets">One or more sets, all with the same features and classes or targets.</param>
     public static ExampleSet Pool(IReadOnlyList<ExampleSet> sets)
     {
         ExampleSet first = sets[0];
@@ -63,7 +64,9 @@ internal sealed class SiteSets
     }
 }
 
-/// <summary>Mean and population deviation of each column of a row-major matrix, gathered row by row in doubles.</summary>
+/// <summary>
+/// The mean and population standard deviation of each column of a row-major matrix, accumulated row by row in doubles.
+/// </summary>
 /// <remarks>B. Welford, "Note on a method for calculating corrected sums of squares and products", Technometrics 1962.</remarks>
 internal sealed class FeatureStatistics(int columns)
 {
@@ -83,7 +86,7 @@ internal sealed class FeatureStatistics(int columns)
 
     public double Mean(int column) => _means[column];
 
-    /// <summary>The deviation, or 1 for a column that never changes, so that standardising leaves it at zero.</summary>
+    /// <summary>Returns the standard deviation, or 1 for a constant column so that standardising maps it to zero.</summary>
     public double Deviation(int column)
     {
         double deviation = _rows == 0 ? 0 : Math.Sqrt(_squares[column] / _rows);

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Images;
 
-/// <summary>What becomes of pictures that cannot be read.</summary>
+/// <summary>How to handle images that cannot be read.</summary>
 internal enum BrokenImages
 {
     Skip,

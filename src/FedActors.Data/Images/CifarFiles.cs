@@ -1,8 +1,8 @@
 namespace FedActors.Data.Images;
 
 /// <summary>
-/// The binary files of CIFAR-10 and CIFAR-100 (A. Krizhevsky, 2009): each picture is a byte for its class, of which CIFAR-100 has two, the coarse one first, and 3,072 for 32 x 32 pixels in red,
-/// green and blue.
+/// Reads the binary files of CIFAR-10 and CIFAR-100 (A. Krizhevsky, 2009). Each record has one class byte (CIFAR-100 has two,
+/// the coarse class first), then 3,072 bytes for 32 x 32 pixels in red, green and blue.
 /// </summary>
 internal sealed class CifarFiles
 {
@@ -16,7 +16,9 @@ internal sealed class CifarFiles
     private CifarFiles(string directory, string[] train, string test, string names, int labels, int classes) =>
         (_directory, _train, _test, _names, _labels, _classes) = (directory, train, test, names, labels, classes);
 
-    /// <summary>The files in a folder, or in the one below it that the archives make; null where there are none.</summary>
+    /// <summary>
+    /// Finds the files in a folder, or in the subfolder that the official archives create. Returns null if there are none.
+    /// </summary>
     public static CifarFiles? Find(string directory)
     {
         foreach (string place in (string[])[directory, Path.Combine(directory, "cifar-10-batches-bin"), Path.Combine(directory, "cifar-100-binary")])
@@ -35,19 +37,23 @@ internal sealed class CifarFiles
         return null;
     }
 
-    /// <exception cref="MalformedInputException">Another size is wanted.</exception>
+    /// <exception cref="MalformedInputException">The options request a different image size.</exception>
     public PictureShape ShapeFor(ImageOptions options) => options.Size is [int height, int width] && (height, width) != (Shape.Height, Shape.Width)
-        ? throw new MalformedInputException(_directory, $"CIFAR has pictures of {Shape.Height} x {Shape.Width} pixels; data.pictures.size is [{height}, {width}]. Remove it.")
+        ? throw new MalformedInputException(_directory,
+            $"CIFAR has images of {Shape.Height} x {Shape.Width} pixels; data.pictures.size is [{height}, {width}]. Remove it.")
         : options.Grey ? Shape with { Channels = 1 } : Shape;
 
     public string[] Names()
     {
         string file = Path.Combine(_directory, _names);
         string[] names = File.Exists(file) ? [.. File.ReadLines(file).Select(line => line.Trim()).Where(line => line.Length > 0)] : [.. Enumerable.Range(0, _classes).Select(number => $"{number}")];
-        return names.Length == _classes ? names : throw new MalformedInputException(file, $"it names {names.Length} classes; there are {_classes}. Fetch the set again.");
+        return names.Length == _classes ? names : throw new MalformedInputException(file,
+            $"the file names {names.Length} classes; expected {_classes}. Download the data set again.");
     }
 
-    /// <exception cref="MalformedInputException">A file is damaged, or something else is wanted than they have.</exception>
+    /// <exception cref="MalformedInputException">
+    /// A file is damaged, or the options request a size or classes that the files do not have.
+    /// </exception>
     public LabelledImages Read(ImageOptions options)
     {
         PictureShape shape = ShapeFor(options);
@@ -66,7 +72,8 @@ internal sealed class CifarFiles
         ExampleSet? tested = File.Exists(test) ? Chosen(Load([test], shape)) : null;
         IReadOnlyList<string> kept = wanted.Length == 0 ? names : options.Classes;
         return new LabelledImages(trained, tested, kept,
-            [$"{_directory}: {trained.Count} pictures{(tested is null ? "" : $" and {tested.Count} for testing")} of {shape} in {kept.Count} classes ({ImageFolder.Some(kept)})"]);
+            [$"{_directory}: {trained.Count} images{(tested is null ? "" : $" and {tested.Count} for testing")} of {shape} in "
+                + $"{kept.Count} classes ({ImageFolder.Some(kept)})"]);
     }
 
     private ExampleSet Load(string[] files, PictureShape shape)
@@ -80,7 +87,9 @@ internal sealed class CifarFiles
         {
             if (bytes.Length == 0 || bytes.Length % record != 0)
             {
-                throw new MalformedInputException(file, $"it has {bytes.Length} bytes; each picture has {record}. Fetch the set again.");
+                throw new MalformedInputException(file,
+                    $"the file has {bytes.Length} bytes; expected a multiple of {record}, the size of one image. Download the "
+                    + "data set again.");
             }
 
             for (int start = 0; start < bytes.Length; start += record)
@@ -88,7 +97,9 @@ internal sealed class CifarFiles
                 int label = bytes[start + _labels - 1];
                 if (label >= _classes)
                 {
-                    throw new MalformedInputException(file, $"the picture at offset {start} is of class {label}; classes are 0 to {_classes - 1}. Fetch the set again.");
+                    throw new MalformedInputException(file,
+                        $"the image at offset {start} has class {label}; classes are 0 to {_classes - 1}. Download the data set "
+                        + "again.");
                 }
 
                 ReadOnlySpan<byte> picture = bytes.AsSpan(start + _labels, Shape.Length);

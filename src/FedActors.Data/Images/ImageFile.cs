@@ -4,10 +4,10 @@ using Sdcb.SimdCodecs.Png;
 
 namespace FedActors.Data.Images;
 
-/// <summary>A picture in a file: PNG or JPEG, as its contents say and not its name.</summary>
+/// <summary>Reads a PNG or JPEG image. The format is detected from the contents, not the file name.</summary>
 internal static class ImageFile
 {
-    // 100 megapixels: a small file may claim to have any number.
+    // The limit of 100 megapixels is needed because a small file can declare any size.
     private const long PixelsMax = 100_000_000;
 
     private const int Colours = 4;
@@ -16,7 +16,7 @@ internal static class ImageFile
 
     private static readonly DecodeOptions Upright = new() { ApplyOrientation = true };
 
-    /// <summary>Whether a file begins as a picture does, or is called one.</summary>
+    /// <summary>Whether a file has the signature or the extension of an image.</summary>
     public static bool IsPicture(string path)
     {
         Span<byte> first = stackalloc byte[16];
@@ -25,17 +25,19 @@ internal static class ImageFile
         return PngImageDecoder.CanDecode(first[..length]) || JpegImageDecoder.CanDecode(first[..length]) || Endings.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
     }
 
-    /// <summary>Height and width as people see it, which turned photographs have in another order than their file.</summary>
+    /// <summary>
+    /// Returns the height and width as displayed. For rotated photographs, they are swapped relative to the file.
+    /// </summary>
     public static (int Height, int Width) SizeOf(ReadOnlySpan<byte> file)
     {
         ImageInfo info = default;
         bool isRead = PngImageDecoder.CanDecode(file) ? PngImageDecoder.TryReadInfo(file, out info) : JpegImageDecoder.CanDecode(file) && JpegImageDecoder.TryReadInfo(file, out info);
-        return !isRead ? throw new InvalidDataException("it is damaged from its first bytes on, or no PNG or JPEG")
+        return !isRead ? throw new InvalidDataException("its header is damaged, or it is not a PNG or JPEG file")
             : (long)info.Width * info.Height > PixelsMax ? throw new InvalidDataException($"it has {info.Width} x {info.Height} pixels, more than {PixelsMax / 1_000_000} million")
             : info.SwapsDimensions ? (info.Width, info.Height) : (info.Height, info.Width);
     }
 
-    /// <summary>Reads a file; returns why it cannot be read, as a sentence without its end, or null.</summary>
+    /// <summary>Reads an image file. Returns null on success, or the reason for the failure without a final full stop.</summary>
     public static string? FlawOf(string path, PictureShape shape, Span<float> pixels)
     {
         try
@@ -49,8 +51,8 @@ internal static class ImageFile
         }
     }
 
-    /// <summary>Reads a picture upright, on white where it is transparent.</summary>
-    /// <param name="pixels">Receives it, each value in [0, 1].</param>
+    /// <summary>Decodes an image, applying its orientation and compositing transparent pixels on white.</summary>
+    /// <param name="pixels">Receives the pixel values, each in [0, 1].</param>
     public static void Read(ReadOnlySpan<byte> file, PictureShape shape, Span<float> pixels)
     {
         (int height, int width) = SizeOf(file);
@@ -100,9 +102,9 @@ internal static class ImageFile
     {
         if (!TDecoder.TryDecodeInto(file, colours, 0, PixelFormat.Rgba32, Upright, CancellationToken.None))
         {
-            // Says why.
+            // Decode throws an exception with the reason for the failure.
             using IDecodedImage _ = TDecoder.Decode(file, Upright, CancellationToken.None);
-            throw new InvalidDataException("its colours have no 8 bits each");
+            throw new InvalidDataException("it does not have 8 bits per colour channel");
         }
     }
 }

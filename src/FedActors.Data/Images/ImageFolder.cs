@@ -1,11 +1,11 @@
 namespace FedActors.Data.Images;
 
-/// <summary>Which pictures of which classes a site has, before any of them is read whole.</summary>
+/// <summary>The list of a site's image files and their classes, without decoding the images.</summary>
 internal sealed class ImageFolder
 {
     private const int NamesMax = 5;
 
-    // Others call the pictures for testing so.
+    // The folder names that are commonly used for training and test images.
     private static readonly string[] TrainNames = ["train", "training"], TestNames = ["test", "testing", "val", "valid", "validation"];
 
     private readonly List<string> _notes = [];
@@ -21,7 +21,9 @@ internal sealed class ImageFolder
         Test = Known(tested, options);
         if (Train.Count == 0)
         {
-            throw new MalformedInputException(directory, $"there is no picture in it. Wanted is a folder for each class with PNG or JPEG files, such as {Path.Combine(directory, "cat", "1.jpg")}; train/ and test/ may stand above the classes.");
+            throw new MalformedInputException(directory,
+                "the folder contains no images. Expected one folder of PNG or JPEG files per class, such as "
+                + $"{Path.Combine(directory, "cat", "1.jpg")}, optionally under train/ and test/.");
         }
 
         Shape = ShapeOf(options);
@@ -33,15 +35,15 @@ internal sealed class ImageFolder
 
     internal IReadOnlyList<(string Path, int Class)> Train { get; }
 
-    /// <summary>Files to test on; none where there is no folder for them.</summary>
+    /// <summary>The test files; empty if there is no test folder.</summary>
     internal IReadOnlyList<(string Path, int Class)> Test { get; }
 
     public PictureShape Shape { get; }
 
-    /// <summary>What people should know, as sentences without their end.</summary>
+    /// <summary>Notes for the user, without final full stops.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
-    /// <exception cref="MalformedInputException">It is not there, or has no pictures in folders.</exception>
+    /// <exception cref="MalformedInputException">The directory does not exist, or has no class folders with images.</exception>
     public static ImageFolder Open(string directory, ImageOptions options)
     {
         try
@@ -50,11 +52,13 @@ internal sealed class ImageFolder
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(directory, $"{(System.IO.Directory.Exists(directory) ? error.Message.TrimEnd('.') : "there is no such folder")}. Name a folder with pictures in data.pictures.directory, or by --data.");
+            throw new MalformedInputException(directory,
+                $"{(System.IO.Directory.Exists(directory) ? error.Message.TrimEnd('.') : "there is no such folder")}. Specify a "
+                + "folder of images with data.pictures.directory or --data.");
         }
     }
 
-    /// <summary>All pictures below a folder, in the same order on every machine.</summary>
+    /// <summary>Lists all images under a folder, in the same order on every machine.</summary>
     internal static IEnumerable<string> PicturesBelow(string folder) => FilesBelow(folder).Where(ImageFile.IsPicture);
 
     private static IEnumerable<string> FilesBelow(string folder) =>
@@ -64,7 +68,7 @@ internal sealed class ImageFolder
         names.Select(name => System.IO.Directory.EnumerateDirectories(directory).Order(StringComparer.Ordinal).FirstOrDefault(folder => string.Equals(Path.GetFileName(folder), name, StringComparison.OrdinalIgnoreCase)))
             .FirstOrDefault(found => found is not null);
 
-    /// <summary>All pictures below the folders of classes, in the same order on every machine.</summary>
+    /// <summary>Lists all images in the class folders, in the same order on every machine.</summary>
     private IEnumerable<(string Path, string Class)> Files(string part)
     {
         var others = new List<string>();
@@ -83,25 +87,28 @@ internal sealed class ImageFolder
             }
         }
 
-        Say(others, "no PNG or JPEG");
-        Say([.. System.IO.Directory.EnumerateFiles(part).Where(file => IsShown(file) && ImageFile.IsPicture(file)).Order(StringComparer.Ordinal)], "in no folder of a class");
+        Say(others, "not PNG or JPEG");
+        Say([.. System.IO.Directory.EnumerateFiles(part).Where(file => IsShown(file) && ImageFile.IsPicture(file)).Order(StringComparer.Ordinal)],
+            "not in a class folder");
     }
 
     private void Say(List<string> files, string why)
     {
         if (files.Count > 0)
         {
-            _notes.Add($"{files.Count} {(files.Count == 1 ? "file is" : "files are")} {why} and passed over: {Some(files.Select(file => Path.GetRelativePath(Directory, file)))}");
+            _notes.Add(
+                $"{files.Count} {(files.Count == 1 ? "file is" : "files are")} {why} and skipped: "
+                + $"{Some(files.Select(file => Path.GetRelativePath(Directory, file)))}");
         }
     }
 
-    // Macs and Windows leave files of their own.
+    // Excludes hidden files and the metadata files of macOS and Windows.
     private static bool IsShown(string path) => Path.GetFileName(path) is var name && !name.StartsWith('.') && name is not ("__MACOSX" or "Thumbs.db" or "desktop.ini");
 
     private static string NameOf(string folder, ImageOptions options) =>
         options.Spellings.FirstOrDefault(spelling => CategoryKey.Of(spelling.From) == CategoryKey.Of(folder))?.To ?? folder;
 
-    /// <summary>Each class once: cat and Cat are one.</summary>
+    /// <summary>Returns the distinct class names. Spellings such as cat and Cat are one class.</summary>
     private static string[] Names(IEnumerable<string> folders) =>
         [.. folders.GroupBy(CategoryKey.Of, StringComparer.Ordinal).Select(same => same.GroupBy(name => name, StringComparer.Ordinal).OrderByDescending(spelled => spelled.Count()).First().Key).Order(StringComparer.Ordinal)];
 
@@ -124,7 +131,7 @@ internal sealed class ImageFolder
 
         if (others.Count > 0)
         {
-            _notes.Add($"passed over, because the run has no such class: {Some(others)}");
+            _notes.Add($"skipped, because the run has no such class: {Some(others)}");
         }
 
         return known;
@@ -146,16 +153,20 @@ internal sealed class ImageFolder
                 (int Height, int Width) found = ImageFile.SizeOf(File.ReadAllBytes(path));
                 if (found != (first ??= found))
                 {
-                    throw new MalformedInputException(path, $"the picture has {found.Height} x {found.Width} pixels, and others have {first.Value.Height} x {first.Value.Width}. Say to which height and width all are scaled, for example data.pictures.size = [64, 64].");
+                    throw new MalformedInputException(path,
+                        $"the image has {found.Height} x {found.Width} pixels, but others have {first.Value.Height} x "
+                        + $"{first.Value.Width}. Set the height and width to scale all images to, for example "
+                        + "data.pictures.size = [64, 64].");
                 }
             }
             catch (InvalidDataException)
             {
-                // Told when it is read.
+                // The error is reported later, when the image is loaded.
             }
         }
 
-        return first is { } own ? new PictureShape(channels, own.Height, own.Width) : throw new MalformedInputException(Directory, "none of its pictures can be read: they are damaged, or no PNG or JPEG.");
+        return first is { } own ? new PictureShape(channels, own.Height, own.Width) : throw new MalformedInputException(Directory,
+            "none of its images can be read: they are damaged, or are not PNG or JPEG files.");
     }
 
     internal static string Some(IEnumerable<string> names) => names.ToArray() is var all && all.Length > NamesMax ? $"{string.Join(", ", all.Take(NamesMax))} and {all.Length - NamesMax} more" : string.Join(", ", all);

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Images;
 
-/// <summary>Pictures in folders, one for each class, or in the binary files of CIFAR.</summary>
+/// <summary>Options for images in one folder per class, or in the binary files of CIFAR.</summary>
 internal sealed record ImageOptions
 {
     public string? Directory { get; init; }

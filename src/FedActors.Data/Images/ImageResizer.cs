@@ -1,8 +1,8 @@
 namespace FedActors.Data.Images;
 
 /// <summary>
-/// Brings a row of pixels to another length. Each new pixel is a mean of the old ones around it, weighted by their distance: linear interpolation where it grows, and nothing is passed over where it
-/// shrinks.
+/// Resizes one row or column of pixels. Each new pixel is a distance-weighted mean of the nearby old pixels. This is linear
+/// interpolation when enlarging, and uses every old pixel when shrinking.
 /// </summary>
 internal sealed class ImageResizer
 {
@@ -22,10 +22,10 @@ internal sealed class ImageResizer
         }
     }
 
-    /// <param name="from">The old ones.</param>
-    /// <param name="fromStride">How far they are apart.</param>
-    /// <param name="to">Receives the new ones.</param>
-    /// <param name="toStride">How far these are apart.</param>
+    /// <param name="from">The source pixels.</param>
+    /// <param name="fromStride">The stride between source pixels.</param>
+    /// <param name="to">Receives the resized pixels.</param>
+    /// <param name="toStride">The stride between destination pixels.</param>
     public void Apply(ReadOnlySpan<float> from, int fromStride, Span<float> to, int toStride)
     {
         for (int i = 0; i < _pixels.Length; i++)

@@ -1,23 +1,23 @@
 namespace FedActors.Data.Images;
 
-/// <summary>Pictures in memory, with the classes that they show.</summary>
-/// <param name="Test">What is kept for testing; null where nobody has set any apart.</param>
-/// <param name="Classes">A name for each class.</param>
-/// <param name="Notes">What was read, as sentences without their end.</param>
+/// <summary>Images in memory, with their classes.</summary>
+/// <param name="Test">The test images; null if the data has no separate test set.</param>
+/// <param name="Classes">The name of each class.</param>
+/// <param name="Notes">Notes about what was read, without final full stops.</param>
 internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadOnlyList<string> Classes, IReadOnlyList<string> Notes)
 {
-    /// <summary>What pictures have in the place of a column to predict.</summary>
+    /// <summary>The name of the label in an image schema.</summary>
     public const string Label = "class";
 
     private const int BlockFiles = 64, BrokenNamed = 20;
 
-    /// <summary>How the pictures of all sites are read, for the run and for whoever predicts with its model.</summary>
+    /// <summary>The schema with which all sites read their images, in training and in prediction.</summary>
     public Schema Schema => SchemaOf(Train.Picture!, Classes);
 
-    /// <summary>The same without pictures.</summary>
+    /// <summary>Creates the schema for an image shape and classes.</summary>
     public static Schema SchemaOf(PictureShape shape, IReadOnlyList<string> classes) => new() { Columns = [], Picture = shape, Label = new SchemaLabel(Label) { Classes = classes } };
 
-    /// <summary>What a site has, without reading it whole.</summary>
+    /// <summary>Returns the schema of a site's images without decoding them all.</summary>
     public static Schema Look(string directory, ImageOptions options)
     {
         if (CifarFiles.Find(directory) is { } cifar)
@@ -29,7 +29,10 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
         return SchemaOf(folder.Shape, folder.Classes);
     }
 
-    /// <summary>How many pictures each class of <see cref="Look"/> has; null if settings or a public data set name the classes.</summary>
+    /// <summary>
+    /// Returns the number of images in each class of <see cref="Look"/>, or null if the classes come from settings or a public
+    /// data set.
+    /// </summary>
     public static IReadOnlyList<long>? CountByClass(string directory, ImageOptions options)
     {
         if (options.Classes.Count > 0 || CifarFiles.Find(directory) is not null)
@@ -42,9 +45,9 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
         return [.. folder.Classes.Select((_, i) => files[i].LongCount())];
     }
 
-    /// <summary>Reads folders by class, or the files of CIFAR.</summary>
-    /// <param name="threadsMax">The most threads; they change nothing in what is read.</param>
-    /// <exception cref="MalformedInputException">There are none, or they do not fit into memory.</exception>
+    /// <summary>Reads class folders or CIFAR files.</summary>
+    /// <param name="threadsMax">The maximum number of threads. It does not affect the result.</param>
+    /// <exception cref="MalformedInputException">There are no images, or they do not fit in memory.</exception>
     public static LabelledImages Read(string directory, ImageOptions options, int threadsMax)
     {
         if (CifarFiles.Find(directory) is { } cifar)
@@ -58,15 +61,20 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
         KeyValuePair<string, string>[] flaws = [.. broken.OrderBy(file => file.Key, StringComparer.Ordinal)];
         if (flaws.Length > 0 && (options.Broken == BrokenImages.Refuse || train.Count == 0))
         {
-            throw new MalformedInputException(flaws[0].Key, $"the picture cannot be read: {flaws[0].Value}. Replace or remove it{(train.Count == 0 ? "" : ", or set data.pictures.broken = skip")}.");
+            throw new MalformedInputException(flaws[0].Key,
+                $"the image cannot be read: {flaws[0].Value}. Replace or remove "
+                + $"it{(train.Count == 0 ? "" : ", or set data.pictures.broken = skip")}.");
         }
 
         string tested = test.Count > 0 ? $" and {test.Count} for testing" : "";
         return new LabelledImages(train, test.Count > 0 ? test : null, folder.Classes,
         [
-            $"{directory}: {train.Count} pictures{tested} of {folder.Shape} in {folder.Classes.Count} classes ({ImageFolder.Some(folder.Classes)})", .. folder.Notes,
-            .. flaws.Take(BrokenNamed).Select(file => $"{Path.GetRelativePath(directory, file.Key)} cannot be read and is left out: {file.Value}"),
-            .. flaws.Length > BrokenNamed ? [$"{flaws.Length - BrokenNamed} more pictures cannot be read and are left out"] : Array.Empty<string>(),
+            $"{directory}: {train.Count} images{tested} of {folder.Shape} in {folder.Classes.Count} classes "
+            + $"({ImageFolder.Some(folder.Classes)})", .. folder.Notes,
+            .. flaws.Take(BrokenNamed).Select(file =>
+                $"{Path.GetRelativePath(directory, file.Key)} cannot be read and is skipped: {file.Value}"),
+            .. flaws.Length > BrokenNamed ? [$"{flaws.Length - BrokenNamed} more images cannot be read and are "
+                + "skipped"] : Array.Empty<string>(),
         ]);
     }
 
@@ -75,7 +83,9 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
         PictureShape shape = folder.Shape;
         if ((long)files.Count * shape.Length > Array.MaxLength)
         {
-            throw new MalformedInputException(folder.Directory, $"{files.Count} pictures of {shape} are {(long)files.Count * shape.Length * sizeof(float) >> 30} GB as numbers, more than one set may have. Take a smaller data.pictures.size.");
+            throw new MalformedInputException(folder.Directory,
+                $"{files.Count} images of {shape} need {(long)files.Count * shape.Length * sizeof(float) >> 30} GB as float32, "
+                + "more than one set can hold. Use a smaller data.pictures.size.");
         }
 
         var pixels = new float[files.Count * shape.Length];

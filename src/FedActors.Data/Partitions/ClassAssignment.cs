@@ -1,14 +1,14 @@
 namespace FedActors.Learning.Partitions;
 
-/// <summary>How centres come by their classes where each has only a few.</summary>
+/// <summary>How classes are assigned to sites when each site has only a few.</summary>
 public enum ClassAssignment
 {
-    /// <summary>Drawn for each centre.</summary>
+    /// <summary>Each site's classes are chosen at random.</summary>
     Random,
 
-    /// <summary>Centre i has class i as its first, counted round; the others are drawn.</summary>
+    /// <summary>Site i has class i, modulo the number of classes. Its other classes are chosen at random.</summary>
     FirstDeterministic,
 
-    /// <summary>Centre i has the classes i, i + 1, ..., counted round.</summary>
+    /// <summary>Site i has classes i, i + 1, and so on, modulo the number of classes.</summary>
     Deterministic,
 }

@@ -1,11 +1,16 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Centres of equal size that differ by a number of each example, such as age or year: the first has the lowest, the last the highest.</summary>
+/// <summary>
+/// Creates sites of equal size that differ in a numeric key, such as age or year. The first site has the lowest values and the
+/// last the highest.
+/// </summary>
 /// <remarks>
-/// The continuous partitioner of Flower Datasets: examples are cut in the order of r z + sqrt(1 - r^2) e, with z the number in standard deviations and e
-/// standard normal. Flower takes r z + (1 - r) e, whose correlation with z is not r.
+/// Based on the continuous partitioner of Flower Datasets. Examples are sorted by r z + sqrt(1 - r^2) e, where z is the
+/// standardised key and e is standard normal. Flower uses r z + (1 - r) e, whose correlation with z is not r.
 /// </remarks>
-/// <param name="correlation">r in [0, 1]: of the number with the order of the centres; 0 is iid, 1 leaves no overlap.</param>
+/// <param name="correlation">
+/// The correlation r, in [0, 1], between the key and the site order. 0 is IID; 1 gives non-overlapping ranges.
+/// </param>
 internal sealed class ContinuousPartitioner(double correlation) : IPartitioner
 {
     public int[][] Partition(PartitionInput input, int centres, ulong seed)
@@ -15,7 +20,9 @@ internal sealed class ContinuousPartitioner(double correlation) : IPartitioner
         double mean = numbers.Average(), deviation = Math.Sqrt(numbers.Average(number => (number - mean) * (number - mean)));
         if (!(deviation > 0 && double.IsFinite(deviation)))
         {
-            throw PartitionSteps.Refusal($"The continuous partition divides by a number in which examples differ; the key column's standard deviation is {deviation:R}. Name another column in data.csv.key.");
+            throw PartitionSteps.Refusal(
+                "The continuous partition needs a key that varies between examples, but the key column's standard deviation is "
+                + $"{deviation:R}. Name another column in data.csv.key.");
         }
 
         SeededRandom random = PartitionSteps.Stream(seed);

@@ -1,16 +1,17 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Divides each class among the centres in proportions drawn from a symmetric Dirichlet distribution.</summary>
+/// <summary>Divides each class among the sites in proportions drawn from a symmetric Dirichlet distribution.</summary>
 /// <remarks>
-/// Q. Li et al., "Federated learning on non-IID data silos: an experimental study" (NIID-Bench), ICDE 2022, section IV: for each class
-/// draw p ~ Dir(alpha), give nothing to centres that already hold N/n examples, renormalise, cut; repeat until every centre has the
-/// minimum. Deviations: the tries are bounded, and where the draw leaves nothing to renormalise (tiny alpha) one open centre takes all.
+/// Q. Li et al., "Federated learning on non-IID data silos: an experimental study" (NIID-Bench), ICDE 2022, section IV. For
+/// each class, draw p ~ Dir(alpha), exclude sites that already hold N/n examples, renormalise and split. Repeat until every
+/// site has the minimum. Differences from the paper: the number of tries is limited, and if all proportions underflow (tiny
+/// alpha), one eligible site takes the whole class.
 /// </remarks>
-/// <param name="alpha">Positive and finite; 0.1 is very skewed, 0.5 usual, 100 nearly iid.</param>
-/// <param name="examplesMin">The least that every centre must hold, one or more; 10 in NIID-Bench.</param>
+/// <param name="alpha">The concentration; positive and finite. 0.1 is very skewed, 0.5 is typical and 100 is nearly IID.</param>
+/// <param name="examplesMin">The minimum number of examples per site, at least 1. NIID-Bench uses 10.</param>
 internal sealed class DirichletPartitioner(double alpha, int examplesMin = 10) : IPartitioner
 {
-    /// <summary>How many draws are tried before the partition is refused; NIID-Bench tries for ever.</summary>
+    /// <summary>The number of draws before the partition fails. NIID-Bench retries without limit.</summary>
     public const int TriesMax = 1000;
 
     public int[][] Partition(PartitionInput input, int centres, ulong seed)
@@ -25,7 +26,7 @@ internal sealed class DirichletPartitioner(double alpha, int examplesMin = 10) :
         return Deal(members, sizes, centres, PartitionSteps.Stream(seed, part: 1));
     }
 
-    /// <summary>How many examples of each class each centre gets: int32[classes][centres].</summary>
+    /// <summary>Draws the number of examples of each class for each site: int32[classes][sites].</summary>
     private int[][] DrawSizes(int[] classSizes, int centres, ulong seed)
     {
         SeededRandom random = PartitionSteps.Stream(seed);
@@ -43,8 +44,10 @@ internal sealed class DirichletPartitioner(double alpha, int examplesMin = 10) :
             smallestBest = Math.Max(smallestBest, smallest);
         }
 
-        throw PartitionSteps.Refusal($"Dirichlet({alpha}) over {centres} centres and {total} examples: in {TriesMax} draws the smallest " +
-            $"centre had {smallestBest} examples at best; {examplesMin} are asked. Use a larger alpha, fewer centres, or a smaller minimum.");
+        throw PartitionSteps.Refusal(
+            $"Dirichlet({alpha}) over {centres} sites and {total} examples: in {TriesMax} draws the smallest site had at most "
+            + $"{smallestBest} examples, but {examplesMin} are required. Use a larger alpha, fewer sites, or a smaller "
+            + "minimum.");
     }
 
     private int[] DrawClass(int size, int[] held, int total, SeededRandom random)
@@ -60,7 +63,7 @@ internal sealed class DirichletPartitioner(double alpha, int examplesMin = 10) :
         double sum = share.Sum();
         if (!(sum > 0))
         {
-            // Gamma variables of a tiny shape underflow; in the limit the whole class belongs to one centre.
+            // Gamma variates with a tiny shape underflow. In the limit, the whole class belongs to one site.
             int[] open = [.. Enumerable.Range(0, centres).Where(j => (long)held[j] * centres < total)];
             share[open.Length == 0 ? random.NextInt(centres) : open[random.NextInt(open.Length)]] = sum = 1;
         }

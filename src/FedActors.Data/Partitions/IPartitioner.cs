@@ -1,15 +1,20 @@
 namespace FedActors.Learning.Partitions;
 
-/// <summary>Divides one set among centres. Implementations are pure: the same input, count and seed give the same partition.</summary>
+/// <summary>
+/// Partitions one data set among sites. Implementations are pure: the same input, site count and random seed give the same
+/// partition.
+/// </summary>
 public interface IPartitioner
 {
-    /// <summary>Says which examples each centre holds. Every example goes to exactly one centre and no centre is empty.</summary>
-    /// <returns>For each centre the indices of its examples, ascending.</returns>
-    /// <exception cref="Core.MalformedInputException">The set cannot be divided so; the message has the numbers and the fix.</exception>
+    /// <summary>Assigns the examples to sites. Every example goes to exactly one site, and no site is empty.</summary>
+    /// <returns>The indices of each site's examples, in ascending order.</returns>
+    /// <exception cref="Core.MalformedInputException">
+    /// The set cannot be partitioned this way. The message gives the numbers and the fix.
+    /// </exception>
     int[][] Partition(PartitionInput input, int centres, ulong seed);
 }
 
-/// <summary>What a partitioner may know of a set: how many examples, and where there are any, their labels and natural keys.</summary>
+/// <summary>The input of a partitioner: the number of examples and, if available, their labels and natural keys.</summary>
 public sealed record PartitionInput
 {
     public int Examples { get; }
@@ -19,7 +24,7 @@ public sealed record PartitionInput
 
     public int Classes { get; }
 
-    /// <summary>The natural key (hospital, user, writer) of every example, or null where the set has none.</summary>
+    /// <summary>The natural key (hospital, user, writer) of every example, or null if the set has none.</summary>
     public IReadOnlyList<string>? Keys { get; }
 
     private PartitionInput(int examples, IReadOnlyList<int>? labels, int classes, IReadOnlyList<string>? keys)
@@ -43,7 +48,7 @@ public sealed record PartitionInput
     /// <summary>A set without labels, as for regression.</summary>
     public static PartitionInput Unlabelled(int examples, IReadOnlyList<string>? keys = null) => new(examples, null, 0, keys);
 
-    /// <summary>A classified set.</summary>
+    /// <summary>A set with class labels.</summary>
     /// <param name="labels">One class per example, each in [0, <paramref name="classes"/>).</param>
     public static PartitionInput Labelled(IReadOnlyList<int> labels, int classes, IReadOnlyList<string>? keys = null)
     {
@@ -52,7 +57,7 @@ public sealed record PartitionInput
         {
             if ((uint)labels[i] >= (uint)classes)
             {
-                throw new ArgumentException($"Example {i} has label {labels[i]}; allowed are 0 to {classes - 1}.", nameof(labels));
+                throw new ArgumentException($"Example {i} has label {labels[i]}; expected 0 to {classes - 1}.", nameof(labels));
             }
         }
 

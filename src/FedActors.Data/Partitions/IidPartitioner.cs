@@ -1,6 +1,8 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Deals shuffled examples evenly: sizes differ by at most one, and each centre is a uniform sample.</summary>
+/// <summary>
+/// Shuffles the examples and splits them evenly. Sizes differ by at most one, and each site is a uniform sample.
+/// </summary>
 internal sealed class IidPartitioner : IPartitioner
 {
     public int[][] Partition(PartitionInput input, int centres, ulong seed)

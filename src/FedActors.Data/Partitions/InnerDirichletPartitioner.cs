@@ -1,12 +1,14 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Centres of equal size, each with a mixture of classes of its own that is drawn from a symmetric Dirichlet distribution.</summary>
+/// <summary>Creates sites of equal size, each with its own class mixture drawn from a symmetric Dirichlet distribution.</summary>
 /// <remarks>
-/// D. A. E. Acar et al., "Federated learning based on dynamic regularization" (FedDyn), ICLR 2021, section 4: centres take turns at random, and each
-/// draws the class of its next example from its mixture, among the classes that have examples left. <see cref="DirichletPartitioner"/> divides each
-/// class among the centres instead, so that sizes differ too.
+/// D. A. E. Acar et al., "Federated learning based on dynamic regularization" (FedDyn), ICLR 2021, section 4. Sites take turns
+/// at random, and each draws the class of its next example from its mixture, among the classes that have examples left.
+/// <see cref="DirichletPartitioner"/> instead divides each class among the sites, so that sizes also differ.
 /// </remarks>
-/// <param name="alpha">Positive and finite; 0.1 leaves a centre one or two classes, 100 is nearly iid.</param>
+/// <param name="alpha">
+/// The concentration; positive and finite. 0.1 gives a site one or two classes, and 100 is nearly IID.
+/// </param>
 internal sealed class InnerDirichletPartitioner(double alpha) : IPartitioner
 {
     public int[][] Partition(PartitionInput input, int centres, ulong seed)
@@ -35,7 +37,10 @@ internal sealed class InnerDirichletPartitioner(double alpha) : IPartitioner
         return [.. partition.Select(p => p.Order().ToArray())];
     }
 
-    /// <summary>By the mixture among the classes that are left; by what is left of them where the mixture has none of these.</summary>
+    /// <summary>
+    /// Draws one of the remaining classes according to the mixture. If the mixture has no weight on them, draws in proportion
+    /// to their remaining examples.
+    /// </summary>
     private static int NextClass(double[] mixture, Stack<int>[] decks, SeededRandom random)
     {
         double total = 0;

@@ -1,19 +1,22 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Takes a share of every centre's own examples out of its training, so that models can be judged centre by centre.</summary>
+/// <summary>Holds out a fraction of every site's examples, so that models can be evaluated per site.</summary>
 internal static class LocalTests
 {
-    // A stream of its own, apart from those of the partitioners.
+    // A random stream that is separate from those of the partitioners.
     private const int FirstStream = 1 << 21;
 
-    /// <summary>Draws them: the share of each centre's examples, rounded down, but one at least, and one at most fewer than it has.</summary>
-    /// <param name="partition">For each centre the indices of its examples, ascending.</param>
-    /// <returns>For each centre what it trains on, and what it is tested on; both ascending.</returns>
+    /// <summary>
+    /// Selects the test examples at random. Their number is rounded down, but each site keeps at least one training example
+    /// and, if possible, one test example.
+    /// </summary>
+    /// <param name="partition">The indices of each site's examples, in ascending order.</param>
+    /// <returns>The training indices and test indices of each site, in ascending order.</returns>
     public static (int[][] Train, int[][] Test) HoldOut(IReadOnlyList<int[]> partition, double share, ulong seed)
     {
         if (share is not (>= 0 and < 1))
         {
-            throw new ArgumentOutOfRangeException(nameof(share), share, "The share that is kept for testing is 0 or more and below 1.");
+            throw new ArgumentOutOfRangeException(nameof(share), share, "The test share must be at least 0 and below 1.");
         }
 
         var train = new int[partition.Count][];

@@ -1,9 +1,12 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Keeps the examples of one natural key together: one centre per key, or several keys packed into one centre.</summary>
+/// <summary>
+/// Keeps the examples of each natural key together, with one key per site or several keys packed into one site.
+/// </summary>
 /// <remarks>
-/// With as many centres as keys, centre i holds the i-th key in ordinal order. With fewer, the largest remaining key goes to the
-/// smallest centre (R. Graham, "Bounds on multiprocessing timing anomalies", SIAM J. Appl. Math. 1969). The seed is not used.
+/// With as many sites as keys, site i holds the i-th key in ordinal order. With fewer sites, the largest remaining key goes to
+/// the smallest site (R. Graham, "Bounds on multiprocessing timing anomalies", SIAM J. Appl. Math. 1969). The random seed is
+/// not used.
 /// </remarks>
 internal sealed class NaturalKeyPartitioner : IPartitioner
 {
@@ -17,8 +20,9 @@ internal sealed class NaturalKeyPartitioner : IPartitioner
             .Select(g => g.ToArray())];
         if (centres > groups.Length)
         {
-            throw PartitionSteps.Refusal($"{centres} centres need at least {centres} different keys; the key column has {groups.Length}. " +
-                $"Set data.centres to {groups.Length} at most, or take another partition.");
+            throw PartitionSteps.Refusal(
+                $"{centres} sites need at least {centres} different keys; the key column has {groups.Length}. Set data.centres "
+                + $"to at most {groups.Length}, or use another partition.");
         }
 
         return centres == groups.Length ? groups : Pack(groups, centres);

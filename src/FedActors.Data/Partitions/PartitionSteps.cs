@@ -1,9 +1,11 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>The steps partitioners share: a shuffled deck, hands cut from it, and the refusals.</summary>
+/// <summary>Helpers that the partitioners share: shuffling, splitting and validation.</summary>
 internal static class PartitionSteps
 {
-    /// <summary>The stream of this seed; <paramref name="part"/> tells several streams of one partition apart.</summary>
+    /// <summary>
+    /// Returns a random stream for partitioning. <paramref name="part"/> distinguishes the streams of one partition.
+    /// </summary>
     public static SeededRandom Stream(ulong seed, int part = 0) => new(seed, 0, part, RandomPurpose.Partition);
 
     /// <summary>0, ..., count - 1 in random order.</summary>
@@ -14,7 +16,9 @@ internal static class PartitionSteps
         return indices;
     }
 
-    /// <summary>Cuts the deck into hands of the given sizes, which add up to the deck, and sorts each hand.</summary>
+    /// <summary>
+    /// Splits the indices into parts of the given sizes and sorts each part. The sizes must add up to the number of indices.
+    /// </summary>
     public static int[][] Cut(ReadOnlySpan<int> deck, ReadOnlySpan<int> sizes)
     {
         var hands = new int[sizes.Length][];
@@ -42,20 +46,22 @@ internal static class PartitionSteps
         return sizes;
     }
 
-    /// <summary>Refuses fewer than one centre, and a set too small to give each centre its minimum.</summary>
+    /// <summary>Checks that there is at least one site, and enough examples to give each site its minimum.</summary>
     public static void RequireEnough(PartitionInput input, int centres, int examplesMin)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(centres);
         long needed = (long)centres * examplesMin;
         if (needed > input.Examples)
         {
-            throw Refusal($"{centres} centres with at least {examplesMin} examples each need {needed} examples; the set has " +
-                $"{input.Examples}. Use at most {input.Examples / examplesMin} centres, or a larger set.");
+            throw Refusal(
+                $"{centres} sites with at least {examplesMin} examples each need {needed} examples; the set has "
+                + $"{input.Examples}. Use at most {input.Examples / examplesMin} sites, or a larger set.");
         }
     }
 
     public static IReadOnlyList<int> RequireLabels(PartitionInput input, string partitioner) => input.Labels ?? throw Refusal(
-        $"{partitioner} divides by class label, and this set has none (regression). Use the iid, quantity, natural-key or continuous partition.");
+        $"{partitioner} needs class labels, and this set has none (regression). Use the iid, quantity, natural-key or "
+        + "continuous partition.");
 
     public static MalformedInputException Refusal(string message) => new("partition", message);
 }

@@ -1,11 +1,11 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Who holds what, as counts, and how far the centres are from one another.</summary>
+/// <summary>The size and label counts of each site in a partition, and its label skew.</summary>
 internal sealed class PartitionSummary
 {
     private readonly int[] _sizesAscending;
 
-    /// <param name="partition">For each centre the indices of its examples; one centre or more.</param>
+    /// <param name="partition">The indices of each site's examples; at least one site.</param>
     public PartitionSummary(PartitionInput input, IReadOnlyList<int[]> partition)
     {
         ArgumentOutOfRangeException.ThrowIfZero(partition.Count, nameof(partition));
@@ -30,7 +30,9 @@ internal sealed class PartitionSummary
 
     public IReadOnlyList<int> Sizes { get; }
 
-    /// <summary>Examples per centre and class, int32[centres][classes]; no classes for regression.</summary>
+    /// <summary>
+    /// The number of examples per site and class, int32[sites][classes]. The inner lists are empty for regression.
+    /// </summary>
     public IReadOnlyList<IReadOnlyList<int>> LabelCounts { get; }
 
     public int Classes { get; }
@@ -39,14 +41,14 @@ internal sealed class PartitionSummary
 
     public int SizeMin => _sizesAscending[0];
 
-    /// <summary>The median size; the mean of the two middle ones for an even number of centres.</summary>
+    /// <summary>The median size. For an even number of sites, it is the mean of the two middle sizes.</summary>
     public double SizeMedian => (_sizesAscending[(_sizesAscending.Length - 1) / 2] + (double)_sizesAscending[_sizesAscending.Length / 2]) / 2;
 
     public int SizeMax => _sizesAscending[^1];
 
     /// <summary>
-    /// Label skew: the mean over the non-empty centres of the total-variation distance between the centre's label distribution and that
-    /// of all centres together, in [0, 1); 0 is iid. Null for regression.
+    /// The label skew, in [0, 1): the total-variation distance between a site's label distribution and the pooled one, averaged
+    /// over the non-empty sites. 0 is IID. Null for regression.
     /// </summary>
     public double? MeanTotalVariation { get; }
 

@@ -1,14 +1,16 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Draws a counted partition as stacked horizontal bars.</summary>
+/// <summary>Draws a partition summary as stacked horizontal bars.</summary>
 internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<string> classNames)
 {
-    /// <summary>The most centres that get a bar; of more, evenly spread ones are drawn and the caption says so.</summary>
+    /// <summary>
+    /// The maximum number of bars. If there are more sites, an evenly spaced subset is drawn and the caption says so.
+    /// </summary>
     public const int CentresMax = 120;
 
     private const int LegendMax = 20, Left = 70, BarWidth = 640, RowsTop = 56, LegendRow = 18, Width = 900;
 
-    // Okabe and Ito's colours, told apart with every kind of colour vision, then two darker ones.
+    // Okabe and Ito's colour-blind-safe palette, followed by two darker colours.
     private static readonly string[] Palette =
         ["#0072B2", "#E69F00", "#009E73", "#CC79A7", "#56B4E9", "#D55E00", "#F0E442", "#7F7F7F", "#332288", "#882255"];
 
@@ -23,7 +25,7 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
         Begin(height, shown.Length);
         for (int i = 0; i < shown.Length; i++)
         {
-            // Row labels at thin rows would overlap: then only every few rows are numbered.
+            // Label only every fifth row if the rows are so thin that labels would overlap.
             bool numbered = row > 10 || i % 5 == 0;
             DrawCentre(shown[i], RowsTop + (i * row), row, numbered);
         }
@@ -35,15 +37,17 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
 
     private void Begin(int height, int shown)
     {
-        string thinned = shown < summary.Sizes.Count ? $" {shown} of them are drawn, evenly spread." : "";
+        string thinned = shown < summary.Sizes.Count ? $" {shown} of them are drawn, evenly spaced." : "";
         string skew = summary.MeanTotalVariation is { } d ? Number($", label skew {d:0.000} (mean total-variation distance)") : "";
         string sizes = Number($"smallest {summary.SizeMin}, median {summary.SizeMedian:0.#}, largest {summary.SizeMax}");
         _svg.Append($"<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" aria-labelledby=\"title desc\" ");
         _svg.Append($"viewBox=\"0 0 {Width} {height}\" width=\"{Width}\" height=\"{height}\" font-family=\"sans-serif\" font-size=\"12\">\n");
-        _svg.Append("<title id=\"title\">Examples per centre</title>\n");
-        _svg.Append($"<desc id=\"desc\">{summary.Sizes.Count} centres hold {summary.Total} examples: {sizes}{skew}.{thinned}</desc>\n");
+        _svg.Append("<title id=\"title\">Examples per site</title>\n");
+        _svg.Append(
+            $"<desc id=\"desc\">{summary.Sizes.Count} sites hold {summary.Total} examples: {sizes}{skew}.{thinned}</desc>\n");
         _svg.Append($"<rect width=\"{Width}\" height=\"{height}\" fill=\"#ffffff\"/>\n");
-        _svg.Append($"<text x=\"{Left}\" y=\"20\" font-size=\"15\">{summary.Sizes.Count} centres, {summary.Total} examples</text>\n");
+        _svg.Append(
+            $"<text x=\"{Left}\" y=\"20\" font-size=\"15\">{summary.Sizes.Count} sites, {summary.Total} examples</text>\n");
         _svg.Append($"<text x=\"{Left}\" y=\"40\" fill=\"#444444\">{sizes}{skew}.{thinned}</text>\n");
     }
 
@@ -58,7 +62,7 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
         int before = 0;
         if (summary.Classes == 0)
         {
-            DrawSegment(0, summary.Sizes[centre], y, bar, Palette[0], $"centre {centre}: {summary.Sizes[centre]} examples");
+            DrawSegment(0, summary.Sizes[centre], y, bar, Palette[0], $"site {centre}: {summary.Sizes[centre]} examples");
             return;
         }
 
@@ -67,7 +71,8 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
             int count = summary.LabelCounts[centre][c];
             if (count > 0)
             {
-                DrawSegment(before, count, y, bar, Colour(c), $"centre {centre}, {ShownText.Escape(classNames[c])}: {count} examples");
+                DrawSegment(before, count, y, bar, Colour(c),
+                    $"site {centre}, {ShownText.Escape(classNames[c])}: {count} examples");
                 before += count;
             }
         }
@@ -96,7 +101,7 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
         }
     }
 
-    // Beyond the palette, hues a golden angle apart: neighbours differ clearly.
+    // Beyond the palette, hues are a golden angle apart, so that neighbouring labels differ clearly.
     private static string Colour(int label) =>
         label < Palette.Length ? Palette[label] : Number($"hsl({label * 137.508 % 360:0},60%,{(label % 3 * 12) + 38}%)");
 

@@ -1,10 +1,11 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Gives every centre examples of exactly so many classes, and divides each class evenly among those who have it.</summary>
+/// <summary>Gives every site a fixed number of classes, and divides each class evenly among the sites that have it.</summary>
 /// <remarks>
-/// Q. Li et al., "Federated learning on non-IID data silos: an experimental study", ICDE 2022, section IV: quantity-based label imbalance, with
-/// the three ways of Flower Datasets to assign classes. Deviation: no class is left without a centre. Where a draw leaves one out, it takes the place of a
-/// class that several centres have; where the numbers leave one out, the partition is refused.
+/// Q. Li et al., "Federated learning on non-IID data silos: an experimental study", ICDE 2022, section IV (quantity-based label
+/// imbalance), with the three class assignments of Flower Datasets. Unlike those, this partitioner assigns every class to some
+/// site. A class that the draw misses replaces one that several sites have. If there are too few sites to cover all classes,
+/// the partition fails.
 /// </remarks>
 internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAssignment assignment = ClassAssignment.Random) : IPartitioner
 {
@@ -23,8 +24,10 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
             int[] holders = [.. Enumerable.Range(0, centres).Where(centre => held[centre].Contains(c))];
             if (holders.Length > members[c].Length)
             {
-                throw PartitionSteps.Refusal($"class {labels[members[c][0]]} has {members[c].Length} examples, and {holders.Length} centres are to have some of them. " +
-                    "Use fewer centres, fewer classes per centre, a larger set, or the deterministic assignment, which spreads classes evenly.");
+                throw PartitionSteps.Refusal(
+                    $"class {labels[members[c][0]]} has {members[c].Length} examples, too few for the {holders.Length} sites "
+                    + "that it is assigned to. Use fewer sites, fewer classes per site, a larger set, or the deterministic "
+                    + "assignment, which spreads classes evenly.");
             }
 
             random.Shuffle<int>(members[c]);
@@ -35,7 +38,9 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
         return [.. partition.Select(p => p.Order().ToArray())];
     }
 
-    /// <summary>The classes of every centre, int32[centres][classes per centre], numbered among those that have examples.</summary>
+    /// <summary>
+    /// Returns the classes of every site, int32[sites][classes per site], as indices into the classes that have examples.
+    /// </summary>
     private int[][] Assign(int classes, int centres, SeededRandom random)
     {
         int fixedCount = assignment switch { ClassAssignment.Random => 0, ClassAssignment.FirstDeterministic => 1, _ => classesPerCentre };
@@ -52,7 +57,7 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
         foreach (int c in held.SelectMany(own => own)) { times[c]++; }
         foreach (int orphan in Enumerable.Range(0, classes).Where(c => times[c] == 0).ToArray())
         {
-            // Some class is held twice, and one of the two places was drawn: the numbers have been checked.
+            // RequireClasses guarantees that some class is held twice, at least once in a randomly assigned position.
             (int Centre, int Place)[] doubles = [.. Enumerable.Range(0, centres)
                 .SelectMany(centre => Enumerable.Range(fixedCount, classesPerCentre - fixedCount).Select(place => (centre, place)))
                 .Where(at => times[held[at.centre][at.place]] > 1)];
@@ -69,14 +74,17 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
     {
         if (classesPerCentre > classes)
         {
-            throw PartitionSteps.Refusal($"{classesPerCentre} classes per centre are asked for; the set has {classes}. Use {classes} or fewer.");
+            throw PartitionSteps.Refusal(
+                $"{classesPerCentre} classes per site were requested; the set has {classes}. Use {classes} or fewer.");
         }
 
         long reached = assignment == ClassAssignment.Deterministic ? centres - 1L + classesPerCentre : (long)centres * classesPerCentre;
         if (reached < classes)
         {
-            throw PartitionSteps.Refusal($"{centres} centres with {classesPerCentre} classes each have {reached} of the {classes} classes between them, and nobody " +
-                $"would have the others' examples. Use more centres, more classes per centre, {(assignment == ClassAssignment.Deterministic ? "the random assignment, " : "")}or fewer classes.");
+            throw PartitionSteps.Refusal(
+                $"{centres} sites with {classesPerCentre} classes each cover only {reached} of the {classes} classes, so some "
+                + "examples would belong to no site. Use more sites, more classes per site, "
+                + $"{(assignment == ClassAssignment.Deterministic ? "the random assignment, " : "")}or fewer classes.");
         }
     }
 }

@@ -1,28 +1,37 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Centres of very different size, each a uniform sample of the set.</summary>
+/// <summary>Creates sites of very different sizes, each a uniform sample of the set.</summary>
 /// <remarks>
-/// Every centre first gets the minimum; the rest is divided in proportion to the drawn weights, by largest remainder, lowest centre
-/// first among equals.
+/// Every site first gets the minimum. The rest is divided in proportion to the drawn weights by the largest-remainder method,
+/// with ties going to the lowest site index.
 /// </remarks>
-/// <param name="examplesMin">The least that every centre holds, one or more.</param>
+/// <param name="examplesMin">The minimum number of examples per site, at least 1.</param>
 internal sealed class QuantitySkewPartitioner(Func<int, SeededRandom, double[]> drawWeights, int examplesMin) : IPartitioner
 {
-    /// <summary>Sizes in proportion to exp(sigma z), z standard normal; 0 gives equal sizes.</summary>
+    /// <summary>Sizes proportional to exp(sigma z), where z is standard normal. A sigma of 0 gives equal sizes.</summary>
     public static QuantitySkewPartitioner LogNormal(double sigma, int examplesMin = 1) =>
         new((centres, random) => [.. Enumerable.Range(0, centres).Select(_ => random.NextLogNormal(0, sigma))], examplesMin);
 
-    /// <summary>Sizes in proportion to rank^-exponent, with the ranks dealt at random; 0 gives equal sizes, 1 is Zipf's law.</summary>
+    /// <summary>
+    /// Sizes proportional to rank^-exponent, with ranks assigned at random. An exponent of 0 gives equal sizes, and 1 is Zipf's
+    /// law.
+    /// </summary>
     public static QuantitySkewPartitioner PowerLaw(double exponent, int examplesMin = 1) =>
         new((centres, random) => [.. PartitionSteps.ShuffledIndices(centres, random).Select(r => Math.Pow(r + 1, -exponent))], examplesMin);
 
-    /// <summary>Sizes in proportion to (i + 1)^power for centre i: the last is the largest.</summary>
-    /// <remarks>The linear and square partitioners of Flower Datasets, which have no least size and give the rest of the division to the last.</remarks>
+    /// <summary>Sizes proportional to (i + 1)^power for site i, so that the last site is the largest.</summary>
+    /// <remarks>
+    /// Based on the linear and square partitioners of Flower Datasets, which have no minimum size and give the remainder to the
+    /// last site.
+    /// </remarks>
     public static QuantitySkewPartitioner Growing(double power, int examplesMin = 1) =>
         new((centres, _) => [.. Enumerable.Range(1, centres).Select(i => Math.Pow(i, power))], examplesMin);
 
-    /// <summary>Sizes in proportion to e^i for centre i: each is e times as large as the one before, as far as the least size lets it.</summary>
-    /// <remarks>The exponential partitioner of Flower Datasets, with the same differences.</remarks>
+    /// <summary>Sizes proportional to e^i for site i, subject to the minimum size.</summary>
+    /// <remarks>
+    /// Based on the exponential partitioner of Flower Datasets, which has no minimum size and gives the remainder to the last
+    /// site.
+    /// </remarks>
     public static QuantitySkewPartitioner Exponential(int examplesMin = 1) =>
         new((centres, _) => [.. Enumerable.Range(1, centres).Select(i => Math.Exp(i - centres))], examplesMin);
 

@@ -1,21 +1,28 @@
 namespace FedActors.Data.Published;
 
-/// <summary>Downloads a published data set: resumes what was cut off, checks every file's contents, and keeps files that are good.</summary>
-/// <param name="client">Carries the requests; its timeout bounds the wait for the beginning of an answer.</param>
-/// <param name="time">The clock of the pauses between tries and of the stall limit.</param>
+/// <summary>
+/// Downloads a published data set. It resumes interrupted downloads, verifies every file and keeps valid existing files.
+/// </summary>
+/// <param name="client">The HTTP client. Its timeout limits the wait for the response headers.</param>
+/// <param name="time">The clock for retry delays and the stall timeout.</param>
 internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
 {
-    /// <summary>How often a file is requested without progress before the download gives up; the pauses between are 1, 2, 4 and 8 seconds.</summary>
+    /// <summary>
+    /// The number of attempts without progress before the download fails. The delays between them are 1, 2, 4 and 8 seconds.
+    /// </summary>
     public const int TriesMax = 5;
 
-    // A line that breaks every few seconds still gets there, as long as each try brings this much.
+    // An attempt that receives this many bytes resets the attempt count, so that a download completes on an unreliable
+    // connection.
     private const int ProgressBytesMin = 1 << 16;
 
-    /// <summary>Fetches every file that is not there or not good.</summary>
-    /// <param name="progress">Told about every mebibyte and every change of stage; may be null.</param>
-    /// <param name="cancellation">Stops; what has arrived stays and is continued by the next call.</param>
+    /// <summary>Downloads every file that is missing or invalid.</summary>
+    /// <param name="progress">Receives a report for every mebibyte and every change of stage; may be null.</param>
+    /// <param name="cancellation">Cancels the download. The received data is kept, and the next call resumes from it.</param>
     /// <returns>The paths of the files, in the manifest's order.</returns>
-    /// <exception cref="MalformedInputException">The server has not what the manifest promises, or the disk refuses.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The server's files do not match the manifest, or the files cannot be written.
+    /// </exception>
     public async Task<IReadOnlyList<string>> FetchAsync(
         DatasetManifest manifest, string directory, IProgress<DownloadProgress>? progress, CancellationToken cancellation)
     {
@@ -36,7 +43,9 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         return paths;
     }
 
-    /// <summary>Compares the contents of a file with the manifest: null if they are right, else a sentence of what was found and expected.</summary>
+    /// <summary>
+    /// Verifies a file against the manifest. Returns null if it matches, or a sentence that describes the difference.
+    /// </summary>
     public static string? Check(string path, DatasetFile expected)
     {
         using FileStream file = File.OpenRead(path);
@@ -46,7 +55,7 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         long length = 0;
         try
         {
-            // One byte more than expected is enough to know better.
+            // Stop as soon as the contents are longer than expected.
             while (length <= expected.ContentLength && contents.Read(buffer) is var read and > 0)
             {
                 length += read;
@@ -65,7 +74,7 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         }
 
         var found = new Sha256Digest(hash.GetHashAndReset());
-        return found == expected.ContentDigest ? null : $"the contents have SHA-256 {found}; expected is {expected.ContentDigest}.";
+        return found == expected.ContentDigest ? null : $"the contents have SHA-256 {found}; expected {expected.ContentDigest}.";
     }
 
     private async Task<string> FetchFileAsync(
@@ -85,13 +94,14 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         string? finding = await ReceiveAsync(part, file, address, Report, cancellation);
         if (finding is not null && isLeftover)
         {
-            // What an earlier call left may have been of another version of the file: once more, from the start.
+            // The partial file of an earlier call may belong to another version of the file, so retry once from the start.
             finding = await ReceiveAsync(part, file, address, Report, cancellation);
         }
 
         if (finding is not null)
         {
-            throw new MalformedInputException($"{address}", $"{finding} The download was removed. Try again later, or copy a good {file.Name} to {target}.");
+            throw new MalformedInputException($"{address}",
+                $"{finding} The download was removed. Try again later, or copy a valid {file.Name} to {target}.");
         }
 
         long length = part.Length;
@@ -100,7 +110,7 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         return target;
     }
 
-    /// <summary>Receives the whole file; a wrong one is removed and the finding returned.</summary>
+    /// <summary>Downloads and verifies the whole file. If it is invalid, deletes it and returns the reason.</summary>
     private async Task<string?> ReceiveAsync(
         PartialFile part, DatasetFile file, Uri address, Action<DownloadStage, long, long?> report, CancellationToken cancellation)
     {
@@ -135,7 +145,7 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         return finding;
     }
 
-    /// <summary>Whether another try may help: the network failed, or nothing came for too long; not where the caller has cancelled.</summary>
+    /// <summary>Whether a failure is transient: a network error or a timeout, but not cancellation by the caller.</summary>
     private static bool MayPass(Exception e, CancellationToken cancellation) => e switch
     {
         HttpRequestException or IOException => true,
@@ -146,18 +156,18 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
 
 internal enum DownloadStage
 {
-    /// <summary>The file was there already and is good.</summary>
+    /// <summary>The file already existed and is valid.</summary>
     Kept,
     Receiving,
 
     /// <summary>The connection failed; waiting before the next try.</summary>
     Retrying,
 
-    /// <summary>The file is complete, its digest is right, and it has its name.</summary>
+    /// <summary>The file is complete and verified, and has its final name.</summary>
     Done,
 }
 
-/// <summary>How far the download of one file is.</summary>
+/// <summary>The download progress of one file.</summary>
 /// <param name="Received">Compressed bytes on disk.</param>
-/// <param name="Total">Compressed bytes in all, or null where the server does not say.</param>
+/// <param name="Total">The total number of compressed bytes, or null if the server does not report it.</param>
 internal sealed record DownloadProgress(string File, DownloadStage Stage, long Received, long? Total);

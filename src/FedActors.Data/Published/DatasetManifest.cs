@@ -1,6 +1,6 @@
 namespace FedActors.Data.Published;
 
-/// <summary>A published data set: where it is and what its files contain.</summary>
+/// <summary>The address and expected contents of a published data set.</summary>
 /// <param name="BaseAddress">The address the file names are appended to; ends with a slash.</param>
 internal sealed record DatasetManifest(string Name, Uri BaseAddress, IReadOnlyList<DatasetFile> Files)
 {
@@ -15,7 +15,7 @@ internal sealed record DatasetManifest(string Name, Uri BaseAddress, IReadOnlyLi
             Idx("t10k-labels-idx1-ubyte.gz", 10_008, "0402a96d92fd2663957122ceb108a494c5af83dab82d92729df917d7dec38c34"),
         ]);
 
-    /// <summary>The same at a mirror; null where that is no http or https address.</summary>
+    /// <summary>Returns the manifest with a mirror's address, or null if that is not an http or https address.</summary>
     public DatasetManifest? At(string mirror) =>
         Uri.TryCreate(mirror.EndsWith('/') ? mirror : $"{mirror}/", UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" ? this with { BaseAddress = address } : null;
 
@@ -23,20 +23,22 @@ internal sealed record DatasetManifest(string Name, Uri BaseAddress, IReadOnlyLi
 }
 
 /// <summary>One file of a published data set.</summary>
-/// <param name="Name">The file's name at the server and on disk; contents are inflated where they are gzip.</param>
+/// <param name="Name">The file's name on the server and on disk. The file may be compressed with gzip.</param>
 /// <param name="ContentLength">Bytes of the uncompressed contents.</param>
-/// <param name="ContentDigest">SHA-256 of the uncompressed contents, which stays when a mirror compresses anew.</param>
+/// <param name="ContentDigest">
+/// The SHA-256 digest of the uncompressed contents, which does not change if a mirror recompresses the file.
+/// </param>
 internal sealed record DatasetFile(string Name, long ContentLength, Sha256Digest ContentDigest);
 
 /// <summary>Finds data sets that are already on this machine.</summary>
 internal static class DatasetLocation
 {
-    /// <summary>The environment variable that names the directory with the data sets, or one data set itself.</summary>
+    /// <summary>The environment variable that names the directory of the data sets, or of a single data set.</summary>
     public const string Variable = "FEDACTORS_DATA";
 
     /// <summary>
-    /// The first directory that is there of: the variable's directory joined with the name; the variable's directory itself; then, from
-    /// the current directory upwards, <c>data/NAME</c> and <c>shared/data/NAME</c>. Null if there is none.
+    /// Returns the first existing directory among: NAME in the variable's directory; the variable's directory itself; and
+    /// <c>data/NAME</c> or <c>shared/data/NAME</c> in the current directory or a parent. Returns null if none exists.
     /// </summary>
     /// <param name="name">A directory name such as <c>fashion-mnist</c>.</param>
     public static string? Find(string name) => Find(name, Environment.GetEnvironmentVariable(Variable), Environment.CurrentDirectory);

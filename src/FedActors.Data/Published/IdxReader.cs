@@ -10,14 +10,16 @@ namespace FedActors.Data.Published;
 /// </remarks>
 internal sealed class IdxReader
 {
-    /// <summary>The most values one file may hold; a float32 array of them is just below the runtime's limit on arrays of 2 GiB.</summary>
+    /// <summary>The maximum number of values in one file. A float32 array of this length is at the 2 GiB array limit.</summary>
     public const int ValuesMax = 1 << 29;
 
     private const int DimensionsMax = 8;
 
-    // Deflate codes at most 258 bytes in 2 bits: no honest file expands further, so a declared size beyond that is never allocated.
+    // Deflate encodes at most 258 bytes in 2 bits, so no valid file expands by more than this. Larger declared sizes are
+    // rejected before allocation.
     private const long InflationMax = 1032;
-    private const string Fix = "Fetch the file again: \"fedactors data fashion-mnist --to DIR\" keeps good files and replaces damaged ones.";
+    private const string Fix =
+        "Download the file again: \"fedactors data fashion-mnist --to DIR\" keeps valid files and replaces damaged ones.";
 
     private readonly string _path;
     private readonly byte[] _buffer = new byte[1 << 16];
@@ -26,7 +28,9 @@ internal sealed class IdxReader
 
     private IdxReader(string path) => _path = path;
 
-    /// <exception cref="MalformedInputException">The file is not there or damaged; the message has the offset, the finding and the fix.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The file is missing or damaged. The message gives the offset, the problem and the fix.
+    /// </exception>
     public static IdxArray Read(string path)
     {
         try
@@ -51,7 +55,9 @@ internal sealed class IdxReader
             IdxArray array = ReadContents(statedLength is null ? file.Length : file.Length * InflationMax);
             if (statedLength is { } stated && stated != (uint)_offset)
             {
-                throw Damaged($"the gzip file ends by stating {stated} bytes of contents and has {_offset}: bytes are missing or follow the end");
+                throw Damaged(
+                    $"the gzip trailer declares {stated} bytes of contents, but there are {_offset}: the file is truncated or "
+                    + "has trailing data");
             }
 
             return array;
@@ -73,11 +79,11 @@ internal sealed class IdxReader
             0x0B => 2,
             0x0C or 0x0D => 4,
             0x0E => 8,
-            _ => throw Damaged($"at offset 2: the type is 08, 09, 0B, 0C, 0D or 0E; found {type:X2}"),
+            _ => throw Damaged($"at offset 2: the type must be 08, 09, 0B, 0C, 0D or 0E; found {type:X2}"),
         };
         if (rank is 0 or > DimensionsMax)
         {
-            throw Damaged($"at offset 3: the number of dimensions is 1 to {DimensionsMax}; found {rank}");
+            throw Damaged($"at offset 3: the number of dimensions must be 1 to {DimensionsMax}; found {rank}");
         }
 
         int[] dimensions = ReadDimensions(rank, out long count);
@@ -91,7 +97,9 @@ internal sealed class IdxReader
         ReadValues(values, type, width);
         if (_stream.ReadAtLeast(_buffer.AsSpan(0, 1), 1, throwOnEndOfStream: false) != 0)
         {
-            throw Damaged($"at offset {_offset}: the contents end here by the dimensions {string.Join(" x ", dimensions)}; found more bytes");
+            throw Damaged(
+                $"at offset {_offset}: the dimensions {string.Join(" x ", dimensions)} imply that the contents end here; found "
+                + "more bytes");
         }
 
         return new IdxArray(dimensions, values);
@@ -108,8 +116,9 @@ internal sealed class IdxReader
             dimensions[i] = BinaryPrimitives.ReadInt32BigEndian(_buffer);
             if (dimensions[i] <= 0 || (count *= dimensions[i]) > ValuesMax)
             {
-                throw Damaged($"at offset {offset}: dimension {i + 1} of {rank} is {dimensions[i]}; a dimension is positive and all together " +
-                    $"make at most {ValuesMax} values");
+                throw Damaged(
+                    $"at offset {offset}: dimension {i + 1} of {rank} is {dimensions[i]}; dimensions must be positive, with a "
+                    + $"product of at most {ValuesMax}");
             }
         }
 
@@ -128,7 +137,8 @@ internal sealed class IdxReader
             int bad = chunk.IndexOfAnyExceptInRange(float.MinValue, float.MaxValue);
             if (bad >= 0)
             {
-                throw Damaged($"at offset {offset + ((long)bad * width)}: values are finite float32 numbers; found {chunk[bad]}");
+                throw Damaged(
+                    $"at offset {offset + ((long)bad * width)}: values must be finite float32 numbers; found {chunk[bad]}");
             }
         }
     }
@@ -173,6 +183,6 @@ internal sealed class IdxReader
 }
 
 /// <summary>The contents of one IDX file.</summary>
-/// <param name="Dimensions">Sizes in C order, each one or more; the first counts the examples.</param>
+/// <param name="Dimensions">The sizes in C order, each at least 1. The first is the number of examples.</param>
 /// <param name="Values">float32[product of the dimensions], finite, as written in the file: pixels are 0 to 255.</param>
 internal sealed record IdxArray(IReadOnlyList<int> Dimensions, float[] Values);

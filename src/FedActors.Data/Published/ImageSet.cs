@@ -2,7 +2,7 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Data.Published;
 
-/// <summary>Labelled images for training and testing, as the MNIST family ships them: ten classes, one channel.</summary>
+/// <summary>Labelled training and test images in the format of the MNIST family: ten classes and one channel.</summary>
 internal sealed class ImageSet
 {
     private const int Classes = 10;
@@ -15,10 +15,10 @@ internal sealed class ImageSet
         Columns = columns;
     }
 
-    /// <summary>The train examples, float32[n x (Rows x Columns)] in the order of the files.</summary>
+    /// <summary>The training examples, float32[n x (Rows x Columns)], in file order.</summary>
     public ExampleSet Train { get; }
 
-    /// <summary>The test examples, float32[n x (Rows x Columns)] in the order of the files.</summary>
+    /// <summary>The test examples, float32[n x (Rows x Columns)], in file order.</summary>
     public ExampleSet Test { get; }
 
     public int Rows { get; }
@@ -29,8 +29,11 @@ internal sealed class ImageSet
     public static IReadOnlyList<string> FashionNames { get; } =
         ["T-shirt/top", "Trouser", "Pullover", "Dress", "Coat", "Sandal", "Shirt", "Sneaker", "Bag", "Ankle boot"];
 
-    /// <summary>Loads the four files of an MNIST-like set: <c>(train|t10k)-(images-idx3|labels-idx1)-ubyte</c>, each plain or .gz, also where a dot, an underscore or capitals are in a name.</summary>
-    /// <exception cref="MalformedInputException">A file is missing or damaged, or files do not fit together.</exception>
+    /// <summary>
+    /// Loads the four files of an MNIST-like set: <c>(train|t10k)-(images-idx3|labels-idx1)-ubyte</c>, each plain or .gz. Names
+    /// may also use dots, underscores or capitals.
+    /// </summary>
+    /// <exception cref="MalformedInputException">A file is missing or damaged, or the files do not match each other.</exception>
     public static ImageSet Load(string directory, PixelScale scale = PixelScale.UnitInterval)
     {
         (IdxArray train, int[] trainLabels) = LoadPart(directory, "train");
@@ -38,8 +41,9 @@ internal sealed class ImageSet
         (int rows, int columns) = (train.Dimensions[1], train.Dimensions[2]);
         if ((test.Dimensions[1], test.Dimensions[2]) != (rows, columns))
         {
-            throw new MalformedInputException(directory, $"train images are {rows} x {columns} pixels, test images {test.Dimensions[1]} x " +
-                $"{test.Dimensions[2]}. The files are of different sets; fetch all four again.");
+            throw new MalformedInputException(directory,
+                $"train images are {rows} x {columns} pixels, test images {test.Dimensions[1]} x {test.Dimensions[2]}. The "
+                + "files belong to different sets; download all four again.");
         }
 
         foreach (float[] pixels in (float[][])[train.Values, test.Values])
@@ -96,7 +100,7 @@ internal sealed class ImageSet
             return;
         }
 
-        // One pair of statistics per column: all pixels of an image share a column unless they are standardised one by one.
+        // Treat the data as one column, unless each pixel is standardised separately.
         int columns = scale == PixelScale.StandardisedPerPixel ? pixels : 1;
         var statistics = new FeatureStatistics(columns);
         for (int start = 0; start < train.Length; start += columns) { statistics.Add(train.AsSpan(start, columns)); }
@@ -105,15 +109,15 @@ internal sealed class ImageSet
     }
 }
 
-/// <summary>What is done to pixels when images are loaded. Statistics always come from the train images.</summary>
+/// <summary>How pixels are scaled when images are loaded. Statistics always come from the training images.</summary>
 internal enum PixelScale
 {
-    /// <summary>Divided by 255: in [0, 1].</summary>
+    /// <summary>Divided by 255, giving values in [0, 1].</summary>
     UnitInterval,
 
-    /// <summary>Divided by 255, then minus the mean and by the deviation of all pixels together.</summary>
+    /// <summary>Divided by 255, then standardised with the mean and standard deviation of all pixels.</summary>
     Standardised,
 
-    /// <summary>Divided by 255, then each pixel minus its own mean and by its own deviation (1 for a pixel that never changes).</summary>
+    /// <summary>Divided by 255, then standardised per pixel position. A constant pixel uses a standard deviation of 1.</summary>
     StandardisedPerPixel,
 }

@@ -1,16 +1,16 @@
 namespace FedActors.Data.Published;
 
 /// <summary>
-/// Finds the four files of an MNIST-like set, whose names differ with where they come from: <c>train-images-idx3-ubyte</c>,
-/// <c>train-images.idx3-ubyte</c>, in capitals, with .gz, or each in a folder of its own name.
+/// Finds the four files of an MNIST-like set, whose names vary by source: <c>train-images-idx3-ubyte</c>,
+/// <c>train-images.idx3-ubyte</c>, in capitals, with .gz, or each in a folder of the same name.
 /// </summary>
 internal static class MnistFiles
 {
     private const string Compressed = ".gz";
 
-    /// <summary>The file of that name, or the one that is meant by it.</summary>
-    /// <param name="name">The name that the set's authors gave it, without .gz.</param>
-    /// <exception cref="MalformedInputException">It is not there; the message says what to rename or fetch.</exception>
+    /// <summary>Returns the path of the file with the given name, or with a known variant of it.</summary>
+    /// <param name="name">The file's original name, without .gz.</param>
+    /// <exception cref="MalformedInputException">The file is missing. The message says what to rename or download.</exception>
     public static string Locate(string directory, string name)
     {
         string plain = Path.Combine(directory, name), compressed = plain + Compressed;
@@ -19,7 +19,7 @@ internal static class MnistFiles
             return File.Exists(plain) ? plain : compressed;
         }
 
-        // Ordered, so that every machine reads the same file; the plain one comes before its compressed copy.
+        // Sort the files so that every machine picks the same one. A plain file sorts before its compressed copy.
         string[] files = [.. FilesIn(directory).Order(StringComparer.Ordinal)];
         return files.FirstOrDefault(file => Spelling(file) == name) ?? throw new MalformedInputException(plain, Missing(directory, name, files));
     }
@@ -43,7 +43,7 @@ internal static class MnistFiles
         return $"neither {name} nor {name}{Compressed} is in the directory {directory}. {remedy}Fetch the set with \"fedactors data fashion-mnist --to {directory}\".";
     }
 
-    /// <summary>The file's name as the set's authors would have written it.</summary>
+    /// <summary>Normalises a file name to its original spelling.</summary>
     private static string Spelling(string path)
     {
         string name = Path.GetFileName(path).ToLowerInvariant();

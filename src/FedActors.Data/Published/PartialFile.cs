@@ -3,10 +3,10 @@ using System.Net.Http.Headers;
 
 namespace FedActors.Data.Published;
 
-/// <summary>One file on its way: what has arrived lies beside its final name as <c>NAME.part</c>, and later requests continue it.</summary>
+/// <summary>A download in progress. The received data is stored as <c>NAME.part</c>, and later requests resume from it.</summary>
 internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri address, string path, Action<DownloadStage, long, long?> report)
 {
-    /// <summary>The most compressed bytes taken: a server that never ends must not fill the disk.</summary>
+    /// <summary>The maximum number of bytes to download, so that an endless response cannot fill the disk.</summary>
     public const long LengthMax = 256L << 20;
 
     /// <summary>How long the server may send nothing before the connection counts as lost.</summary>
@@ -20,7 +20,10 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
 
     public void Delete() => File.Delete(Path);
 
-    /// <summary>One request for what is missing. A failure that may pass is an <see cref="HttpRequestException"/> or an IOException.</summary>
+    /// <summary>
+    /// Requests the missing bytes once. Transient failures throw <see cref="HttpRequestException"/> or
+    /// <see cref="IOException"/>.
+    /// </summary>
     public async Task ReceiveAsync(CancellationToken cancellation)
     {
         long have = Length;
@@ -40,7 +43,7 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
         RequireAnswer(response, have, range);
         bool isContinued = response.StatusCode == HttpStatusCode.PartialContent;
 
-        // A plain 200 to a Range request is the whole file again: what was there is overwritten.
+        // A 200 response to a Range request contains the whole file, so the partial file is overwritten.
         FileStream? part = null;
         OnDisk(() => part = new FileStream(Path, isContinued ? FileMode.Append : FileMode.Create, FileAccess.Write));
         using FileStream file = part!;
@@ -56,7 +59,8 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
         if (isOtherPart && have > 0)
         {
             Delete();
-            throw new HttpRequestException($"the server has no continuation at byte {have} (it answered {(int)status}, range {range}); starting over");
+            throw new HttpRequestException(
+                $"the server cannot resume at byte {have} (it answered {(int)status}, range {range}); starting over");
         }
 
         if ((int)status >= 500 || status is HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests)
@@ -99,14 +103,14 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
         }
         catch (OperationCanceledException) when (stall.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
-            throw new HttpRequestException($"nothing came for {StallMax.TotalSeconds} seconds.");
+            throw new HttpRequestException($"no data was received for {StallMax.TotalSeconds} seconds.");
         }
 
         OnDisk(() => file.Flush(flushToDisk: true));
         report(DownloadStage.Receiving, have, total);
     }
 
-    /// <summary>Tells the disk's failures from the network's, which are IOExceptions too and are tried again.</summary>
+    /// <summary>Converts disk errors, so that they are not retried like network errors, which are also IOExceptions.</summary>
     private void OnDisk(Action action)
     {
         try

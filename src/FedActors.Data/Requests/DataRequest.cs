@@ -1,6 +1,9 @@
 namespace FedActors.Data.Requests;
 
-/// <summary>What a run asks of a table: data set, label, columns, test share and rows. What it leaves open, the table's own settings decide.</summary>
+/// <summary>
+/// What a run requests from a table: data set, label, columns, test share and rows. Unset values come from the table's own
+/// settings.
+/// </summary>
 internal sealed record DataRequest
 {
     public static DataRequest None { get; } = new();
@@ -26,20 +29,25 @@ internal sealed record DataRequest
     /// <summary>True for <see cref="SplitKind.Shuffled"/>; null leaves the split to the table's settings.</summary>
     public bool? Shuffled { get; init; }
 
-    /// <summary>Whether nodes of earlier releases meet it too. They always shuffle.</summary>
+    /// <summary>
+    /// Whether the request asks for nothing that nodes of earlier releases would ignore. Those nodes always shuffle.
+    /// </summary>
     [JsonIgnore]
     public bool IsEmpty => Equals(None with { Shuffled = Shuffled });
 
-    /// <summary>The request with further columns, if it lists the only ones to use.</summary>
+    /// <summary>Adds columns to the request's column list. A request for all columns is returned unchanged.</summary>
     public DataRequest With(IEnumerable<string> columns) =>
         Columns.Count == 0 ? this : this with { Columns = [.. Columns.Concat(columns).DistinctBy(Wording.Key)] };
 
-    /// <summary>The setting that is wrong whatever the table holds, and why; null if there is none.</summary>
+    /// <summary>
+    /// Returns an invalid setting and the reason, or null. Only checks that do not depend on the table are made.
+    /// </summary>
     public (string Setting, string Problem)? Validate()
     {
         if (Columns.Concat(Ignored).Any(string.IsNullOrWhiteSpace))
         {
-            return (Columns.Any(string.IsNullOrWhiteSpace) ? "columns" : "ignored", "found an empty name; wanted are names of columns.");
+            return (Columns.Any(string.IsNullOrWhiteSpace) ? "columns" : "ignored",
+                "found an empty name; expected column names.");
         }
 
         if (Columns.Concat(Label is null ? [] : [Label]).FirstOrDefault(name => Names(Ignored, name)) is { } both)
@@ -49,7 +57,7 @@ internal sealed record DataRequest
 
         if (TestShare is not (null or (>= 0 and < 1)))
         {
-            return ("test-share", $"found {TestShare}; wanted is 0 or more, below 1.");
+            return ("test-share", $"found {TestShare}; expected at least 0 and below 1.");
         }
 
         return Where is not null && !RowFilter.TryParse(Where, out _, out string? problem) ? ("where", problem) : null;
@@ -61,6 +69,6 @@ internal sealed record DataRequest
 
     public override int GetHashCode() => (Set, Label, Regression, TestShare, Where).GetHashCode();
 
-    /// <summary>Whether a list has a column's name in any spelling.</summary>
+    /// <summary>Whether a list contains a column name, ignoring differences in spelling.</summary>
     internal static bool Names(IEnumerable<string> names, string name) => names.Select(Wording.Key).Contains(Wording.Key(name));
 }

@@ -1,15 +1,20 @@
 namespace FedActors.Data.Requests;
 
-/// <summary>A table cannot meet a <see cref="DataRequest"/>. The message is for the site and may quote its data.</summary>
+/// <summary>
+/// A table cannot satisfy a <see cref="DataRequest"/>. The message is for the site only and may quote its data.
+/// </summary>
 /// <param name="forOperator">See <see cref="ForOperator"/>.</param>
 internal sealed class DataRequestException(string source, string message, string forOperator) : MalformedInputException(source, message)
 {
-    /// <summary>In <see cref="ForOperator"/> if the run names an unknown column. A seed looks for it in the sites' decisions.</summary>
+    /// <summary>
+    /// The text in <see cref="ForOperator"/> for an unknown column. Seed nodes search the sites' decisions for it, so it must
+    /// not change.
+    /// </summary>
     public const string NoSuchColumn = "the site offers no such column";
 
     /// <summary>
-    /// A sentence that may leave a site that discloses its columns: it has no value, count or path, and no other column than the
-    /// offered one that a misspelled name resembles.
+    /// A message that may be sent to the operator if the site discloses its columns. It contains no value, count or path. The
+    /// only column that it may reveal is an offered one that resembles a misspelled name.
     /// </summary>
     public string ForOperator { get; } = forOperator;
 

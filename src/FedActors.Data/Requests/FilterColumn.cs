@@ -1,6 +1,8 @@
 namespace FedActors.Data.Requests;
 
-/// <summary>Tests the cells of one column against a filter's values, as training reads these cells. Null is the answer for a missing cell.</summary>
+/// <summary>
+/// Tests the cells of one column against a filter's values, parsing them as training does. A missing cell gives null.
+/// </summary>
 internal sealed class FilterColumn
 {
     private readonly Table _table;
@@ -23,7 +25,7 @@ internal sealed class FilterColumn
         : row => _encoder.Read(row[_place], out _) == ColumnEncoder.Missing;
 
     /// <summary>Compares cells with a number or date.</summary>
-    /// <param name="holds">Decides from the sign of the cell minus the value.</param>
+    /// <param name="holds">Maps the sign of (cell - value) to the result.</param>
     public Func<CellRows, bool?> Compare(string value, Func<int, bool> holds)
     {
         if (_profile.Present == 0)
@@ -36,7 +38,7 @@ internal sealed class FilterColumn
         return row => read(row) is { } number ? holds(number.CompareTo(bound)) : null;
     }
 
-    /// <param name="matched">Receives the values that a cell has.</param>
+    /// <param name="matched">Receives the values that matched at least one cell.</param>
     public Func<CellRows, bool?> IsOneOf(IReadOnlyList<string> values, HashSet<string> matched)
     {
         if (_profile.Present == 0)
@@ -95,12 +97,12 @@ internal sealed class FilterColumn
             : "holds numbers. Compare it with a number such as 1.5.");
     }
 
-    /// <summary>Classes and codes may be numbers too, so that a column of words is refused only at a cell that is none.</summary>
+    /// <summary>A category's levels may be numbers, so comparing a category fails only at a cell that is not a number.</summary>
     private Func<CellRows, double?> Numbers(ColumnKind kind)
     {
         if ((_profile.Doubt ?? (kind == ColumnKind.Date ? _profile.DateDoubt : _profile.NumberDoubt)) is { } doubt)
         {
-            throw Misfit($"is unclear: {doubt}");
+            throw Misfit($"is ambiguous: {doubt}");
         }
 
         ColumnEncoder encoder = EncoderOf(kind);
@@ -108,7 +110,8 @@ internal sealed class FilterColumn
         {
             ColumnEncoder.Missing => null,
             ColumnEncoder.Unknown => throw Misfit(
-                $"has \"{Cells.Shorten(row[_place].ToString())}\" in line {row.Line}, which is no {(kind == ColumnKind.Date ? "date" : "number")}. Compare words by =, != or in."),
+                $"has \"{Cells.Shorten(row[_place].ToString())}\" in line {row.Line}, which is not a "
+                + $"{(kind == ColumnKind.Date ? "date" : "number")}. Compare text with =, != or in."),
             _ => number,
         };
     }
@@ -126,6 +129,6 @@ internal sealed class FilterColumn
 
     private DataRequestException Misfit(string problem) => new(
         _table.Profile.Source, $"data.where has {_condition}, but column \"{_profile.Name}\" {problem}",
-        $"data.where has {_condition}, which does not fit the kind of that column at the site. Compare numbers with numbers, dates with "
-        + "dates such as 2024-02-01, and words by =, != or in. The site's log says more.");
+        $"data.where has {_condition}, which does not fit the kind of that column at the site. Compare numbers with numbers, "
+        + "dates with dates such as 2024-02-01, and text with =, != or in. The site's log has the details.");
 }

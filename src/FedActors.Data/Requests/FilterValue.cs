@@ -2,12 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Data.Requests;
 
-/// <summary>Reads the values of a filter. Unlike cells they have one spelling, so that a filter means the same at every site.</summary>
+/// <summary>
+/// Parses the values in a filter. Unlike cells, they have a single format, so that a filter means the same at every site.
+/// </summary>
 internal static partial class FilterValue
 {
     private const double MillisecondsPerDay = 86_400_000;
 
-    /// <summary>The kind of a value with an order, and its number; null for a word.</summary>
+    /// <summary>Parses a number or date into its kind and numeric value. Returns null for other text.</summary>
     public static (ColumnKind Kind, double Number)? Ordered(string text)
     {
         NumberSigns signs = NumberSigns.None;
@@ -17,10 +19,10 @@ internal static partial class FilterValue
             : null;
     }
 
-    /// <summary>Days as whole milliseconds, so that two spellings of one instant are equal.</summary>
+    /// <summary>Converts days to whole milliseconds, so that two spellings of one instant are equal.</summary>
     public static double Instant(double days) => Math.Round(days * MillisecondsPerDay);
 
-    /// <summary>Yes or no in a word that can mean nothing else: "f" may be a sex.</summary>
+    /// <summary>Parses only unambiguous words for yes and no. For example, "f" is excluded because it may mean female.</summary>
     public static bool? YesOrNo(string text) => Wording.Key(text) switch { "yes" or "true" => true, "no" or "false" => false, _ => null };
 
     [GeneratedRegex(@"\A[+-]?([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?%?\z")]

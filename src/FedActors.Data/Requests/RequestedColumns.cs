@@ -1,13 +1,13 @@
 namespace FedActors.Data.Requests;
 
 /// <summary>Applies the label and the columns of a request to a table's options. A request can only narrow what the table offers.</summary>
-/// <param name="isOfRun">Whether the request is for many sites, some of which may lack a column that it ignores.</param>
+/// <param name="isOfRun">Whether the request goes to several sites, some of which may lack a column that it ignores.</param>
 internal sealed class RequestedColumns(Table table, DataRequest request, bool isOfRun)
 {
     private readonly TableOptions _own = table.Options;
 
     public IEnumerable<string> Notes => request.Ignored.Where(name => table.Profile.Find(name) is null)
-        .Select(name => $"the run ignores \"{name}\", which is no column here");
+        .Select(name => $"the run ignores \"{name}\", which is not a column at this site");
 
     /// <exception cref="DataRequestException">The request names a column that the table does not offer.</exception>
     public TableOptions Options()
@@ -29,7 +29,7 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
             }
         }
 
-        // The site's own label is an outcome, which would leak into the prediction of another.
+        // The site's own label is an outcome. Using it as a feature for a different label could leak the answer.
         bool IsUnused(string name) => used.Length > 0 ? !used.Contains(name)
             : DataRequest.Names(request.Ignored, name) || (!isOwnLabel && DataRequest.Names([_own.Label!], name));
         string[] unused = [.. table.Profile.Columns.Select(column => column.Name)
@@ -45,14 +45,14 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
     public ColumnProfile Offered(string name, string setting) =>
         table.Profile.Find(name) is { } column && !IsExcluded(name) ? column : throw NotOffered(name, setting);
 
-    /// <summary>Refuses a label whose values are not what the request wants to predict.</summary>
+    /// <summary>Checks that the label's values suit the requested task, regression or classification.</summary>
     public static void RequireLabelFits(Table table, DataRequest request)
     {
         ColumnProfile label = SchemaFit.Require(table.Profile, table.Options.Label!);
         string named = request.Label is null ? "the site's label" : $"\"{request.Label}\"";
         if (table.Options.IsRegression && label.Kind != ColumnKind.Number)
         {
-            string problem = $"the run predicts a number, but {named} holds none. Set data.regression = false.";
+            string problem = $"the run predicts a number, but {named} is not numeric. Set data.regression = false.";
             throw new DataRequestException(table.Profile.Source, problem, problem);
         }
 
@@ -70,13 +70,13 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         }
     }
 
-    /// <summary>A mistyped name would leave a leaking column in the model.</summary>
+    /// <summary>A mistyped name in data.ignored would leave the column in the model, where it may leak the label.</summary>
     private bool IsMistyped(string ignored) => Wording.Nearest(ignored, table.Profile.Columns.Select(column => column.Name).Where(name =>
         !IsExcluded(name) && !DataRequest.Names([.. request.Ignored, request.Label ?? _own.Label ?? ""], name))) is not null;
 
     private bool IsExcluded(string name) => DataRequest.Names(_own.Ignored.Concat(_own.Owners()), name);
 
-    /// <summary>The operator does not learn whether the column is absent or excluded.</summary>
+    /// <summary>The operator's message does not reveal whether the column is absent or excluded.</summary>
     private DataRequestException NotOffered(string name, string setting)
     {
         string[] offered = [.. table.Profile.Columns.Select(column => column.Name).Where(column => !IsExcluded(column))];

@@ -7,10 +7,10 @@ internal abstract record RowFilter
 {
     public const int LengthMax = 4000, DepthMax = 20;
 
-    /// <summary>The columns that it names, each once, in the order of the text.</summary>
+    /// <summary>The distinct columns that the filter names, in order of appearance.</summary>
     public IReadOnlyList<string> Columns => [.. Conditions().Select(condition => condition.Column).DistinctBy(Wording.Key)];
 
-    /// <exception cref="FormatException">The text is no filter; the message has the position and the fix.</exception>
+    /// <exception cref="FormatException">The text is not a valid filter. The message gives the position and the fix.</exception>
     public static RowFilter Parse(string text) => new RowFilterParser(text).Parse();
 
     public static bool TryParse(string text, [NotNullWhen(true)] out RowFilter? filter, [NotNullWhen(false)] out string? problem)

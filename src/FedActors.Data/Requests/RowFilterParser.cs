@@ -21,15 +21,15 @@ internal sealed class RowFilterParser(string text)
     /// <summary>Whether a name or value needs no quotes.</summary>
     public static bool IsBare(string word) => word.Length > 0 && word.All(IsOfWord) && !Reserved.Contains(word, StringComparer.OrdinalIgnoreCase);
 
-    /// <exception cref="FormatException">The text is no filter.</exception>
+    /// <exception cref="FormatException">The text is not a valid filter.</exception>
     public RowFilter Parse()
     {
         if (text.Length > RowFilter.LengthMax)
         {
-            throw new FormatException($"found {text.Length} characters; a filter has at most {RowFilter.LengthMax}.");
+            throw new FormatException($"found {text.Length} characters; a filter may have at most {RowFilter.LengthMax}.");
         }
 
-        // They would reach terminals and logs at the sites.
+        // Reject invisible characters, which would otherwise reach the sites' terminals and logs.
         _at = text.Select(IsHidden).ToList().IndexOf(true);
         if (_at >= 0)
         {
@@ -40,7 +40,7 @@ internal sealed class RowFilterParser(string text)
         RowFilter filter = Any(depth: 0);
         return SkipSpaces() == text.Length ? filter : throw Error("\"and\", \"or\" or the end", text[_at] == ','
             ? "Write decimals with a point, and several values as in (a, b)."
-            : "Put a value with spaces or signs in single quotes.");
+            : "Put a value with spaces or symbols in single quotes.");
     }
 
     private static bool IsHidden(char letter) =>
@@ -75,7 +75,8 @@ internal sealed class RowFilterParser(string text)
 
         if (!Take("("))
         {
-            return Condition(Word("the name of a column", $"A filter looks like {Example}. Put a name with spaces or signs in single quotes."));
+            return Condition(Word("the name of a column",
+                $"A filter looks like {Example}. Put a name with spaces or symbols in single quotes."));
         }
 
         RowFilter inner = Any(depth + 1);
@@ -93,18 +94,19 @@ internal sealed class RowFilterParser(string text)
 
         bool isTest = Take("is"), isNegated = Take("not");
         RowFilter condition = isTest ? Missing(column) : Take("in") ? In(column) : Take("between") ? Between(column) : throw Error(
-            "=, !=, <, <=, >, >=, in, between or is missing", "Put a name with spaces or signs in single quotes. There are no functions or patterns.");
+            "=, !=, <, <=, >, >=, in, between or is missing",
+                "Put a name with spaces or symbols in single quotes. Functions and patterns are not supported.");
         return isNegated ? new RowFilter.Not(condition) : condition;
     }
 
     private RowFilter.Missing Missing(string column) =>
-        Take("missing") || Take("null") ? new(column) : throw Error("\"missing\"", "Compare with a value by = or !=.");
+        Take("missing") || Take("null") ? new(column) : throw Error("\"missing\"", "Use = or != to compare with a value.");
 
     private RowFilter.In In(string column)
     {
         Require("(", "Write the values as in (a, b).");
         List<string> values = Separated(",", Value);
-        Require(")", "Separate values by commas, and put one with spaces or signs in single quotes.");
+        Require(")", "Separate values with commas, and put a value with spaces or symbols in single quotes.");
         return new(column, values);
     }
 
@@ -112,11 +114,12 @@ internal sealed class RowFilterParser(string text)
     {
         int start = SkipSpaces();
         string low = Bound();
-        Require("and", "Write between 18 and 65.");
+        Require("and", "Write a range as: between 18 and 65.");
         string high = Bound();
         var (from, to) = (FilterValue.Ordered(low)!.Value, FilterValue.Ordered(high)!.Value);
         return from.Kind == to.Kind && from.Number <= to.Number ? new(column, low, high) : throw new FormatException(
-            $"at character {start + 1}: nothing lies between {low} and {high}; wanted are two numbers or two dates, the lower one first.");
+            $"at character {start + 1}: nothing lies between {low} and {high}; expected two numbers or two dates, the lower one "
+            + "first.");
     }
 
     private string Value() => Word("a value", "Test for a missing value with \"is missing\". Put a value such as 'or' in single quotes.");
@@ -131,7 +134,8 @@ internal sealed class RowFilterParser(string text)
         }
 
         _at = start;
-        throw Error("a number such as 1.5 or a date such as 2024-02-01", "Words have no order, and a column cannot be compared with another.");
+        throw Error("a number such as 1.5 or a date such as 2024-02-01",
+            "Text has no order, and one column cannot be compared with another.");
     }
 
     private string Word(string wanted, string fix)
@@ -158,7 +162,7 @@ internal sealed class RowFilterParser(string text)
         return text[start.._at];
     }
 
-    /// <summary>A doubled quote stands for one, as in SQL.</summary>
+    /// <summary>A doubled quote represents one quote character, as in SQL.</summary>
     private string Quoted()
     {
         int start = _at;
@@ -208,6 +212,6 @@ internal sealed class RowFilterParser(string text)
     private FormatException Error(string wanted, string fix)
     {
         string found = SkipSpaces() == text.Length ? "the end" : $"\"{Cells.Shorten(text[_at..].ReplaceLineEndings(" "))}\"";
-        return new FormatException($"at character {_at + 1}: found {found}; wanted is {wanted}. {fix}");
+        return new FormatException($"at character {_at + 1}: found {found}; expected {wanted}. {fix}");
     }
 }

@@ -7,7 +7,7 @@ internal sealed class RowSelector
     private readonly Func<CellRows, bool?> _test;
     private readonly List<(string Column, IReadOnlyList<string> Values, HashSet<string> Matched)> _lists = [];
 
-    /// <param name="table">It has every column of the filter.</param>
+    /// <param name="table">The table, which must have every column of the filter.</param>
     /// <exception cref="DataRequestException">A comparison does not fit its column.</exception>
     public RowSelector(Table table, RowFilter filter)
     {
@@ -15,14 +15,16 @@ internal sealed class RowSelector
         _test = Bind(filter);
     }
 
-    /// <summary>For the site's own log, after <see cref="Lines"/>: the values that no row has, which may be mistyped.</summary>
+    /// <summary>
+    /// Notes for the site's log about filter values that match no row and may be mistyped. Read them after <see cref="Lines"/>.
+    /// </summary>
     public IEnumerable<string> Notes => _lists.Where(list => list.Matched.Count < list.Values.Distinct().Count()).Select(list =>
         $"data.where names {Cells.List(list.Values.Except(list.Matched))}, which no row has in \"{list.Column}\"");
 
-    /// <summary>The lines of the selected rows, ascending.</summary>
+    /// <summary>Returns the line numbers of the selected rows, in ascending order.</summary>
     public long[] Lines() => [.. _table.EachRow().Where(row => _test(row) == true).Select(row => row.Line)];
 
-    // No short circuit: whether a comparison fits its column must not depend on the other conditions, or the error would answer them.
+    // Do not short-circuit. If a type error depended on the other conditions, it would reveal whether any row satisfies them.
     private Func<CellRows, bool?> Bind(RowFilter filter) => filter switch
     {
         RowFilter.Or any => any.Parts.Select(Bind).Aggregate((left, right) => row => left(row) | right(row)),

@@ -1,17 +1,17 @@
 namespace FedActors.Learning.Tables;
 
-/// <summary>What the values of a column are.</summary>
+/// <summary>The kind of values in a column.</summary>
 public enum ColumnKind
 {
-    /// <summary>Numbers: one feature.</summary>
+    /// <summary>A number, encoded as one feature.</summary>
     Number,
 
-    /// <summary>One of several words: a feature for each.</summary>
+    /// <summary>A category, encoded as one feature per level.</summary>
     Category,
 
-    /// <summary>Yes or no in whichever words (true, 1, y ...): the categories "no" and "yes".</summary>
+    /// <summary>Yes or no in any spelling (true, 1, y and so on), encoded as the levels "no" and "yes".</summary>
     YesNo,
 
-    /// <summary>Dates or times: one feature, the days since 1970-01-01.</summary>
+    /// <summary>A date or time, encoded as one feature: the days since 1970-01-01.</summary>
     Date,
 }

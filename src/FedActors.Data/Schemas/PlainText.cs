@@ -1,6 +1,6 @@
 namespace FedActors.Data.Schemas;
 
-/// <summary>Reads numbers, true and false as the texts that they are written as: people write the classes [0, 1] without quotes.</summary>
+/// <summary>Reads JSON numbers and booleans as strings, because users write classes such as [0, 1] without quotes.</summary>
 internal sealed class PlainText : JsonConverter<string>
 {
     public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.TokenType switch
@@ -9,7 +9,7 @@ internal sealed class PlainText : JsonConverter<string>
         JsonTokenType.Number => Encoding.UTF8.GetString(reader.ValueSpan),
         JsonTokenType.True => "true",
         JsonTokenType.False => "false",
-        _ => throw new JsonException("a text is wanted."),
+        _ => throw new JsonException("expected text."),
     };
 
     public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Schemas;
 
-/// <summary>How <see cref="SchemaText"/> becomes JSON.</summary>
+/// <summary>The JSON serialisation options for <see cref="SchemaText"/>.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.KebabCaseLower, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
     RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true, Converters = [typeof(PlainText)])]

@@ -1,28 +1,31 @@
 namespace FedActors.Data.Schemas;
 
 /// <summary>The column that a model predicts.</summary>
-/// <param name="Name">As the run calls it.</param>
+/// <param name="Name">The run's name for the column.</param>
 internal sealed record SchemaLabel(string Name)
 {
-    /// <summary>The classes in the order of their numbers; empty where a number is predicted.</summary>
+    /// <summary>The class names, by class index; empty for regression.</summary>
     public IReadOnlyList<string> Classes { get; init; } = [];
 
-    /// <summary>Whether the classes are no and yes, in whichever words.</summary>
+    /// <summary>Whether the classes mean no and yes, in any spelling.</summary>
     public bool IsYesNo { get; init; }
 
-    /// <summary>What is subtracted from a number before it is learnt, finite.</summary>
+    /// <summary>The finite value that is subtracted from a regression target before training.</summary>
     public double Mean { get; init; }
 
-    /// <summary>What it is then divided by, positive and finite.</summary>
+    /// <summary>The positive, finite value by which the centred target is divided.</summary>
     public double Deviation { get; init; } = 1;
 
-    /// <summary>Classes of one site that the run does not have because they are too rare to name. Their rows are left out. It stays at that site.</summary>
+    /// <summary>
+    /// This site's classes that the run lacks because they are too rare to disclose. Their rows are skipped. The list never
+    /// leaves the site.
+    /// </summary>
     public IReadOnlyList<string> RareClasses { get; init; } = [];
 
-    /// <summary>Whether a class is predicted and no number.</summary>
+    /// <summary>Whether the label is a class instead of a number.</summary>
     public bool IsClass => Classes.Count > 0;
 
-    /// <summary>How its cells are read: as those of a column with the same values. A person who writes the classes no and yes need not say that they mean 0 and 1, too.</summary>
+    /// <summary>Returns the label as a column, for parsing its cells. Classes named no and yes also match 0 and 1.</summary>
     internal SchemaColumn AsColumn() => new(Name, !IsClass ? ColumnKind.Number : IsYesNo || Wording.AreYesNo(Classes) ? ColumnKind.YesNo : ColumnKind.Category)
     {
         Categories = Classes, Mean = Mean, Deviation = Deviation,

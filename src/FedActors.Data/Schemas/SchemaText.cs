@@ -1,27 +1,27 @@
 namespace FedActors.Data.Schemas;
 
-/// <summary>The members of a schema as JSON and configurations spell them.</summary>
+/// <summary>The form of a schema in JSON and in configurations.</summary>
 internal sealed record SchemaText(string Label)
 {
-    /// <summary>Null where the run's file says only what is predicted.</summary>
+    /// <summary>The columns; null if the run file gives only the label.</summary>
     public IReadOnlyList<SchemaColumnText>? Columns { get; init; }
 
-    /// <summary>Channels, height and width of pictures; null for tables.</summary>
+    /// <summary>The channels, height and width of images; null for tables.</summary>
     public IReadOnlyList<int>? Picture { get; init; }
 
-    /// <summary>The classes; null where a number is predicted.</summary>
+    /// <summary>The classes; null for regression.</summary>
     public IReadOnlyList<string>? Classes { get; init; }
 
     public bool YesNo { get; init; }
 
     public double Mean { get; init; }
 
-    /// <summary>Null for 1.</summary>
+    /// <summary>The standard deviation of the label; null means 1.</summary>
     public double? Deviation { get; init; }
 
     public IReadOnlyList<string>? Ignored { get; init; }
 
-    /// <summary>Null for the usual ones.</summary>
+    /// <summary>The missing-value markers; null for only the built-in ones.</summary>
     public IReadOnlyList<string>? MissingWords { get; init; }
 
     public static SchemaText Of(Schema schema) => new(schema.Label.Name)
@@ -41,7 +41,8 @@ internal sealed record SchemaText(string Label)
         Label = new SchemaLabel(Label) { Classes = Classes ?? [], IsYesNo = YesNo, Mean = Mean, Deviation = Deviation ?? 1 },
         Columns = [.. (Columns ?? []).Select(column => column.ToColumn())],
         Picture = Picture is null ? null : Picture.All(size => size is > 0 and <= 100_000) && PictureShape.Of(Picture) is { } shape ? shape
-            : throw new JsonException($"picture is [{string.Join(", ", Picture)}]; wanted are channels, height and width, for example [3, 32, 32]."),
+            : throw new JsonException(
+                $"picture is [{string.Join(", ", Picture)}]; expected channels, height and width, for example [3, 32, 32]."),
         Ignored = Ignored ?? [],
         MissingWords = MissingWords ?? [],
     };
@@ -53,19 +54,19 @@ internal sealed record SchemaColumnText(string Name, string Kind)
 
     public double Mean { get; init; }
 
-    /// <summary>Null for 1.</summary>
+    /// <summary>The standard deviation; null means 1.</summary>
     public double? Deviation { get; init; }
 
-    /// <summary>What files write behind each number; null for nothing.</summary>
+    /// <summary>The unit that files write after each number; null for none.</summary>
     public string? Unit { get; init; }
 
-    /// <summary>Null for none.</summary>
+    /// <summary>The maximum magnitude of a scaled number; null for no limit.</summary>
     public double? Limit { get; init; }
 
-    /// <summary>A number or a category; null for none.</summary>
+    /// <summary>The number or level that replaces a missing value; null for none.</summary>
     public JsonElement? Missing { get; init; }
 
-    /// <summary>The category of all values that are not listed; null for none.</summary>
+    /// <summary>The level for all unlisted values; null for none.</summary>
     public string? Other { get; init; }
 
     public static SchemaColumnText Of(SchemaColumn column) => new(column.Name, NameOf(column.Kind))
@@ -87,7 +88,8 @@ internal sealed record SchemaColumnText(string Name, string Kind)
         Deviation = Deviation ?? 1,
         Unit = Unit,
         OtherCategory = Other,
-        Limit = Limit is null or > 0 ? Limit : throw new JsonException($"the limit of column \"{Name}\" is {Limit}; wanted is a number above 0."),
+        Limit = Limit is null or > 0 ? Limit : throw new JsonException(
+            $"the limit of column \"{Name}\" is {Limit}; expected a number above 0."),
         FillCategory = Missing is { ValueKind: JsonValueKind.String } word ? word.GetString() : null,
         FillNumber = Missing is { ValueKind: JsonValueKind.Number } number ? number.GetDouble() : null,
     };
@@ -100,6 +102,6 @@ internal sealed record SchemaColumnText(string Name, string Kind)
         "category" => ColumnKind.Category,
         "yes-no" => ColumnKind.YesNo,
         "date" => ColumnKind.Date,
-        _ => throw new JsonException($"a column's kind is \"{kind}\"; wanted is number, category, yes-no or date."),
+        _ => throw new JsonException($"a column's kind is \"{kind}\"; expected number, category, yes-no or date."),
     };
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>Where the centres' examples come from; only the options of the chosen source count.</summary>
+/// <summary>The source of the sites' examples. Only the options of the selected source apply.</summary>
 internal sealed record DataOptions
 {
     public DataSource Source { get; init; } = DataSource.Synthetic;
@@ -21,19 +21,22 @@ internal sealed record DataOptions
 
     public TextOptions Text { get; init; } = new();
 
-    /// <summary>What the run asks of the table, here or at the sites.</summary>
+    /// <summary>What the run requests from the table, locally or at the sites.</summary>
     public DataRequest Request { get; init; } = DataRequest.None;
 
-    /// <summary>What a seed sends to the sites: <see cref="Request"/>, completed by what the run's file sets in <c>data.csv</c>.</summary>
+    /// <summary>
+    /// The request that a seed node sends to the sites: <see cref="Request"/>, completed with the run file's <c>data.csv</c>
+    /// settings.
+    /// </summary>
     public DataRequest RequestForSites => CompleteRequest();
 
-    /// <summary>The settings of <c>data.csv</c> that a seed's file sets to their default.</summary>
+    /// <summary>The settings of <c>data.csv</c> that a seed node's file explicitly sets to their default.</summary>
     public IReadOnlyList<string> SentDefaults { get; init; } = [];
 
-    /// <summary>The rows that were selected already; null to read the source. It is no setting.</summary>
+    /// <summary>The rows that were already selected; null to read the source. This is not a setting.</summary>
     public SiteRows? Rows { get; init; }
 
-    /// <summary>Whether the label may be left to the run, as in a site's data set. It is no setting.</summary>
+    /// <summary>Whether the label may be left for the run to choose, as in a site's data set. This is not a setting.</summary>
     public bool RunMayNameLabel { get; init; }
 
     /// <summary>Whether the examples are rows of a table, which <see cref="Csv"/> describes.</summary>
@@ -44,7 +47,7 @@ internal sealed record DataOptions
 
     public bool IsRegression => Request.Regression ?? (Csv.Table.IsRegression && (Csv.Table.Label is not { } own || DataRequest.Names([own], Label!)));
 
-    /// <summary>The share of a table's rows, of pictures or of a text that is kept for testing.</summary>
+    /// <summary>The fraction of rows, images or text examples that is held out for testing.</summary>
     public double TestShare => Request.TestShare ?? Source switch
     {
         DataSource.Pictures => Pictures.TestShare,
@@ -52,10 +55,10 @@ internal sealed record DataOptions
         _ => Csv.TestShare,
     };
 
-    /// <summary>Whether examples come from files, which only whoever has them can read.</summary>
+    /// <summary>Whether the examples come from local files or a database instead of a generator.</summary>
     public bool IsOfFiles => IsTable || Source is DataSource.Idx or DataSource.Pictures or DataSource.Text;
 
-    /// <summary>Whether there is one set of examples, which <c>partition</c> divides.</summary>
+    /// <summary>Whether there is a single set of examples that <c>partition</c> divides among sites.</summary>
     public bool IsDivided => IsOfFiles || Source == DataSource.Blobs;
 
     public LinearRegressionOptions Linear { get; init; } = new();
@@ -68,7 +71,7 @@ internal sealed record DataOptions
 
     public Schema? AgreedSchema { get; init; }
 
-    /// <summary>The schema that counts; null where columns are taken by position.</summary>
+    /// <summary>The effective schema; null if columns are matched by position.</summary>
     public Schema? SchemaInForce => AgreedSchema ?? (Schema is { IsPart: false } ? Schema : null);
 
     public DeclaredOptions Declared { get; init; } = new();
@@ -91,7 +94,7 @@ internal sealed record DataOptions
 
 internal enum DataSource { Synthetic, Idx, Csv, Pictures, Text, Linear, Blobs, None, Declared, Sql }
 
-/// <summary>What examples would look like where none are: for a seed that holds no data.</summary>
+/// <summary>The shape of the sites' examples, for a seed node that holds no data.</summary>
 internal sealed record DeclaredOptions
 {
     public int Features { get; init; } = 1;
@@ -101,19 +104,22 @@ internal sealed record DeclaredOptions
     public int Classes { get; init; } = 2;
 }
 
-/// <summary>How many examples centres without data pretend to have.</summary>
+/// <summary>The example counts that sites without data report.</summary>
 internal sealed record ExampleCountOptions
 {
-    /// <summary>The least of any centre, 1 or more; what all have where <see cref="Spread"/> is 0.</summary>
+    /// <summary>The minimum count per site, at least 1. All sites have this count if <see cref="Spread"/> is 0.</summary>
     public long Examples { get; init; } = 100;
 
-    /// <summary>s in [0, 2]: a centre has examples x U^-s with U uniform in (0, 1], a power law of exponent 1/s; 0 makes all alike.</summary>
+    /// <summary>
+    /// The spread s, in [0, 2]. A site has Examples x U^-s examples, with U uniform in (0, 1]; this is a power law with
+    /// exponent 1/s. 0 makes all sites equal.
+    /// </summary>
     public double Spread { get; init; }
 }
 
 internal sealed record IdxOptions
 {
-    /// <summary>The set that is looked for where none is named.</summary>
+    /// <summary>The data set that is used if none is named.</summary>
     public const string FashionMnist = "fashion-mnist";
 
     public string? Directory { get; init; }
@@ -128,6 +134,6 @@ internal sealed record IdxOptions
 
     public int TestMax { get; init; }
 
-    /// <summary>Where the files are; null where they are in none of the usual places.</summary>
+    /// <summary>Returns the directory of the files, or null if they are in none of the standard locations.</summary>
     public string? Find(string? given) => given ?? Directory ?? DatasetLocation.Find(FashionMnist);
 }

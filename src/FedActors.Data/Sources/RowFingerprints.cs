@@ -1,18 +1,21 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>Names rows by their content, whatever their position and the order of the columns. These hashes never leave the site.</summary>
+/// <summary>
+/// Identifies rows by a hash of their content, independent of row position and column order. The hashes never leave the site.
+/// </summary>
 internal static class RowFingerprints
 {
     private const ulong Golden = 0x9E3779B97F4A7C15;
 
-    /// <summary>One value for each row; equal rows differ by the number of their occurrence.</summary>
+    /// <summary>Returns one fingerprint per row. Identical rows are distinguished by their occurrence number.</summary>
     /// <remarks>
-    /// An index column, ignored columns and empty cells do not count: no answer depends on them, and a new export may change them in every row.
+    /// Index columns, ignored columns and empty cells are excluded. No result depends on them, and a new export may change them
+    /// in every row.
     /// </remarks>
     public static ulong[] Of(Table table) =>
         Of(table.Layout.Names.Index().Where(name => table.Profile.Find(name.Item) is not null), table.Options, table.EachRow());
 
-    /// <summary>The same for rows that have these columns.</summary>
+    /// <summary>Returns the fingerprints of rows with the given columns.</summary>
     public static ulong[] Of(IEnumerable<(int Index, string Item)> names, TableOptions options, IEnumerable<CellRows> rows)
     {
         (int Place, ulong Name)[] columns = [.. names
@@ -25,7 +28,7 @@ internal static class RowFingerprints
             {
                 ReadOnlySpan<char> cell = row[place];
 
-                // pandas writes whole numbers with ".0" as soon as one of a column is missing.
+                // Ignore a trailing ".0", which pandas adds to whole numbers as soon as the column has a missing value.
                 content += cell.IsEmpty ? 0 : Hash(cell is [.. var whole, '.', '0'] ? whole : cell, name);
             }
 
@@ -40,7 +43,7 @@ internal static class RowFingerprints
         return contents;
     }
 
-    /// <summary>The same for examples that are no rows, by their features.</summary>
+    /// <summary>Returns the fingerprints of examples that are not table rows, from their features.</summary>
     public static ulong[] Of(ExampleSet examples)
     {
         var occurrences = new Dictionary<ulong, int>(examples.Count);
@@ -48,7 +51,7 @@ internal static class RowFingerprints
         return [.. Enumerable.Range(0, examples.Count).Select(i => Numbered(Hash(MemoryMarshal.Cast<float, char>(examples.Features.Slice(i * width, width))), occurrences))];
     }
 
-    /// <summary>Sites store these hashes and test rows follow from them, so that this function must not change.</summary>
+    /// <summary>This function must not change: sites store its hashes, and the test split is derived from them.</summary>
     public static ulong Hash(ReadOnlySpan<char> text, ulong hash = Golden)
     {
         ulong rest = (ulong)text.Length;
@@ -65,7 +68,7 @@ internal static class RowFingerprints
         return Mix(hash ^ rest);
     }
 
-    /// <summary>The last step of SplitMix64.</summary>
+    /// <summary>The finaliser of SplitMix64.</summary>
     public static ulong Mix(ulong value)
     {
         value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9;

@@ -15,17 +15,20 @@ internal sealed class SiteRows : IDisposable
     /// <summary>The selected rows, with the request's label and columns in its options.</summary>
     public Table Table { get; }
 
-    /// <summary>The options with which a task trains on exactly these rows, without reading the source again.</summary>
+    /// <summary>Options with which a task trains on exactly these rows, without reading the source again.</summary>
     public DataOptions Data { get; }
 
-    /// <summary>For the site's own log. They describe its rows and must not leave it.</summary>
+    /// <summary>Notes for the site's own log. They describe its rows and must not leave the site.</summary>
     public IReadOnlyList<string> Notes { get; }
 
     /// <summary>A hash of each selected row's content, in the order of the source; see <see cref="RowFingerprints"/>.</summary>
     public ulong[] Fingerprints => field ??= _source.FingerprintsOf(Table.Lines);
 
-    /// <summary>Reads the source afresh. The source's own <see cref="DataOptions.Request"/> applies first, and the run can only narrow it.</summary>
-    /// <exception cref="DataRequestException">The table cannot meet the request.</exception>
+    /// <summary>
+    /// Reads the current contents of the source. The source's own <see cref="DataOptions.Request"/> applies first, and the run
+    /// can only narrow it.
+    /// </summary>
+    /// <exception cref="DataRequestException">The table cannot satisfy the request.</exception>
     /// <exception cref="MalformedInputException">The source is missing or damaged.</exception>
     public static SiteRows Open(DataOptions source, DataRequest request)
     {
@@ -33,12 +36,12 @@ internal sealed class SiteRows : IDisposable
         return Select(SourceRows.Snapshot(source, TakesAll(source.Request) && TakesAll(request)), source, request);
     }
 
-    /// <summary>The same for a process that trains on its own table at once.</summary>
-    /// <param name="directory">Where the file is, whatever the configuration says; null to obey it.</param>
+    /// <summary>Opens a local table for immediate training, without taking a snapshot.</summary>
+    /// <param name="directory">A directory that overrides the configured location of the file; null for no override.</param>
     public static SiteRows OpenLocal(DataOptions source, string? directory) =>
         Select(SourceRows.ForTraining(source, directory, TakesAll(source.Request)), source, DataRequest.None);
 
-    /// <summary>The rows for a study, which has no label: the table's own label is a column like any other.</summary>
+    /// <summary>Opens the rows for a study. A study has no label, so the table's own label is an ordinary column.</summary>
     /// <param name="columns">The columns that the study names.</param>
     /// <inheritdoc cref="Open"/>
     public static SiteRows OpenForStudy(DataOptions source, DataRequest request, IReadOnlyList<string> columns)
@@ -48,7 +51,7 @@ internal sealed class SiteRows : IDisposable
         return Select(SourceRows.Snapshot(source, isReadNext: false), source, ForStudy(request, columns), isForTraining: false);
     }
 
-    /// <summary>The same for a process that analyses its own table at once.</summary>
+    /// <summary>Opens a local table for an immediate study, without taking a snapshot.</summary>
     /// <inheritdoc cref="OpenLocal"/>
     public static SiteRows OpenLocalForStudy(DataOptions source, string? directory, IReadOnlyList<string> columns)
     {
@@ -56,23 +59,29 @@ internal sealed class SiteRows : IDisposable
         return Select(SourceRows.ForTraining(source, directory, isReadNext: false), source, DataRequest.None, isForTraining: false);
     }
 
-    /// <summary>Those of these rows that have one of the fingerprints. The result is valid until this is disposed.</summary>
+    /// <summary>
+    /// Selects the rows that have one of the given fingerprints. The result is valid until this instance is disposed.
+    /// </summary>
     /// <exception cref="DataRequestException">No row is left.</exception>
     public SiteRows Only(IReadOnlySet<ulong> fingerprints)
     {
         long[] lines = [.. Table.Lines.Where((_, row) => fingerprints.Contains(Fingerprints[row]))];
-        const string Problem = "none of the rows that the run began with is left.";
+        const string Problem = "none of the rows that the run started with remains in the table.";
         Table table = lines.Length == 0 ? throw new DataRequestException(Table.Profile.Source, Problem, Problem)
             : lines.Length == Table.Lines.Length ? Table : Table.Select(Table.Options, lines, isReadNext: false);
         return new SiteRows(_source, ownsSource: false, table, Data, Notes);
     }
 
-    /// <summary>Whether each of these lines is a test row. That depends on the source alone, not on the filter or the label.</summary>
+    /// <summary>
+    /// Returns whether each line is a test row. This depends only on the source, not on the filter or the label.
+    /// </summary>
     public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed) => _source.AreTestRows(lines, share, seed);
 
-    /// <summary>Refuses a schema that would read a column which the site or the request excludes.</summary>
-    /// <param name="isOfRun">Whether the schema comes from a seed. One in the table's own file overrides <c>data.csv.ignored</c>.</param>
-    /// <exception cref="DataRequestException">It names such a column.</exception>
+    /// <summary>Rejects a schema that uses a column which the site or the request excludes.</summary>
+    /// <param name="isOfRun">
+    /// Whether the schema comes from a seed node. A schema in the site's own file overrides <c>data.csv.ignored</c>.
+    /// </param>
+    /// <exception cref="DataRequestException">The schema uses an excluded column.</exception>
     public void RequireOffered(Schema schema, bool isOfRun)
     {
         HashSet<string> excluded = [.. (isOfRun ? Table.Options.Ignored.Concat(Table.Options.Owners()) : Table.Options.Unused).Select(Wording.Key)];
@@ -93,7 +102,9 @@ internal sealed class SiteRows : IDisposable
         }
     }
 
-    /// <summary>Whether the values of the first scan are likely to be those that are trained on, so that keeping them saves a pass.</summary>
+    /// <summary>
+    /// Whether the request selects the whole table, in which case caching the values of the first scan saves a pass.
+    /// </summary>
     private static bool TakesAll(DataRequest request) => request is { Where: null, Columns: [], Ignored: [] };
 
     private static void RequireValid(DataRequest request)
@@ -130,7 +141,8 @@ internal sealed class SiteRows : IDisposable
             table = ReferenceEquals(request, data.Request) ? table : Narrow(table, request, isOfRun: true, isForTraining, notes);
             if (isForTraining && table.Options.Label is null)
             {
-                const string Problem = "neither the run nor the data set names the column to predict. Set data.label in the run's file.";
+                const string Problem =
+                    "neither the run nor the data set names the column to predict. Set data.label in the run file.";
                 throw new DataRequestException(table.Profile.Source, Problem, Problem);
             }
 
@@ -165,7 +177,8 @@ internal sealed class SiteRows : IDisposable
             if (lines.Length == 0)
             {
                 throw new DataRequestException(
-                    table.Profile.Source, string.Join("; ", [$"no row meets data.where = \"{filter}\"", .. selector.Notes]) + ". Correct the filter.",
+                    table.Profile.Source, string.Join("; ", ["no row matches data.where = "
+                        + $"\"{filter}\"", .. selector.Notes]) + ". Correct the filter.",
                     $"the site cannot offer rows for data.where = \"{filter}\". Widen the filter.") { SelectsNoRow = true };
             }
         }

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>All rows of a source as it was read once, before any request applies.</summary>
+/// <summary>All rows of a source as read at one point in time, before any request is applied.</summary>
 internal sealed class SourceRows : IDisposable
 {
     private readonly SourceSnapshot? _snapshot;
@@ -12,12 +12,13 @@ internal sealed class SourceRows : IDisposable
         bool isSql = source.Source == DataSource.Sql;
         string path = isSql ? SqlSource.Name : source.Csv.PathIn(directory);
 
-        // A new part of a folder may have any name.
+        // A file added to a folder may sort anywhere, so only a single file has a stable row order.
         _hasLastingOrder = !isSql && !Directory.Exists(path);
         _snapshot = isSql ? new(_ => SqlSource.Read(source.Sql)) : isCopied ? new(SnapshotFile.CopyOf) : null;
         try
         {
-            // A query's rows always need fingerprints, and their spelling is known, so another core makes them during the scan.
+            // Query results always need fingerprints and their format is known, so compute them on another thread during the
+            // scan.
             options = (isSql ? SqlSource.AsWritten(options) : options) with { OpenFile = _snapshot is null ? null : _snapshot.Open };
 #pragma warning disable RS0030 // Fingerprints depend on the rows alone, not on the thread or on timing.
             Table = Table.Open(path, options, isReadNext, (layout, rows) => _early = isSql && layout.Unnamed.Count == 0
@@ -36,22 +37,26 @@ internal sealed class SourceRows : IDisposable
     private ulong[] Fingerprints => field ??= _early?.GetAwaiter().GetResult() is { } early && early.Length == Table.Lines.Length
         ? early : RowFingerprints.Of(Table);
 
-    /// <summary>For a site, which reads the rows several times during a run and must find the same ones each time.</summary>
+    /// <summary>
+    /// Takes a snapshot, for a site that reads the rows several times during a run and must see the same rows each time.
+    /// </summary>
     public static SourceRows Snapshot(DataOptions source, bool isReadNext) => new(source, null, OptionsOf(source), isCopied: true, isReadNext);
 
-    /// <summary>For training at once: if no request narrows the table, a file is parsed only once.</summary>
+    /// <summary>Opens the source for immediate training. If no request narrows the table, the file is parsed only once.</summary>
     public static SourceRows ForTraining(DataOptions source, string? directory, bool isReadNext)
     {
-        // A site filters before it knows the schema.
+        // With a filter, read without the schema, because a site filters before it knows the schema.
         TableOptions options = source is { SchemaInForce: { } schema, Request.Where: null } ? OptionsOf(source).By(schema) : OptionsOf(source);
         return new(source, directory, options, isCopied: false, isReadNext);
     }
 
-    /// <param name="lines">Some of the table's lines, ascending.</param>
+    /// <param name="lines">A subset of the table's line numbers, in ascending order.</param>
     public ulong[] FingerprintsOf(long[] lines) =>
         lines.Length == Table.Lines.Length ? Fingerprints : [.. lines.Select(line => Fingerprints[RowOf(line)])];
 
-    /// <summary>Whether each of these lines is a test row. The answer for a line does not depend on which others are asked for.</summary>
+    /// <summary>
+    /// Returns whether each line is a test row. The result for a line does not depend on which other lines are passed.
+    /// </summary>
     public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed)
     {
         if (share == 0)
@@ -69,14 +74,15 @@ internal sealed class SourceRows : IDisposable
         _snapshot?.Dispose();
     }
 
-    /// <summary>The label also finds the sheet and the header line.</summary>
+    /// <summary>The label is also needed to find the worksheet and the header line.</summary>
     private static TableOptions OptionsOf(DataOptions source) =>
         source.Csv.Table.Label is null ? source.Csv.Table with { Label = source.Label, IsRegression = source.IsRegression } : source.Csv.Table;
 
     private int RowOf(long line) => Array.BinarySearch(Table.Lines, line) is >= 0 and var row ? row
-        : throw new MalformedInputException(Table.Profile.Source, "the file has changed while it was read. Start again when it is complete.");
+        : throw new MalformedInputException(Table.Profile.Source,
+            "the file changed while it was being read. Start again when it is complete.");
 
-    /// <summary>Groups have the position of their first row.</summary>
+    /// <summary>A group takes the position of its first row.</summary>
     private bool[] ByPosition(double share, ulong seed)
     {
         if (GroupOfRows() is not { } groups)

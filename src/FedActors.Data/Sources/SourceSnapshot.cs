@@ -1,7 +1,7 @@
 namespace FedActors.Data.Sources;
 
 /// <summary>Keeps each file of a source as it was when it was first opened.</summary>
-/// <param name="take">Makes the snapshot of a path.</param>
+/// <param name="take">Creates the snapshot of a path.</param>
 internal sealed class SourceSnapshot(Func<string, SnapshotFile> take) : IDisposable
 {
     private readonly Dictionary<string, SnapshotFile> _files = new(StringComparer.Ordinal);

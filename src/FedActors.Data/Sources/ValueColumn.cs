@@ -1,15 +1,15 @@
 namespace FedActors.Data.Sources;
 
 /// <summary>A table's column as float64: numbers as written, days since 1970 for dates, and NaN for a missing value.</summary>
-/// <param name="Profile">What the scan of the table found in it.</param>
-/// <param name="Words">The words of a category, whose values are positions in this list; null for numbers and dates.</param>
+/// <param name="Profile">The column's profile from the table scan.</param>
+/// <param name="Words">The levels of a category, which <c>Values</c> indexes into; null for numbers and dates.</param>
 internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IReadOnlyList<string>? Words)
 {
     public string Name => Profile.Name;
 
     public ValueColumn Subset(int[] rows) => this with { Values = Array.ConvertAll(rows, row => Values[row]) };
 
-    /// <summary>The column as a category: each different number becomes a word, as R's <c>factor</c> writes it.</summary>
+    /// <summary>Converts the column to a category. Each distinct number becomes a level, as with R's <c>factor</c>.</summary>
     public ValueColumn AsCategory()
     {
         if (Words is not null)

@@ -8,15 +8,15 @@ internal sealed class ValueReader
     private readonly ColumnEncoder[] _encoders;
 
     /// <param name="columns">Each column, with its levels if they are declared.</param>
-    /// <exception cref="DataRequestException">A column can be read in two ways, or has too many different words.</exception>
+    /// <exception cref="DataRequestException">A column is ambiguous, or has too many distinct levels.</exception>
     public ValueReader(Table table, IReadOnlyList<(ColumnProfile Column, IReadOnlyList<string>? Levels)> columns)
     {
         (_table, _cells) = (table, new Cells(table.Options.MissingWords));
         _encoders = [.. columns.Select(each => EncoderOf(each.Column, each.Levels))];
     }
 
-    /// <param name="visit">Sees each row, for what else the caller needs of it.</param>
-    /// <exception cref="MalformedInputException">A value is none of its column's, or the file has changed.</exception>
+    /// <param name="visit">Called for each row, so that the caller can collect other data in the same pass.</param>
+    /// <exception cref="MalformedInputException">A value is invalid for its column, or the file has changed.</exception>
     public ValueColumn[] Run(Action<CellRows>? visit = null)
     {
         int count = _table.Lines.Length, row = 0;
@@ -61,7 +61,7 @@ internal sealed class ValueReader
         if (!holds)
         {
             throw new MalformedInputException(
-                _table.Profile.Source, "the file has changed while it was read. Start again when it is complete.");
+                _table.Profile.Source, "the file changed while it was being read. Start again when it is complete.");
         }
     }
 
@@ -77,10 +77,11 @@ internal sealed class ValueReader
     {
         string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" Is it \"{nearest}\"?" : "";
         return Refusal(column.Name, $"line {line}: \"{Cells.Shorten(text)}\" " + (column.HasCategories
-            ? $"is none of its declared levels {Cells.List(column.Categories)}.{near} Declare it too, map it with data.csv.spellings, "
-            : $"is no {(column.Kind == ColumnKind.Date ? "date" : "number")}. Correct it, ")
-            + "or name it in data.csv.missing.",
-            column.HasCategories ? "has a value that is none of its declared levels" : "has a value that cannot be read");
+            ? $"is not one of its declared levels {Cells.List(column.Categories)}.{near} Declare it too, map it with "
+                + "data.csv.spellings, "
+            : $"is not a {(column.Kind == ColumnKind.Date ? "date" : "number")}. Correct it, ")
+            + "or list it in data.csv.missing.",
+            column.HasCategories ? "has a value that is not one of its declared levels" : "has a value that cannot be read");
     }
 
     private DataRequestException Refusal(string column, string problem, string forOperator) => new(
@@ -101,8 +102,9 @@ internal sealed class ValueReader
         else if (column is { Kind: ColumnKind.Category, Present: > 0, Categories: [] })
         {
             throw Refusal(
-                column.Name, $"it has more than {ColumnScan.WordsMax} different words, which is too many for a category. "
-                + "If it holds numbers, correct the values that are none.", "has too many different words for a category");
+                column.Name,
+                    $"it has more than {ColumnScan.WordsMax} different values, which is too many for a category. If it should "
+                    + "be numeric, correct the values that are not numbers.", "has too many different values for a category");
         }
         else if (column.Present == 0 && WordsOfEmpty(place) is [_, ..] words)
         {
@@ -116,9 +118,7 @@ internal sealed class ValueReader
         return new ColumnEncoder(place, schema, _table.Readings[place], _cells, _table.Options) { Profile = column };
     }
 
-    /// <summary>
-    /// The scan takes a column that only says "none" for empty numbers, but other sites may show that it is a level.
-    /// </summary>
+    /// <summary>The scan treats a column that contains only "none" as empty, but other sites may use "none" as a level.</summary>
     private string[] WordsOfEmpty(int place)
     {
         NumberSigns signs = NumberSigns.None;

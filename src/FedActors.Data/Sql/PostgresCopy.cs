@@ -2,22 +2,24 @@ using Npgsql;
 
 namespace FedActors.Data.Sql;
 
-/// <summary>Has PostgreSQL write a query's result as CSV, in a read-only transaction. No row passes through a data reader.</summary>
+/// <summary>
+/// Exports a query's result as CSV with PostgreSQL's COPY, in a read-only transaction. No row passes through a data reader.
+/// </summary>
 internal static class PostgresCopy
 {
-    /// <summary>Returns whether there is a row.</summary>
+    /// <summary>Writes the result to a file, and returns whether it has at least one row.</summary>
     public static bool Write(NpgsqlConnection connection, string query, TimeSpan timeout, Stream file)
     {
         using NpgsqlTransaction transaction = connection.BeginTransaction();
 
-        // The server ends a query that takes too long; the client waits a little longer for it to say so.
+        // The server enforces the timeout. The client waits slightly longer, to receive the server's error.
         TimeSpan wait = timeout + TimeSpan.FromSeconds(5);
         using var command = new NpgsqlCommand(null, connection, transaction) { CommandTimeout = (int)wait.TotalSeconds };
         command.CommandText = "set transaction read only; set local datestyle = iso; set local intervalstyle = postgres; "
             + $"set local extra_float_digits = 3; set local statement_timeout = {(long)timeout.TotalMilliseconds}";
         command.ExecuteNonQuery();
 
-        // The line break ends a comment at the end of the query.
+        // The line break terminates any comment at the end of the query.
         command.CommandText = $"select * from ({query}\n) as q limit 0";
         string[] types;
         using (NpgsqlDataReader described = command.ExecuteReader())
@@ -34,7 +36,7 @@ internal static class PostgresCopy
         return file.Position > header;
     }
 
-    /// <summary>Converts the types that PostgreSQL spells otherwise than other sources do.</summary>
+    /// <summary>Converts the types that PostgreSQL formats differently from other sources.</summary>
     private static string AsText(string column, string type) => type switch
     {
         "boolean" => $"case when {column} then 'yes' when not {column} then 'no' end",

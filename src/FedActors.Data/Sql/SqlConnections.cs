@@ -5,13 +5,13 @@ using Npgsql;
 
 namespace FedActors.Data.Sql;
 
-/// <summary>Makes the connection of a SQL source, and keeps its credentials out of messages.</summary>
+/// <summary>Creates the connection of a SQL source, and keeps its credentials out of messages.</summary>
 internal static class SqlConnections
 {
     private static readonly string[] SecretKeys = ["pass", "pwd", "psw", "secret", "token", "key"];
 
-    /// <summary>A connection that is not open yet.</summary>
-    /// <exception cref="MalformedInputException">The settings describe none.</exception>
+    /// <summary>Creates a connection without opening it.</summary>
+    /// <exception cref="MalformedInputException">The settings do not describe a valid connection.</exception>
     public static DbConnection Create(SqlOptions sql)
     {
         if (sql.Driver == SqlDriver.Host)
@@ -40,11 +40,12 @@ internal static class SqlConnections
                 SqlDriver.Sqlite => "Data Source=ward.db",
                 _ => "DSN=ward;UID=reader;PWD=...",
             };
-            throw new MalformedInputException("data.sql.connection", $"the driver does not understand the connection string. Wanted is, for example, \"{example}\".");
+            throw new MalformedInputException("data.sql.connection",
+                $"the driver cannot parse the connection string. Expected a string such as \"{example}\".");
         }
     }
 
-    /// <summary>A driver's message without the connection string and its secrets.</summary>
+    /// <summary>Removes the connection string and its secrets from a driver's message.</summary>
     public static string WithoutSecrets(string message, string connection)
     {
         IEnumerable<string> secrets = connection.Split(';').Select(pair => pair.Split('=', 2))
@@ -59,7 +60,8 @@ internal static class SqlConnections
         try
         {
             return sql.ConnectionFile is { } file ? File.ReadAllText(Path.Combine(sql.BaseDirectory, file)) : sql.Connection
-                ?? throw new MalformedInputException("data.sql.connection", "there is none. Set it, or data.sql.connection-file.");
+                ?? throw new MalformedInputException("data.sql.connection",
+                    "no connection string is set. Set it, or data.sql.connection-file.");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -73,7 +75,7 @@ internal static class SqlConnections
         NpgsqlConnectionStringBuilder builder = isAddress ? OfAddress(new Uri(text)) : new(text);
         if (!text.Contains("gss", StringComparison.OrdinalIgnoreCase))
         {
-            // Trying it prints an error on machines without Kerberos.
+            // Attempting GSS encryption prints an error on machines without Kerberos.
             builder.GssEncryptionMode = GssEncryptionMode.Disable;
         }
 

@@ -3,15 +3,15 @@ using Npgsql;
 
 namespace FedActors.Data.Sql;
 
-/// <summary>Runs a site's query once and keeps its result as CSV, which is then read as any other table.</summary>
+/// <summary>Runs a site's query once and stores the result as CSV, which is then read like any other table.</summary>
 internal static class SqlSource
 {
-    /// <summary>What messages call the table.</summary>
+    /// <summary>The name of the table in messages.</summary>
     public const string Name = "data.sql.query";
 
     private static readonly SearchValues<char> NeedQuotes = SearchValues.Create(",\"\r\n");
 
-    /// <summary>The options with the spelling in which the result is written.</summary>
+    /// <summary>Returns the options with the CSV format in which the result is written.</summary>
     public static TableOptions AsWritten(TableOptions options) =>
         options with { Delimiter = ',', Decimal = options.Decimal ?? '.', HasHeader = true, Encoding = "utf-8", Sheet = null };
 
@@ -29,29 +29,35 @@ internal static class SqlSource
             {
                 if (!(connection is NpgsqlConnection postgres ? PostgresCopy.Write(postgres, query, sql.Timeout, file) : Write(connection, query, sql.Timeout, file)))
                 {
-                    throw new MalformedInputException(Name, "the query returns no row. Wanted is a SELECT statement with one row or more.");
+                    throw new MalformedInputException(Name,
+                        "the query returns no row. Expected a SELECT statement that returns at least one row.");
                 }
             });
         }
         catch (Exception error) when (error is not (MalformedInputException or OutOfMemoryException))
         {
-            // Drivers throw many types. The error is not kept as an inner one, which logs would print.
+            // Drivers throw many exception types. Do not keep the original as an inner exception, because logs would print its
+            // secrets.
             string cause = SqlConnections.WithoutSecrets(error.Message, secrets).ReplaceLineEndings(" ").TrimEnd('.', ' ');
             throw !isOpen ? new MalformedInputException("data.sql.connection", $"the database cannot be opened: {cause}. Check the server, the driver and the connection string.")
                 : error is IOException or UnauthorizedAccessException
-                    ? new MalformedInputException(Name, $"its result cannot be kept in {Path.GetTempPath()}: {cause}. Make room there, or set TMPDIR.")
-                : new MalformedInputException(Name, $"the query failed: {cause}. Wanted is one SELECT statement that ends within data.sql.timeout.");
+                    ? new MalformedInputException(Name,
+                        $"the result cannot be stored in {Path.GetTempPath()}: {cause}. Free space there, or set TMPDIR.")
+                : new MalformedInputException(Name,
+                    $"the query failed: {cause}. Expected one SELECT statement that completes within data.sql.timeout.");
         }
     }
 
-    /// <summary>Names are always quoted, so that the first bytes cannot be taken for another format's.</summary>
+    /// <summary>
+    /// Names are always quoted, so that the first bytes cannot be mistaken for the signature of another format.
+    /// </summary>
     public static void WriteHeader(DbDataReader result, Stream file) =>
         file.Write(Encoding.UTF8.GetBytes(string.Join(',', Enumerable.Range(0, result.FieldCount).Select(i => Quoted(result.GetName(i)))) + "\n"));
 
-    /// <summary>Returns whether there is a row.</summary>
+    /// <summary>Writes the result to a file, and returns whether it has at least one row.</summary>
     private static bool Write(DbConnection connection, string query, TimeSpan timeout, Stream file)
     {
-        // It is never committed, so that a statement which writes leaves nothing behind.
+        // The transaction is never committed, so a statement that writes has no lasting effect.
         using DbTransaction? transaction = Begin(connection);
         using DbCommand command = connection.CreateCommand();
         (command.Transaction, command.CommandText, command.CommandTimeout) = (transaction, query, (int)timeout.TotalSeconds);
@@ -84,7 +90,7 @@ internal static class SqlSource
         return hasRow;
     }
 
-    /// <summary>Null if the driver has no transactions, as some for warehouses and files.</summary>
+    /// <summary>Returns null if the driver does not support transactions, like some drivers for warehouses and files.</summary>
     private static DbTransaction? Begin(DbConnection connection)
     {
         try

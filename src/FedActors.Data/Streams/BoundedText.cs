@@ -1,7 +1,9 @@
 namespace FedActors.Data.Streams;
 
-/// <summary>Refuses a line beyond <see cref="TableLimits"/> while it is read, before any reader has to hold it.</summary>
-/// <param name="delimiter">The character between fields; null if it is not known yet.</param>
+/// <summary>
+/// Rejects a line that exceeds <see cref="TableLimits"/> while it is being read, before any reader has to buffer it.
+/// </summary>
+/// <param name="delimiter">The field delimiter; null if it is not known yet.</param>
 internal sealed class BoundedText(TextReader text, string source, char? delimiter) : TextReader
 {
     private const int BlockLength = 1 << 16;
@@ -71,7 +73,7 @@ internal sealed class BoundedText(TextReader text, string source, char? delimite
         return _end > 0;
     }
 
-    /// <summary>A block is shorter than both limits, so only the line that is open at its end can exceed one.</summary>
+    /// <summary>A block is shorter than both limits, so only a line that continues past the block can exceed one.</summary>
     private int ReadChecked(Span<char> block)
     {
         int count = text.Read(block), lastEnd = block[..count].LastIndexOfAny('\r', '\n');
@@ -81,7 +83,8 @@ internal sealed class BoundedText(TextReader text, string source, char? delimite
         if (_lineLength > TableLimits.LineCharactersMax || _lineDelimiters >= TableLimits.ColumnsMax)
         {
             string size = _lineLength > TableLimits.LineCharactersMax ? $"{TableLimits.LineCharactersMax:#,0} characters" : $"{TableLimits.ColumnsMax:#,0} fields";
-            throw new MalformedInputException(source, $"a line has more than {size}. Check that the file is a table with one row in each line.");
+            throw new MalformedInputException(source,
+                $"a line has more than {size}. Check that the file is a table with one row per line.");
         }
 
         return count;

@@ -2,10 +2,11 @@ using System.IO.Compression;
 
 namespace FedActors.Data.Streams;
 
-/// <summary>The contents of a gzip file, refused if the file is truncated, damaged or beyond <see cref="TableLimits"/>.</summary>
+/// <summary>Decompresses a gzip file, and rejects it if it is truncated, damaged or exceeds <see cref="TableLimits"/>.</summary>
 /// <remarks>
-/// <see cref="GZipStream"/> takes the end of a truncated file for the end of its contents, unless a switch is set for the whole
-/// process. This class appends one byte: a complete file stops before it, and a truncated file consumes it and asks for more.
+/// <see cref="GZipStream"/> treats the end of a truncated file as the end of its contents, unless a process-wide switch is set.
+/// To detect truncation, this class appends one byte: a complete file stops before it, whereas a truncated file consumes it and
+/// reads again.
 /// </remarks>
 internal sealed class CheckedGzip : ForwardStream
 {
@@ -46,12 +47,12 @@ internal sealed class CheckedGzip : ForwardStream
         }
         catch (InvalidDataException)
         {
-            throw Refuse(_packed.ReadsBeyondEnd > 0 ? "is cut off" : "is damaged");
+            throw Refuse(_packed.ReadsBeyondEnd > 0 ? "is truncated" : "is damaged");
         }
 
         if (_packed.ReadsBeyondEnd > (count == 0 ? 1 : 0))
         {
-            throw Refuse("is cut off");
+            throw Refuse("is truncated");
         }
 
         (_unpackedBytes, _hasEnded) = (_unpackedBytes + count, count == 0);

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Streams;
 
-/// <summary>A stream that is read once from its start, and closes what it reads from.</summary>
+/// <summary>A read-only, forward-only stream that disposes the objects that it owns.</summary>
 internal abstract class ForwardStream(params IDisposable[] owned) : Stream
 {
     public override bool CanRead => true;

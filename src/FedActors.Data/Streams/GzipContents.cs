@@ -3,13 +3,13 @@ using System.IO.Compression;
 
 namespace FedActors.Data.Streams;
 
-/// <summary>Opens files that may be compressed with gzip, told by the magic number and not by the name.</summary>
+/// <summary>Opens files that may be compressed with gzip, which is detected by the magic number, not the file name.</summary>
 internal static class GzipContents
 {
-    /// <summary>The contents of the file from their beginning.</summary>
+    /// <summary>Opens the uncompressed contents of the file at their start.</summary>
     /// <param name="statedLength">
-    /// What the last four bytes of a gzip file state as the length of its contents, modulo 2^32; null for a plain file. Inflating skips
-    /// bytes that follow the compressed data: comparing this length shows them.
+    /// The uncompressed length in the gzip trailer, modulo 2^32; null for a plain file. Decompression ignores trailing bytes,
+    /// so comparing this length is the way to detect them.
     /// </param>
     public static Stream Open(FileStream file, out uint? statedLength)
     {

@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace FedActors.Data.Streams;
 
-/// <summary>Bytes in a temporary file that has no name, so that nobody else opens it and it is gone even if this process is killed.</summary>
+/// <summary>An unlinked temporary file. No other process can open it, and it disappears even if this process is killed.</summary>
 internal sealed class SnapshotFile : IDisposable
 {
     private const int BufferBytes = 1 << 16;
@@ -57,12 +57,13 @@ internal sealed class SnapshotFile : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // Without room for a copy, the open file still keeps its rows if it is appended to or replaced.
+            // If there is no space for a copy, keep the file open. That still preserves its rows if it is appended to or
+            // replaced.
             return new SnapshotFile(source);
         }
     }
 
-    /// <summary>A reader with a position of its own.</summary>
+    /// <summary>Opens a reader with its own position.</summary>
     public Stream OpenRead() => new BufferedStream(new Reader(_handle, _length), BufferBytes);
 
     public void Dispose() => _file.Dispose();

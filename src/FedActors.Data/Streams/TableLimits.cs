@@ -1,9 +1,11 @@
 namespace FedActors.Data.Streams;
 
-/// <summary>The sizes beyond which a file is refused before it can exhaust memory or time. docs/TABLES.md states them.</summary>
+/// <summary>
+/// The limits beyond which a file is rejected before it can exhaust memory or time. They are documented in docs/TABLES.md.
+/// </summary>
 internal static class TableLimits
 {
-    /// <summary>Sep's buffer holds little more.</summary>
+    /// <summary>The Sep parser's buffer can hold only slightly more than this.</summary>
     public const int LineCharactersMax = 16_000_000;
 
     public const int ColumnsMax = 1_000_000;
@@ -11,10 +13,12 @@ internal static class TableLimits
     /// <summary>Real tables compress 3 to 50 times, very sparse ones 300 times, and one repeated byte 1,000 times.</summary>
     public const int ExpansionMax = 500;
 
-    /// <summary>Contents up to this size may be compressed by any factor.</summary>
+    /// <summary>Contents up to this size are exempt from the limit on the compression ratio.</summary>
     public const long ExpansionFreeBytes = 100_000_000;
 
-    /// <exception cref="MalformedInputException">Large contents are compressed more than a table can be.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The contents are large and have a higher compression ratio than any real table.
+    /// </exception>
     public static void RequireExpansion(string source, long packedBytes, long unpackedBytes)
     {
         if (unpackedBytes > ExpansionFreeBytes && unpackedBytes / ExpansionMax > packedBytes)

@@ -1,13 +1,16 @@
 namespace FedActors.Data.Streams;
 
-/// <summary>Finds the encoding of a text: its byte-order mark, UTF-16 by its zeros, UTF-8 until a byte speaks against it, and then what Windows writes in Western Europe.</summary>
+/// <summary>
+/// Detects the encoding of a text file. It checks for a byte-order mark, then for the zero bytes of UTF-16, then assumes UTF-8
+/// until an invalid byte occurs, and finally falls back to windows-1252.
+/// </summary>
 internal static class TextEncoding
 {
     private const int BlockLength = 1 << 16;
 
-    /// <summary>The encoding that is named, or the one that fits.</summary>
+    /// <summary>Returns the named encoding, or detects one.</summary>
     /// <param name="source">The file, for messages.</param>
-    /// <param name="name">What a person says; null for nothing.</param>
+    /// <param name="name">The configured encoding name; null to detect it.</param>
     public static Encoding Find(Func<Stream> open, string source, string? name)
     {
         if (name is not null)
@@ -19,7 +22,7 @@ internal static class TextEncoding
         var first = new byte[BlockLength];
         int length = text.ReadAtLeast(first, BlockLength, throwOnEndOfStream: false);
 
-        // A reader obeys a byte-order mark by itself.
+        // StreamReader handles a byte-order mark itself.
         return ZerosShow(first.AsSpan(0, length)) ?? (Encoding)new UTF8Encoding(false, throwOnInvalidBytes: true);
     }
 
@@ -31,11 +34,15 @@ internal static class TextEncoding
         }
         catch (ArgumentException)
         {
-            throw new MalformedInputException(source, $"data.csv.encoding is \"{name}\", which is unknown. Wanted is a name such as utf-8, windows-1252 or iso-8859-2.");
+            throw new MalformedInputException(source,
+                $"data.csv.encoding is \"{name}\", which is unknown. Expected a name such as utf-8, windows-1252 or iso-8859-2.");
         }
     }
 
-    /// <summary>The encoding of a text that is no whole UTF-8: still UTF-8 where most of its letters beyond ASCII are, and a few bytes were damaged on the way.</summary>
+    /// <summary>
+    /// Chooses the encoding of text that is not valid UTF-8. If most non-ASCII characters are valid, the text is treated as
+    /// damaged UTF-8.
+    /// </summary>
     public static Encoding Fallback(Stream text, string source)
     {
         var block = new byte[BlockLength];
@@ -64,7 +71,7 @@ internal static class TextEncoding
         return good > bad * 4 ? new UTF8Encoding(false) : Named("windows-1252", source);
     }
 
-    /// <summary>UTF-16 without a mark: every other byte of plain text is zero.</summary>
+    /// <summary>Detects UTF-16 without a byte-order mark, in which every other byte of ASCII text is zero.</summary>
     private static UnicodeEncoding? ZerosShow(ReadOnlySpan<byte> text)
     {
         int even = 0, odd = 0;

@@ -1,6 +1,9 @@
 namespace FedActors.Data.Synthetic;
 
-/// <summary>Generates a small classification problem: one normal blob per class, the same for all centres, classes equally likely.</summary>
+/// <summary>
+/// Generates a small classification problem with one Gaussian blob per class. All sites share the blobs, and classes are
+/// equally likely.
+/// </summary>
 internal static class BlobGenerator
 {
     private const int CentreStream = 4, MiddleStream = 5;

@@ -1,11 +1,11 @@
 namespace FedActors.Data.Synthetic;
 
-/// <summary>Generates a linear regression problem: all centres follow one true line, each with its own examples.</summary>
+/// <summary>Generates a linear regression problem. All sites share one true model, and each has its own examples.</summary>
 internal static class LinearRegressionGenerator
 {
     private const int CentreStream = 2, TruthStream = 3;
 
-    /// <summary>The weights and, last, the bias behind the targets: float32[Features + 1], uniform in [-1, 1).</summary>
+    /// <summary>Returns the true weights followed by the bias: float32[Features + 1], uniform in [-1, 1).</summary>
     public static float[] Truth(LinearRegressionOptions options, ulong seed)
     {
         var random = new SeededRandom(seed, TruthStream, 0, RandomPurpose.DataGeneration);
@@ -42,7 +42,7 @@ internal static class LinearRegressionGenerator
     private static double Uniform(SeededRandom random) => (2 * random.NextDouble()) - 1;
 }
 
-/// <summary>Which linear regression problem to generate; the defaults are those of the worked example.</summary>
+/// <summary>The options of the linear regression problem. The defaults are those of the worked example.</summary>
 internal sealed record LinearRegressionOptions
 {
     public int Centres { get; init; } = 2;

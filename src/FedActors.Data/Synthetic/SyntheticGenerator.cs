@@ -1,17 +1,21 @@
 namespace FedActors.Data.Synthetic;
 
-/// <summary>Generates Synthetic(alpha, beta): centres of very different size, each with its own linear classifier and features.</summary>
+/// <summary>
+/// Generates Synthetic(alpha, beta): sites of very different sizes, each with its own linear classifier and feature
+/// distribution.
+/// </summary>
 /// <remarks>
-/// T. Li et al., "Federated optimization in heterogeneous networks" (FedProx), MLSys 2020, section 5.1 and appendix C.1, as in the
-/// authors' published generator, where alpha and beta are standard deviations (the paper's text writes variances; equal for 0 and 1).
-/// Deviations: the numbers are seeded, and each centre has its own stream, so its data do not depend on how many others there are.
+/// T. Li et al., "Federated optimization in heterogeneous networks" (FedProx), MLSys 2020, section 5.1 and appendix C.1. As in
+/// the authors' published generator, alpha and beta are standard deviations (the paper says variances, which is the same for 0
+/// and 1). Unlike that generator, this one is seeded and gives each site its own stream, so a site's data does not depend on
+/// the number of sites.
 /// </remarks>
 internal static class SyntheticGenerator
 {
     private const int CentreStream = 0, SharedStream = 1, ExamplesLeast = 50;
     private const double TrainShare = 0.9;
 
-    /// <summary>Generates every centre's examples, 90 percent of them (rounded down) for training.</summary>
+    /// <summary>Generates every site's examples, of which 90 per cent (rounded down) are for training.</summary>
     public static SiteSets Generate(SyntheticOptions options, ulong seed)
     {
         TrueModel shared = DrawModel(options, mean: 0, new SeededRandom(seed, SharedStream, 0, RandomPurpose.DataGeneration));
@@ -56,10 +60,10 @@ internal static class SyntheticGenerator
         return new TrueModel(Draw(options.Features * options.Classes), Draw(options.Classes));
     }
 
-    /// <summary>The linear classifier that labels a centre's examples; weights are float64[features x classes].</summary>
+    /// <summary>The linear classifier that labels a site's examples. The weights are float64[features x classes].</summary>
     private sealed record TrueModel(double[] Weights, double[] Bias)
     {
-        /// <summary>The class of the largest logit, which is that of the largest softmax; the first one among equals.</summary>
+        /// <summary>Returns the class with the largest logit. Ties go to the first class.</summary>
         public int Classify(ReadOnlySpan<float> x)
         {
             double[] logits = [.. Bias];
@@ -76,7 +80,7 @@ internal static class SyntheticGenerator
     }
 }
 
-/// <summary>Which Synthetic(alpha, beta) set to generate; the defaults are those of the paper.</summary>
+/// <summary>The options of Synthetic(alpha, beta). The defaults are those of the paper.</summary>
 internal sealed record SyntheticOptions
 {
     public double Alpha { get; init; } = 1;

@@ -1,27 +1,30 @@
 namespace FedActors.Data.Tables;
 
-/// <summary>Encodes rows from the values that the scan has kept. Whatever is out of the ordinary it leaves to the file, where the cell can be named.</summary>
-/// <param name="kept">The values; they are gone afterwards.</param>
+/// <summary>
+/// Encodes rows from the values that the scan cached. On any unusual value it gives up, so that the file is read again and the
+/// error can name the cell.
+/// </summary>
+/// <param name="kept">The cached values, which are freed as they are read.</param>
 /// <param name="columns">The scanned columns in the order of the file.</param>
-/// <param name="encoders">What becomes of the schema's columns.</param>
-/// <param name="isRaw">Whether numbers stay as written, with NaN for missing ones.</param>
+/// <param name="encoders">The encoder of each schema column.</param>
+/// <param name="isRaw">Whether numbers are left unscaled, with NaN for missing values.</param>
 internal sealed class CachedRowReader(CachedRows kept, IReadOnlyList<ColumnScan?> columns, ColumnEncoder[] encoders, ColumnEncoder label, bool isRaw)
 {
-    // Codes from missing to unknown stand for themselves; see ColumnEncoder.
+    // Maps each cached level code to the schema's level index, or to ColumnEncoder.Missing or ColumnEncoder.Unknown.
     private readonly int[]?[] _ranks = [.. encoders.Append(label).Select(encoder => RanksOf(columns[encoder.Place], encoder))];
 
-    /// <summary>For each schema column how many missing values were filled.</summary>
+    /// <summary>The number of missing values that were filled, per schema column.</summary>
     public long[] Filled { get; } = new long[encoders.Length];
 
     public long Unlabelled { get; private set; }
 
-    /// <summary>Whether all columns were kept in the form that the schema wants.</summary>
+    /// <summary>Whether all columns were cached in the form that the schema needs.</summary>
     public static bool Fits(IReadOnlyList<ColumnScan?> columns, IEnumerable<ColumnEncoder> encoders) => encoders.All(encoder =>
         columns[encoder.Place] is { } column && column.Words is not { Count: > ColumnScan.WordsMax * 2 } && column.Uncounted.All(count => count == 0)
         && column.Reading.AreTicks == encoder.IsTicked
         && (encoder.Column.HasCategories ? column.Words is not null : column.Words is null && encoder.Column.Kind == ColumnKind.Number && !(encoder.Column.Unit == SchemaColumn.Percent && (column.NumberSigns & NumberSigns.Percent) != 0)));
 
-    /// <summary>Fills the arrays; the number of examples, or -1 where a cell has to be looked at.</summary>
+    /// <summary>Fills the arrays. Returns the number of examples, or -1 if a cell must be read from the file.</summary>
     public int Run(long rows, int width, float[] features, int[] labels, float[] targets, long[] lines)
     {
         int count = 0;

@@ -1,52 +1,55 @@
 namespace FedActors.Data.Tables;
 
-/// <summary>Turns the cells of one column into features, classes or targets, by the schema.</summary>
-/// <param name="place">Where the column stands in the file.</param>
-/// <param name="reading">How this file spells it.</param>
-/// <param name="cells">Which cells hold no value.</param>
-/// <param name="options">What a person has said about the file.</param>
+/// <summary>Converts the cells of one column to features, classes or targets, according to the schema.</summary>
+/// <param name="place">The column's index in the file.</param>
+/// <param name="reading">The format of the column in this file.</param>
+/// <param name="cells">Recognises missing values.</param>
+/// <param name="options">The user's settings for the file.</param>
 internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReading reading, Cells cells, TableOptions options)
 {
-    /// <summary>A missing value, as a number or category.</summary>
+    /// <summary>The result for a missing number or level.</summary>
     public const int Missing = -1;
 
-    /// <summary>A value that the schema does not have.</summary>
+    /// <summary>The result for a value that the schema does not allow.</summary>
     public const int Unknown = -2;
 
     private readonly Dictionary<string, int> _ranks = new(StringComparer.Ordinal);
     private readonly double _mean = column.Mean, _deviation = column.Deviation, _limit = column.Limit ?? double.PositiveInfinity;
     private readonly char _openDecimal = reading.OpenDecimal;
 
-    // A few rows do not show by themselves what a unit is; another than the run's is no number.
+    // Prefer the run's unit, because a few rows are not enough to detect one. A value with a different unit is not read as a
+    // number.
     private readonly string? _unit = column.Unit ?? reading.Unit;
 
     public int Place => place;
 
-    /// <summary>Whether an empty cell says no. Where yes stands for a missing value in the run, it says nothing.</summary>
+    /// <summary>
+    /// Whether an empty cell means no. If the run fills missing values with yes, an empty cell is missing instead.
+    /// </summary>
     public bool IsTicked { get; } = reading.AreTicks && (column.FillCategory is not { } usual || Wording.YesOrNo(usual) == false);
 
     public SchemaColumn Column => column;
 
-    /// <summary>What the file holds in this column; null if the scan has dropped it.</summary>
+    /// <summary>The column's profile in this file; null if the scan dropped the column.</summary>
     public ColumnProfile? Profile
     {
         get;
         init => (field, Serials) = (value, DateSerials.Of(column, value));
     }
 
-    /// <summary>How dates and Excel's serial numbers are converted; null if they are not.</summary>
+    /// <summary>The conversion between dates and Excel serial numbers; null if none is needed.</summary>
     public DateSerials? Serials { get; private init; }
 
-    /// <summary>Whether the schema has a value that stands for a missing one.</summary>
+    /// <summary>Whether the schema has a fill value for missing cells.</summary>
     public bool CanFill => column.FillNumber is not null || column.FillCategory is not null;
 
-    /// <summary>How many features the column becomes.</summary>
+    /// <summary>The number of features that encode the column.</summary>
     public int Width { get; } = column.Width;
 
-    /// <summary>The category that stands for a missing one; -1 for none.</summary>
+    /// <summary>The index of the level that replaces a missing value; -1 for none.</summary>
     public int FillRank { get; } = column.FillCategory is { } fill ? column.Categories.Index().First(category => category.Item == fill).Index : -1;
 
-    /// <summary>The category of values that the schema does not list; -1 for none.</summary>
+    /// <summary>The index of the level for values that the schema does not list; -1 for none.</summary>
     public int OtherRank { get; } = column.OtherCategory is { } other ? column.Categories.ToList().IndexOf(other) : -1;
 
     /// <summary>Reads a cell of any kind: <see cref="Rank"/> for categories, <see cref="Read"/> for numbers and dates.</summary>
@@ -56,7 +59,7 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         return column.HasCategories ? Rank(cell) : Read(cell, out number);
     }
 
-    /// <summary>Reads a number or date as the file has it.</summary>
+    /// <summary>Parses a number or date without scaling it.</summary>
     /// <param name="number">The number, in days for a date.</param>
     /// <returns>0, <see cref="Missing"/> or <see cref="Unknown"/>.</returns>
     public int Read(ReadOnlySpan<char> cell, out double number)
@@ -89,11 +92,11 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         return isRead && !isMissing ? 0 : isMissing || cells.IsMissingNumber(cell) ? Missing : Unknown;
     }
 
-    /// <summary>The number as the model sees it. It is taken as float32 first, as all statistics of a run are.</summary>
+    /// <summary>Scales a number for the model. It is first rounded to float32, as it is for the run's statistics.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public float Scale(double number) => (float)Math.Clamp(((float)number - _mean) / _deviation, -_limit, _limit);
 
-    /// <summary>Which of its categories a cell holds, or <see cref="Missing"/> or <see cref="Unknown"/>.</summary>
+    /// <summary>Returns the index of a cell's level, <see cref="Missing"/> or <see cref="Unknown"/>.</summary>
     public int Rank(ReadOnlySpan<char> cell)
     {
         cell = IsTicked ? Ticks.Word(cell) : cell;

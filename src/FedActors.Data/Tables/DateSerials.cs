@@ -1,16 +1,16 @@
 namespace FedActors.Data.Tables;
 
 /// <summary>
-/// Converts between dates and Excel's serial numbers, such as 45323 for 2024-02-01, if a file has one form and the schema the other.
-/// R, SAS and Stata count days from other years, so a column is converted only if Excel's reading fits the schema's mean best.
+/// Converts between dates and Excel serial numbers, such as 45323 for 2024-02-01, if a file has one form and the schema the
+/// other. R, SAS and Stata use other epochs, so a column is converted only if Excel's epoch best matches the schema's mean.
 /// </summary>
-/// <param name="Offset">What is added to a cell of the other form.</param>
-/// <param name="Note">What the user is told.</param>
+/// <param name="Offset">The value added to a cell to convert it.</param>
+/// <param name="Note">The note for the user.</param>
 internal sealed record DateSerials(double Offset, string Note)
 {
     private const double SerialOfEpoch = 25_569, DaysFrom1960 = 3653, NearDays = 3653, NearDeviations = 3;
 
-    /// <summary>Null if the file has only the schema's form, or values that are no serials.</summary>
+    /// <summary>Returns null if the file already uses the schema's form, or its values are not serial numbers.</summary>
     public static DateSerials? Of(SchemaColumn column, ColumnProfile? found)
     {
         double Distance(double value) => Math.Abs(value - column.Mean);
@@ -18,7 +18,9 @@ internal sealed record DateSerials(double Offset, string Note)
         if (column.Kind == ColumnKind.Number && found?.DatesMean is { } days)
         {
             return IsNear(days + SerialOfEpoch) && column.Mean > NearDays && Distance(days + SerialOfEpoch) < Distance(days)
-                ? new(SerialOfEpoch, $"the dates in {column.Name} are read as Excel's serial numbers, as the model learnt them: 2024-02-01 is 45323")
+                ? new(SerialOfEpoch,
+                    $"the dates in {column.Name} are read as Excel's serial numbers, which the model was trained on: 2024-02-01 "
+                    + "is 45323")
                 : null;
         }
 
@@ -32,7 +34,8 @@ internal sealed record DateSerials(double Offset, string Note)
             return number is >= 0 and < 1 ? new(0, $"the numbers in {column.Name} are read as Excel's times of day: 0.5 is 12:00") : null;
         }
 
-        // A schema without scales gives no mean to compare with; then only serials from 1982 to 2064 are unmistakable.
+        // An unscaled schema has no mean to compare with, so accept only serial numbers from 1982 to 2064, which are
+        // unambiguous.
         double date = number - SerialOfEpoch;
         bool fits = column is { Mean: 0, Deviation: 1 } ? number is > 30_000 and < 60_000
             : IsNear(date) && Distance(date) < Math.Min(Distance(number), Distance(number - DaysFrom1960));

@@ -1,20 +1,20 @@
 namespace FedActors.Data.Tables;
 
-/// <summary>Why a cell gives no feature.</summary>
+/// <summary>Why a cell cannot be encoded.</summary>
 internal enum CellGap
 {
     Missing,
 
-    /// <summary>It is no number, no date or none of the column's categories.</summary>
+    /// <summary>The cell is not a valid number, date or level of its column.</summary>
     Unknown,
 
-    /// <summary>Its scaled number is outside float32.</summary>
+    /// <summary>The scaled number is outside the float32 range.</summary>
     OutOfRange,
 }
 
 /// <summary>
-/// Encodes the rows of a table by a schema. Training and prediction both use it; they differ only in what they do about a cell
-/// that gives no feature.
+/// Encodes the rows of a table according to a schema. Training and prediction both use it, and differ only in how they handle
+/// cells that cannot be encoded.
 /// </summary>
 internal sealed class FeatureEncoder
 {
@@ -23,8 +23,8 @@ internal sealed class FeatureEncoder
     private readonly GapRule _mayFill;
     private readonly long[] _others;
 
-    /// <param name="missingColumn">The error for a column of the schema that the table lacks.</param>
-    /// <param name="isRaw">Whether numbers stay as written, with NaN for missing ones.</param>
+    /// <param name="missingColumn">Creates the error for a schema column that the table lacks.</param>
+    /// <param name="isRaw">Whether numbers are left unscaled, with NaN for missing values.</param>
     public FeatureEncoder(Table table, Schema schema, Func<string, Exception> missingColumn, GapRule mayFill, bool isRaw = false)
     {
         (_table, _isRaw, _mayFill) = (table, isRaw, mayFill);
@@ -40,24 +40,27 @@ internal sealed class FeatureEncoder
         Label = table.PlaceOf(schema.Label.Name) is { } label ? EncoderOf(schema.Label.AsColumn(), label) : null;
     }
 
-    /// <summary>Decides about a cell that gives no feature: true to fill it as the schema says, false to give up the row.</summary>
-    /// <param name="column">The position in <see cref="Columns"/>.</param>
+    /// <summary>
+    /// Handles a cell that cannot be encoded. Returns true to use the schema's fill value, or false to skip the row.
+    /// </summary>
+    /// <param name="column">The index in <see cref="Columns"/>.</param>
     public delegate bool GapRule(CellRows row, int column, CellGap gap);
 
     public ColumnEncoder[] Columns { get; }
 
-    /// <summary>Null if the table lacks the column to predict.</summary>
+    /// <summary>The label's encoder; null if the table has no label column.</summary>
     public ColumnEncoder? Label { get; }
 
-    /// <summary>The columns whose numbers are read as Excel's date serials, or the reverse, as sentences.</summary>
+    /// <summary>Notes about the columns that are converted between dates and Excel serial numbers.</summary>
     public IEnumerable<string> Notes => Columns.Select(encoder => encoder.Serials?.Note).OfType<string>();
 
-    /// <summary>How many values of the rows so far went into the catch-all category of their column, as sentences.</summary>
+    /// <summary>Notes about how many values so far were mapped to their column's catch-all level.</summary>
     public IEnumerable<string> OtherNotes => Columns.Zip(_others).Where(each => each.Second > 0).Select(each =>
-        $"column \"{each.First.Column.Name}\": {each.Second} {(each.Second == 1 ? "value is none of its categories and counts" : "values are none of its categories and count")} "
-        + $"as \"{each.First.Column.OtherCategory}\"");
+        $"column \"{each.First.Column.Name}\": {each.Second} "
+        + $"{(each.Second == 1 ? "value is not one of its levels and counts" : "values are not among its levels and count")} as "
+        + $"\"{each.First.Column.OtherCategory}\"");
 
-    /// <summary>Encodes the features of a row; false if the rule has given it up.</summary>
+    /// <summary>Encodes the features of a row. Returns false if the row is skipped.</summary>
     public bool Encode(CellRows row, Span<float> features)
     {
         features.Clear();
@@ -93,7 +96,7 @@ internal sealed class FeatureEncoder
         return true;
     }
 
-    /// <summary>Refuses the table if a column of numbers or dates can be read in two ways.</summary>
+    /// <summary>Rejects the table if a numeric or date column is ambiguous.</summary>
     public void RequireClear(IEnumerable<ColumnEncoder> encoders, Func<ColumnEncoder, string?> doubtOf)
     {
         foreach (ColumnEncoder encoder in encoders.Where(encoder => !encoder.Column.HasCategories))

@@ -1,6 +1,9 @@
 namespace FedActors.Data.Tables;
 
-/// <summary>Numbers the values of <see cref="TableOptions.Group"/> as they first appear, in whichever spelling. A row without a value is a group by itself.</summary>
+/// <summary>
+/// Numbers the values of <see cref="TableOptions.Group"/> in order of first appearance, ignoring differences in spelling. A row
+/// without a value forms its own group.
+/// </summary>
 internal sealed class GroupColumn(int place, Cells cells)
 {
     private readonly Dictionary<string, int> _known = new(StringComparer.Ordinal);
@@ -9,7 +12,7 @@ internal sealed class GroupColumn(int place, Cells cells)
 
     public IReadOnlyList<int> OfRows => _ofRows;
 
-    /// <summary>What the rows of a group have in common; null for a row without a value.</summary>
+    /// <summary>Returns the normalised group key of a row, or null if the row has no value.</summary>
     public string? KeyOf(CellRows row) => cells.IsMissingNumber(row[place]) ? null : CategoryKey.Of(row[place].ToString());
 
     public void Add(CellRows row)

@@ -1,14 +1,14 @@
 namespace FedActors.Data.Tables;
 
-/// <summary>Scales a schema by one site's own rows, where no site tells its sums.</summary>
+/// <summary>Scales a schema using one site's own rows, for runs in which no site discloses its column sums.</summary>
 internal static class OwnScale
 {
-    /// <summary>The schema with the means, deviations and most frequent values of that table.</summary>
+    /// <summary>Returns the schema with the table's means, standard deviations and most frequent levels.</summary>
     public static Schema Of(Schema schema, TableProfile profile) => schema with { Columns = [.. schema.Columns.Select(column => Of(column, profile.Find(column.Name)))] };
 
     private static SchemaColumn Of(SchemaColumn column, ColumnProfile? own)
     {
-        // A column that is empty here, or whose usual value the run does not have, must not keep this site from training.
+        // The site must still be able to train if the column is empty here, or the run lacks its most frequent level.
         if (column.HasCategories)
         {
             int usual = own?.UsualCategory is { } value ? new CategoryIndex(column.Categories).Of(value) : -1;

@@ -1,20 +1,22 @@
 namespace FedActors.Data.Tables;
 
-/// <summary>Makes a schema from what one file, or all files of a run together, hold.</summary>
+/// <summary>Derives a schema from the profile of one file, or of all files of a run.</summary>
 internal static class SchemaFit
 {
-    // Fewer are stars, grades or years.
+    // A label with fewer distinct numbers is probably a rating, grade or year.
     private const int MeasurementsMin = 30;
 
-    /// <summary>The schema that the profile suggests, with numbers scaled to mean 0 and deviation 1.</summary>
-    /// <param name="profile">What the rows hold.</param>
-    /// <param name="options">What a person has said: the label, columns to ignore, values.</param>
-    /// <exception cref="MalformedInputException">The label is not there, or no column is left to learn from.</exception>
+    /// <summary>Derives the schema from a profile, with numbers scaled to mean 0 and standard deviation 1.</summary>
+    /// <param name="profile">The table's profile.</param>
+    /// <param name="options">The user's settings: the label, ignored columns and declared levels.</param>
+    /// <exception cref="MalformedInputException">The label is missing, or no feature column is left.</exception>
     public static Schema Of(TableProfile profile, TableOptions options)
     {
         if (options.Label is not { } wanted)
         {
-            throw new MalformedInputException(profile.Source, $"nobody has said what to predict. Set data.csv.label to one of {Cells.List(profile.Columns.Select(column => column.Name))}.");
+            throw new MalformedInputException(profile.Source,
+                "the column to predict is not set. Set data.csv.label to one of "
+                + $"{Cells.List(profile.Columns.Select(column => column.Name))}.");
         }
 
         RequireNamed(profile, options);
@@ -40,7 +42,7 @@ internal static class SchemaFit
             columns.Add(ColumnOf(column, profile.Source, ValuesOf(options, column.Name)));
         }
 
-        // Numbers that count up are the rows' own, beside others; alone they are what there is to learn from.
+        // Consecutive numbers are normally a row index, but use them if there is no other feature.
         if (columns.Count == 0 && profile.Columns.FirstOrDefault(column => column != label && column.Kind == ColumnKind.Number && column.PassedOver is not null) is { } only)
         {
             passedOver.RemoveAll(column => column.Name == only.Name);
@@ -49,23 +51,26 @@ internal static class SchemaFit
 
         if (columns.Count == 0)
         {
-            throw new MalformedInputException(profile.Source, passedOver.Count == 0 ? $"the file has no column beside \"{label.Name}\", so that there is nothing to learn from." : $"no column is left to learn from: {string.Join(", ", passedOver.Take(20).Select(column => $"\"{column.Name}\" ({column.Reason})"))}. "
-                + "Name the ones that you want in data.csv.categorical.");
+            throw new MalformedInputException(profile.Source, passedOver.Count == 0 ? "the file has no column except "
+                + $"\"{label.Name}\", so there are no features." :
+                "no feature column is left: "
+                + $"{string.Join(", ", passedOver.Take(20).Select(column => $"\"{column.Name}\" ({column.Reason})"))}. List the "
+                + "columns that you want to use in data.csv.categorical.");
         }
 
         return new Schema { Columns = columns, Label = answer, Ignored = [.. passedOver.Select(column => column.Name)], MissingWords = options.MissingWords ?? [] }.Validated(profile.Source);
     }
 
     /// <summary>
-    /// The label with the scale that its numbers need: none where they are neither large nor small, because steps of the usual length then reach them. Prices of 200,000 are
-    /// brought to mean 0 and deviation 1.
+    /// Chooses the scaling of a regression label. Values of moderate size are left unscaled, because ordinary learning rates
+    /// can fit them. Others, such as prices of 200,000, are standardised.
     /// </summary>
-    /// <param name="deviation">Their deviation; 0 where all are the same.</param>
+    /// <param name="deviation">The label's standard deviation; 0 if all values are equal.</param>
     public static SchemaLabel Scaled(SchemaLabel label, double mean, double deviation) =>
         deviation is 0 or (>= 0.1 and <= 10) && Math.Abs(mean) <= 10 ? label with { Mean = 0, Deviation = 1 } : label with { Mean = mean, Deviation = deviation > 0 ? deviation : 1 };
 
-    /// <summary>Looks for all columns that somebody has named.</summary>
-    /// <exception cref="MalformedInputException">One is not there.</exception>
+    /// <summary>Checks that every column named in the settings exists.</summary>
+    /// <exception cref="MalformedInputException">A named column does not exist.</exception>
     public static void RequireNamed(TableProfile profile, TableOptions options)
     {
         foreach (string name in options.Categorical.Concat(options.Numeric).Concat(options.Ignored).Concat(options.Categories.Keys).Concat(new[] { options.Label, options.Key, options.Group }.OfType<string>()))
@@ -74,8 +79,8 @@ internal static class SchemaFit
         }
     }
 
-    /// <summary>A column that a setting names, in whichever spelling.</summary>
-    /// <exception cref="MalformedInputException">There is none; the message has the names that there are.</exception>
+    /// <summary>Returns the column that a setting names, in any spelling.</summary>
+    /// <exception cref="MalformedInputException">There is no such column. The message lists the existing columns.</exception>
     public static ColumnProfile Require(TableProfile profile, string name)
     {
         if (profile.Find(name) is { } column)
@@ -86,12 +91,12 @@ internal static class SchemaFit
         bool isUnnamed = profile.Columns.Index().All(known => known.Item.Name == $"c{known.Index + 1}");
         string near = Wording.Nearest(name, profile.Columns.Select(known => known.Name)) is { } nearest ? $" Is it \"{nearest}\"?" : "";
         throw new MalformedInputException(profile.Source, isUnnamed
-            ? $"there is no column \"{name}\": the file seems to have no line with names, and its columns are called c1 to c{profile.Columns.Count}. "
-                + "Use these names, or set data.csv.header = true if its first line holds names."
+            ? $"there is no column \"{name}\": the file seems to have no header line, so its columns are called c1 to "
+                + $"c{profile.Columns.Count}. Use these names, or set data.csv.header = true if its first line holds names."
             : $"there is no column \"{name}\"; the file has {Cells.List(profile.Columns.Select(known => known.Name))}.{near}");
     }
 
-    /// <summary>The values that the settings declare for a column; null if they declare none.</summary>
+    /// <summary>Returns the levels that the settings declare for a column, or null.</summary>
     public static IReadOnlyList<string>? ValuesOf(TableOptions options, string name) =>
         options.Categories.FirstOrDefault(declared => Wording.Key(declared.Key) == Wording.Key(name)).Value;
 
@@ -122,9 +127,13 @@ internal static class SchemaFit
         };
     }
 
-    /// <summary>Refuses a measurement as a class: a price has a class of its own for nearly every row.</summary>
-    /// <param name="options">What a person has said of the file.</param>
-    /// <exception cref="MalformedInputException">It is a number, and nobody has said that these are categories.</exception>
+    /// <summary>
+    /// Rejects a measurement as a class label. A price, for example, would have a separate class for nearly every row.
+    /// </summary>
+    /// <param name="options">The user's settings for the file.</param>
+    /// <exception cref="MalformedInputException">
+    /// The label looks like a measurement and is not declared as a category.
+    /// </exception>
     public static void RequireClasses(TableProfile profile, ColumnProfile label, TableOptions options)
     {
         bool isSaid = options.Categorical.Append("").Concat(options.Categories.Keys).Any(name => Wording.Key(name) == Wording.Key(label.Name));
@@ -135,8 +144,10 @@ internal static class SchemaFit
 
         if (!isSaid && label.Categories.Count > MeasurementsMin && label.Categories.Count * 10L > label.Present && label.HasNumbersOnly)
         {
-            throw new MalformedInputException(profile.Source, $"column \"{label.Name}\" has {label.Categories.Count} different numbers in {label.Present} rows. "
-                + "Set data.csv.regression = true and model.kind = linear to predict a number, or name the column in data.csv.categorical if these are classes.");
+            throw new MalformedInputException(profile.Source,
+                $"column \"{label.Name}\" has {label.Categories.Count} different numbers in {label.Present} rows. Set "
+                + "data.csv.regression = true and model.kind = linear to predict a number, or list the column in "
+                + "data.csv.categorical if these are classes.");
         }
     }
 
@@ -150,7 +161,9 @@ internal static class SchemaFit
         if (options.IsRegression)
         {
             return label.Kind is ColumnKind.Number ? Scaled(new SchemaLabel(label.Name), label.Mean, Math.Sqrt(label.Squares / Math.Max(1, label.Present)))
-                : throw new MalformedInputException(profile.Source, $"column \"{label.Name}\" holds no numbers, and data.csv.regression = true predicts one. Set it to false to predict a class.");
+                : throw new MalformedInputException(profile.Source,
+                    $"column \"{label.Name}\" is not numeric, but data.csv.regression = true predicts a number. Set it to false "
+                    + "to predict a class.");
         }
 
         RequireClasses(profile, label, options);
@@ -158,13 +171,15 @@ internal static class SchemaFit
         if (classes.Count == 1)
         {
             string empty = label.Missing > 0 && Wording.YesOrNo(classes[0]) == true ? $"If an empty cell means no, set data.csv.spellings = {{ \"{label.Name}\" {{ \"\" = no }} }}. " : "";
-            throw new MalformedInputException(profile.Source, $"column \"{label.Name}\" has 1 class; two or more are needed to tell apart. {empty}"
-                + "Name another column in data.csv.label, or set data.csv.regression = true if it is a number.");
+            throw new MalformedInputException(profile.Source,
+                $"column \"{label.Name}\" has 1 class; two or more are needed. {empty}Name another column in data.csv.label, or "
+                + "set data.csv.regression = true if it is a number.");
         }
 
         return classes.Count > 0 ? new SchemaLabel(label.Name) { Classes = classes, IsYesNo = label.Kind == ColumnKind.YesNo && classes.Count == 2 }
             : throw new MalformedInputException(profile.Source, label.PassedOver is { } why
                 ? $"column \"{label.Name}\": {why}, which is too many for classes. Set data.csv.regression = true if it is a number to predict."
-                : $"column \"{label.Name}\": it is empty, so that there is nothing to learn. Name the column with the known answers in data.csv.label.");
+                : $"column \"{label.Name}\": it is empty, so there is nothing to learn. Set data.csv.label to the column with "
+                    + "the known outcomes.");
     }
 }

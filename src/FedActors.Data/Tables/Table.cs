@@ -1,8 +1,8 @@
 namespace FedActors.Data.Tables;
 
 /// <summary>
-/// A file with a table, as people have them: text with any delimiter, decimal mark and encoding, an Excel workbook, or Parquet. What it is and what its columns hold is found from
-/// all of its rows; the rows themselves are read by a schema.
+/// A table in a file: text with any delimiter, decimal separator and encoding, an Excel workbook, or Parquet. The format and
+/// column kinds are detected from all rows. The rows are then read with a schema.
 /// </summary>
 internal sealed class Table
 {
@@ -13,7 +13,7 @@ internal sealed class Table
     private readonly IReadOnlyList<(NumberSigns Numbers, DateSigns Dates)> _signs;
     private Dictionary<string, int>? _places;
 
-    /// <param name="selection">The rows to read of a table that was scanned before; null for all rows.</param>
+    /// <param name="selection">The rows to read from a table that was already scanned; null for all rows.</param>
     private Table(string path, TableFile file, TableOptions options, bool isReadNext, RowSelection? selection, LayoutObserver? laidOut = null)
     {
         (Options, _file, _selection) = (options, file, selection);
@@ -44,15 +44,15 @@ internal sealed class Table
         Profile = selection?.Complete(Profile, options) ?? Profile;
     }
 
-    /// <param name="rows">The table's rows. Rows of totals may follow them, because only the scan finds those.</param>
+    /// <param name="rows">The table's rows. They may include totals at the end, because only the scan detects those.</param>
     public delegate void LayoutObserver(TableLayout layout, IEnumerable<CellRows> rows);
 
-    /// <summary>What the file holds.</summary>
+    /// <summary>The summary of the table's contents.</summary>
     public TableProfile Profile { get; }
 
     public TableOptions Options { get; }
 
-    /// <summary>The line of each row, ascending.</summary>
+    /// <summary>The line number of each row, in ascending order.</summary>
     public long[] Lines { get; }
 
     /// <summary>The position of each column in the file.</summary>
@@ -60,21 +60,26 @@ internal sealed class Table
 
     internal IReadOnlyList<ColumnReading> Readings => _readings;
 
-    /// <summary>The values of all rows; null where nobody has kept them, or they are used up.</summary>
+    /// <summary>The cached values of all rows; null if they were not cached or have been consumed.</summary>
     private CachedRows? Kept { get; set; }
 
-    /// <summary>What was found out about each column, as far as kept rows need it.</summary>
+    /// <summary>The column scans, which are needed to decode the cached rows.</summary>
     internal IReadOnlyList<ColumnScan?> Scanned { get; }
 
-    /// <summary>Reads a file whole to see what it holds.</summary>
-    /// <param name="isReadNext">Whether its rows are read at once: then their values are kept until then, and the file is parsed once.</param>
-    /// <param name="laidOut">Called before the scan, for work that runs beside it.</param>
-    /// <exception cref="MalformedInputException">It is not there, damaged, or no table.</exception>
+    /// <summary>Opens a file and scans all of its rows.</summary>
+    /// <param name="isReadNext">
+    /// Whether the rows will be read immediately. If so, their values are cached, so that the file is parsed only once.
+    /// </param>
+    /// <param name="laidOut">Called before the scan, to start work that runs in parallel with it.</param>
+    /// <exception cref="MalformedInputException">The file is missing, damaged or not a table.</exception>
     public static Table Open(string path, TableOptions options, bool isReadNext = false, LayoutObserver? laidOut = null) =>
         new(path, TableFile.Open(path, options), options, isReadNext, selection: null, laidOut);
 
-    /// <summary>The table with only some of its rows, and perhaps another label and fewer columns. Cells are spelled as in all rows.</summary>
-    /// <param name="lines">One or more of <see cref="Lines"/>, ascending.</param>
+    /// <summary>
+    /// Returns a view with a subset of the rows, and possibly a different label and fewer columns. It keeps the column formats
+    /// detected from all rows.
+    /// </summary>
+    /// <param name="lines">One or more of <see cref="Lines"/>, in ascending order.</param>
     public Table Select(TableOptions options, long[] lines, bool isReadNext)
     {
         TakeKept()?.Dispose();
@@ -82,14 +87,19 @@ internal sealed class Table
         return new(Profile.Source, _file, options, isReadNext, new RowSelection(whole, lines));
     }
 
-    /// <summary>The same rows where a schema says what is missing; they are scanned again only if that is news.</summary>
+    /// <summary>
+    /// Applies the schema's missing-value markers. The rows are scanned again only if that changes the options.
+    /// </summary>
     public Table By(Schema schema, bool isReadNext) => Options.By(schema) is var options && ReferenceEquals(options, Options) ? this
         : _selection is null ? new(Profile.Source, _file, options, isReadNext, selection: null) : Select(options, Lines, isReadNext);
 
-    /// <summary>Goes through the rows. Each step yields the same reader, at the next row.</summary>
+    /// <summary>Enumerates the rows. Each step yields the same reader, positioned at the next row.</summary>
     public IEnumerable<CellRows> EachRow() => RowsOf(_layout);
 
-    /// <summary>What the file holds where a schema says what is missing, and how percentages count; read once more only where the first is news.</summary>
+    /// <summary>
+    /// Returns the profile under the schema's missing-value markers and treatment of percentages. The rows are scanned again
+    /// only if the markers change.
+    /// </summary>
     public TableProfile ProfileBy(Schema schema)
     {
         TableProfile profile = By(schema, isReadNext: false).Profile;
@@ -97,21 +107,25 @@ internal sealed class Table
         return percent.Count == 0 ? profile : profile with { Columns = [.. profile.Columns.Select(column => column.IsPercent && percent.Contains(Wording.Key(column.Name)) ? column.WithoutPercent() : column)] };
     }
 
-    /// <summary>Reads the rows as examples. Columns are found by name, in any order and spelling; those that the schema does not know are passed over.</summary>
+    /// <summary>
+    /// Reads the rows as examples. Columns are matched by name, in any order and spelling. Columns that are not in the schema
+    /// are skipped.
+    /// </summary>
     /// <param name="needsLabel">
-    /// Whether each example needs its label: rows without one are left out then. Otherwise they are there, with class or number 0, and <see cref="TableRows.HasLabel"/> tells them.
+    /// Whether rows without a label are skipped. If false, they are included with class or target 0 and flagged in
+    /// <see cref="TableRows.HasLabel"/>.
     /// </param>
-    /// <exception cref="MalformedInputException">A column is missing, or a value is none of the schema.</exception>
+    /// <exception cref="MalformedInputException">A column is missing, or a value is invalid for the schema.</exception>
     public TableRows Read(Schema schema, bool needsLabel = true) => new TableReader(this, schema, needsLabel, isRaw: false).Run();
 
-    /// <summary>The same with numbers as written and NaN for missing ones, for <see cref="TableScale"/>.</summary>
+    /// <summary>Reads the rows with unscaled numbers and NaN for missing values, for <see cref="TableScale"/>.</summary>
     public TableRows ReadRaw(Schema schema) => new TableReader(this, schema, needsLabel: true, isRaw: true).Run();
 
-    /// <summary>Checks what can be known without reading the rows: that the schema's columns are there, and free of doubt.</summary>
-    /// <exception cref="MalformedInputException">They are not.</exception>
+    /// <summary>Checks, without reading the rows, that the schema's columns exist and are unambiguous.</summary>
+    /// <exception cref="MalformedInputException">A column is missing or ambiguous.</exception>
     public void RequireFits(Schema schema) => _ = new TableReader(this, schema, needsLabel: true, isRaw: true);
 
-    /// <summary>The position of a column in the file, by its name in any spelling; null if there is none.</summary>
+    /// <summary>Returns the index of a column in the file by its name in any spelling, or null.</summary>
     internal int? PlaceOf(string name)
     {
         _places ??= _layout.Names.Index().DistinctBy(column => Wording.Key(column.Item)).ToDictionary(column => Wording.Key(column.Item), column => column.Index);
@@ -136,7 +150,10 @@ internal sealed class Table
         }
     }
 
-    /// <summary>What stands behind the last delimiter, and the numbers of rows that pandas and R write, are no columns.</summary>
+    /// <summary>
+    /// Whether an unnamed field is not a real column: the empty field after a trailing delimiter, or the row index of pandas
+    /// and R.
+    /// </summary>
     private bool IsNoColumn(ColumnProfile column, int place) =>
         _layout.Unnamed.Contains(place) && (column.Present == 0 || (place == 0 && column.PassedOver is not null));
 }

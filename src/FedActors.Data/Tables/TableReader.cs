@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables;
 
-/// <summary>Reads the rows of a table by a schema, straight into the matrix that is trained on.</summary>
+/// <summary>Reads the rows of a table with a schema, directly into the training matrix.</summary>
 internal sealed class TableReader
 {
     private readonly Table _table;
@@ -55,7 +55,8 @@ internal sealed class TableReader
 
         if (count == 0)
         {
-            throw new MalformedInputException(_table.Profile.Source, $"no row is left: {_unlabelled} have no \"{_schema.Label.Name}\", {_dropped} lack another value.");
+            throw new MalformedInputException(_table.Profile.Source,
+                $"no row is left: {_unlabelled} have no \"{_schema.Label.Name}\", and {_dropped} lack another value.");
         }
 
         Array.Resize(ref features, count * width);
@@ -80,7 +81,9 @@ internal sealed class TableReader
         return matrix;
     }
 
-    /// <summary>Takes the values that the scan has kept, where they are plain; -1 where the file has to be read.</summary>
+    /// <summary>
+    /// Encodes the values that the scan cached. Returns the number of examples, or -1 if the file must be read instead.
+    /// </summary>
     private int ReadKept(int width, float[] features, int[] labels, float[] targets, long[] lines)
     {
         using CachedRows? kept = _table.TakeKept();
@@ -117,7 +120,8 @@ internal sealed class TableReader
                 }
                 else if (count == lines.Length)
                 {
-                    throw new MalformedInputException(rows.Source, "the file has grown while it was read. Start again when it is complete.");
+                    throw new MalformedInputException(rows.Source,
+                        "the file grew while it was being read. Start again when it is complete.");
                 }
                 else if (!_encoder.Encode(rows, features.AsSpan(count * width, width)))
                 {
@@ -145,12 +149,14 @@ internal sealed class TableReader
 
     private MalformedInputException MissingColumn(string name)
     {
-        string near = Wording.Nearest(name, _table.Layout.Names) is { } nearest ? $" Is it \"{nearest}\"? Then say so in data.csv.spellings." : "";
+        string near = Wording.Nearest(name, _table.Layout.Names) is { } nearest ? $" Is it \"{nearest}\"? If so, map it with "
+            + "data.csv.spellings." : "";
         return new MalformedInputException(_table.Profile.Source, $"there is no column \"{name}\"; the file has {Cells.List(_table.Layout.Names)}.{near}");
     }
 
     private string KeyOf(CellRows rows) => rows[_key] is { IsEmpty: false } key ? key.ToString()
-        : throw rows.Refuse($"column \"{_options.Key}\": the value is missing, and says whose the row is. Fill it in, or drop the row.");
+        : throw rows.Refuse(
+            $"column \"{_options.Key}\": the value is missing, but it determines the row's site. Fill it in, or drop the row.");
 
     private bool ReadLabel(CellRows rows, int row, int[] labels, float[] targets)
     {
@@ -198,7 +204,7 @@ internal sealed class TableReader
                 throw Unknown(rows, encoder, text);
             }
 
-            // A site that joins later may have a ward that no other has.
+            // Treat the unknown level as missing, because a site that joins later may have a level that no other site has.
             _strange.Add($"{schema.Name} \"{Cells.Shorten(text)}\"");
         }
 
@@ -216,7 +222,10 @@ internal sealed class TableReader
         return true;
     }
 
-    /// <summary>Between short words and codes, such as W3 and W7, one letter is the difference that is meant.</summary>
+    /// <summary>
+    /// Whether a text is probably a misspelled level. In short words and codes, such as W3 and W7, a one-letter difference is
+    /// intended.
+    /// </summary>
     private static bool IsMistyped(string text, IReadOnlyList<string> categories) =>
         text.Length >= 5 && !text.Any(char.IsDigit) && Wording.Nearest(text, categories) is not null;
 
@@ -226,13 +235,16 @@ internal sealed class TableReader
         string text = cell.ToString();
         if (!column.HasCategories)
         {
-            return rows.Refuse($"column \"{column.Name}\": \"{Cells.Shorten(text)}\" is no {(column.Kind == ColumnKind.Date ? "date" : "number")}. "
-                + "Correct it, or name it in data.csv.missing if it stands for a missing value.");
+            return rows.Refuse(
+                $"column \"{column.Name}\": \"{Cells.Shorten(text)}\" is not a "
+                + $"{(column.Kind == ColumnKind.Date ? "date" : "number")}. Correct it, or list it in data.csv.missing if it "
+                + "means a missing value.");
         }
 
         string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" The nearest is \"{nearest}\"." : "";
-        return rows.Refuse($"column \"{column.Name}\": \"{Cells.Shorten(text)}\" is none of its values {Cells.List(column.Categories)}.{near} "
-            + "Correct it, or say in data.csv.spellings which of them it is.");
+        return rows.Refuse(
+            $"column \"{column.Name}\": \"{Cells.Shorten(text)}\" is not one of its values "
+            + $"{Cells.List(column.Categories)}.{near} Correct it, or map it to one of them with data.csv.spellings.");
     }
 
     private List<string> Notes()
@@ -240,23 +252,26 @@ internal sealed class TableReader
         List<string> notes = [.. _encoder.Notes, .. _encoder.OtherNotes];
         if (_rare > 0)
         {
-            notes.Add($"{Count(_rare, "row")} left out: their class in \"{_schema.Label.Name}\" is too rare here to be named (node.policy.cell-min), "
-                + "and neither the run nor another site names it. The run can name it in data.schema");
+            notes.Add(
+                $"{Count(_rare, "row")} skipped: the class in \"{_schema.Label.Name}\" is too rare at this site to be disclosed "
+                + "(node.policy.cell-min), and neither the run nor another site lists it. The run can list it in data.schema");
         }
 
         if (_unlabelled > _rare)
         {
-            notes.Add($"{Count(_unlabelled - _rare, "row")} without \"{_schema.Label.Name}\" left out");
+            notes.Add($"{Count(_unlabelled - _rare, "row")} without \"{_schema.Label.Name}\" skipped");
         }
 
         if (_dropped > 0)
         {
-            notes.Add($"{Count(_dropped, "row")} with missing values left out");
+            notes.Add($"{Count(_dropped, "row")} with missing values skipped");
         }
 
         if (_strange.Count > 0)
         {
-            notes.Add($"values that the run does not know count as missing: {string.Join(", ", _strange.Take(8))}{(_strange.Count > 8 ? ", ..." : "")}");
+            notes.Add(
+                "values that are not in the run's schema count as missing: "
+                + $"{string.Join(", ", _strange.Take(8))}{(_strange.Count > 8 ? ", ..." : "")}");
         }
 
         string[] filled = [.. _columns.Index().Where(column => _filled[column.Index] > 0).Select(column => $"{column.Item.Column.Name} {_filled[column.Index]}")];

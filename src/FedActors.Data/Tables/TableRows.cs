@@ -1,31 +1,31 @@
 namespace FedActors.Data.Tables;
 
-/// <param name="Examples">One example for each row that was not left out, in the order of the file.</param>
-/// <param name="Lines">The line of the file that each example is from, from 1.</param>
+/// <param name="Examples">One example for each row that was not skipped, in file order.</param>
+/// <param name="Lines">The one-based line number of each example.</param>
 internal sealed record TableRows(ExampleSet Examples, IReadOnlyList<long> Lines)
 {
-    /// <summary>Whose each example is; null where nobody has named a key column.</summary>
+    /// <summary>The key of each example; null if no key column is set.</summary>
     public IReadOnlyList<string>? Keys { get; init; }
 
-    /// <summary>The group of each example, numbered from 0 without gaps; null where nobody has named a column for that.</summary>
+    /// <summary>The group of each example, numbered consecutively from 0; null if no group column is set.</summary>
     public IReadOnlyList<int>? Groups { get; init; }
 
-    /// <summary>Whether the file has a label for each example; null where it has one for all of them.</summary>
+    /// <summary>Whether each example has a label; null if all do.</summary>
     public IReadOnlyList<bool>? HasLabel { get; init; }
 
-    /// <summary>Rows that were left out because they have no label.</summary>
+    /// <summary>The number of rows skipped because they have no label.</summary>
     public long Unlabelled { get; init; }
 
-    /// <summary>Rows that were left out because a feature is missing.</summary>
+    /// <summary>The number of rows skipped because a feature is missing.</summary>
     public long Dropped { get; init; }
 
-    /// <summary>Missing values that others took the place of.</summary>
+    /// <summary>The number of missing values that were filled.</summary>
     public long Filled { get; init; }
 
-    /// <summary>What people should know of it, as sentences.</summary>
+    /// <summary>Notes for the user about how the rows were read.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The numbers of <see cref="Examples"/>, to be scaled in place.</summary>
+    /// <summary>The feature array of <see cref="Examples"/>, exposed for scaling in place.</summary>
     internal float[] Features { get; init; } = [];
 
     internal float[] Targets { get; init; } = [];

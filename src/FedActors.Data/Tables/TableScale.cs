@@ -1,15 +1,19 @@
 namespace FedActors.Data.Tables;
 
-/// <summary>Brings numbers to mean 0 and deviation 1 over the rows that are trained on; rows that are kept for testing leave no trace in them.</summary>
+/// <summary>
+/// Standardises numbers using the statistics of the training rows only, so that the test rows do not influence the scaling.
+/// </summary>
 internal static class TableScale
 {
-    /// <summary>The <see cref="SchemaColumn.Limit"/> of columns that are scaled by what rows have.</summary>
+    /// <summary>The <see cref="SchemaColumn.Limit"/> of standardised columns, in standard deviations.</summary>
     public const double Limit = 5;
 
-    /// <param name="rows">What <see cref="Table.ReadRaw"/> gave.</param>
-    /// <param name="trained">The examples that count, one or more, in ascending order.</param>
-    /// <param name="isStandardised">Whether features are scaled, or left as written. Missing ones get the mean in either case.</param>
-    /// <returns>The schema with the scales of these rows, and the examples.</returns>
+    /// <param name="rows">The result of <see cref="Table.ReadRaw"/>.</param>
+    /// <param name="trained">The indices of the training examples, at least one, in ascending order.</param>
+    /// <param name="isStandardised">
+    /// Whether features are standardised. Missing values are filled with the mean in either case.
+    /// </param>
+    /// <returns>The schema with the fitted scaling, and the scaled examples.</returns>
     public static (Schema Schema, TableRows Rows) Fit(Schema schema, TableRows rows, ReadOnlySpan<int> trained, bool isStandardised)
     {
         int width = schema.FeatureCount;
@@ -88,7 +92,7 @@ internal static class TableScale
             }
         }
 
-        // A column that is the same in every train row says nothing: it becomes 0 there and is not blown up in a test row.
+        // A column that is constant in the training rows gets scale 1, which avoids dividing by zero.
         return (means, [.. squares.Select((sum, i) => Math.Sqrt(sum / Math.Max(1, counts[i])) is > 0 and var deviation ? deviation : 1)]);
     }
 }

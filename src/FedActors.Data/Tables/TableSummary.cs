@@ -1,21 +1,21 @@
 namespace FedActors.Data.Tables;
 
-/// <summary>Says in a few lines what was read, at the start of a run.</summary>
+/// <summary>Summarises what was read from a table, for display at the start of a run.</summary>
 internal static class TableSummary
 {
     private const int NamesMax = 8;
 
-    /// <param name="profile">What the file holds.</param>
-    /// <param name="schema">What the run learns from it.</param>
+    /// <param name="profile">The table's profile.</param>
+    /// <param name="schema">The schema that the run uses.</param>
     public static IReadOnlyList<string> Of(TableProfile profile, Schema schema, TableRows rows)
     {
-        string answer = schema.Label.IsClass ? $"{Names(schema.Label.Classes)} by row" : "a number by row";
+        string answer = schema.Label.IsClass ? $"classes: {Names(schema.Label.Classes)}" : "a number";
         string columns = schema.Columns.Count == 1 ? "1 column" : $"{schema.Columns.Count} columns";
         var lines = new List<string> { $"{Path.GetFileName(profile.Source)}: {rows.Examples.Count} rows, {columns} to predict \"{schema.Label.Name}\" ({answer})" };
         HashSet<string> used = [.. schema.Columns.Select(column => Wording.Key(column.Name)).Append(Wording.Key(schema.Label.Name))];
         lines.AddRange(profile.Columns.Where(column => !used.Contains(Wording.Key(column.Name)))
             .GroupBy(column => column.PassedOver ?? (column.Present == 0 ? "there is no value" : column.IsConstant ? "every value is the same" : "the run has no such column"), StringComparer.Ordinal)
-            .Select(same => $"not learnt from: {Names([.. same.Select(column => column.Name)])} ({same.Key})"));
+            .Select(same => $"not used as a feature: {Names([.. same.Select(column => column.Name)])} ({same.Key})"));
         return [.. lines, .. profile.Notes, .. rows.Notes];
     }
 

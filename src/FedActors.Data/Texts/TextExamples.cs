@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Data.Texts;
 
-/// <summary>Texts cut into examples: some characters by their numbers, and the one that comes next.</summary>
-/// <param name="Examples">float32[n x length].</param>
-/// <param name="Notes">What was read, as sentences without their end.</param>
+/// <summary>Text split into examples. Each example is a sequence of character codes, labelled with the next character.</summary>
+/// <param name="Examples">The examples, float32[n x length].</param>
+/// <param name="Notes">Notes about what was read, without final full stops.</param>
 internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<string> Keys, Alphabet Alphabet, IReadOnlyList<string> Notes)
 {
     private const int NamesMax = 8;
 
-    /// <exception cref="MalformedInputException">There is no text, or none that is long enough.</exception>
+    /// <exception cref="MalformedInputException">There is no text, or it is too short for one example.</exception>
     public static TextExamples Read(string path, TextOptions options)
     {
         var owned = new SortedDictionary<string, StringBuilder>(StringComparer.Ordinal);
@@ -33,7 +33,9 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(path, $"{(File.Exists(path) || Directory.Exists(path) ? error.Message.TrimEnd('.') : "there is no such file or folder")}. Name a text, or a folder with texts, in data.text.file.");
+            throw new MalformedInputException(path,
+                $"{(File.Exists(path) || Directory.Exists(path) ? error.Message.TrimEnd('.') : "there is no such file or folder")}. "
+                + "Set data.text.file to a text file or a folder of text files.");
         }
 
         var alphabet = new Alphabet(options.Characters);
@@ -55,20 +57,24 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
 
         if (labels.Count == 0)
         {
-            throw new MalformedInputException(path, $"there are {characters} characters in it, too few for an example of {options.Length} and the next one (data.text.length).");
+            throw new MalformedInputException(path,
+                $"the text has {characters} characters, too few for an example of {options.Length} (data.text.length) plus the "
+                + "character to predict.");
         }
 
         string[] owners = [.. keys.Distinct()];
         List<string> notes = [$"{path}: {labels.Count} examples of {options.Length} characters by {owners.Length} {(options.By == TextOwner.Speaker ? "speakers" : owners.Length == 1 ? "file" : "files")} ({string.Join(", ", owners.Take(NamesMax))}{(owners.Length > NamesMax ? ", ..." : "")})"];
         if (unknown > 0)
         {
-            notes.Add($"{unknown} of {characters} characters have no number of their own; data.text.characters adds some, such as \"äöü\"");
+            notes.Add(
+                $"{unknown} of {characters} characters are not in the alphabet; add them with data.text.characters, such as "
+                + "\"äöü\"");
         }
 
         return new TextExamples(ExampleSet.Classification([.. features], options.Length, [.. labels], alphabet.Count), keys, alphabet, notes);
     }
 
-    /// <summary>Gives each speaker what stands behind the name; what stands before the first is nobody's.</summary>
+    /// <summary>Assigns the text after each name to that speaker. Text before the first name is dropped.</summary>
     private static void Share(string text, Func<string, StringBuilder> of)
     {
         StringBuilder? speaking = null;
@@ -108,12 +114,12 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
         }
     }
 
-    /// <summary>"First Citizen:" or "HAMLET." alone in a line, or "Anna: I am here".</summary>
+    /// <summary>Matches "First Citizen:" or "HAMLET." alone on a line, or "Anna: I am here".</summary>
     [GeneratedRegex(@"^\s*(?<name>\p{Lu}[\p{L}\p{M}'’-]*( [\p{L}\p{M}'’-]+){0,3})(:(\s+(?<said>.*))?|\.\s*)$", RegexOptions.CultureInvariant)]
     private static partial Regex Speaker();
 }
 
-/// <summary>Texts from which a model learns which character comes next.</summary>
+/// <summary>Options for text from which a model learns to predict the next character.</summary>
 internal sealed record TextOptions
 {
     public string? File { get; init; }
@@ -138,8 +144,8 @@ internal enum TextOwner
 }
 
 /// <summary>
-/// The number of each character, which is its class, too. It is the same at all sites without a word about their texts: 0 for whatever has none of its own, then the end of a line, the characters of
-/// ASCII from the space on, and those that the run adds.
+/// Maps characters to codes, which are also their classes. The mapping does not depend on the data, so it is the same at all
+/// sites: 0 for unknown characters, then newline, the printable ASCII characters, and any that the run adds.
 /// </summary>
 internal sealed class Alphabet
 {
@@ -147,7 +153,7 @@ internal sealed class Alphabet
 
     private readonly Dictionary<char, int> _numbers = [];
 
-    /// <param name="more">Characters beside those of ASCII.</param>
+    /// <param name="more">Characters to add to those of ASCII.</param>
     public Alphabet(string more)
     {
         foreach (char character in Enumerable.Range(First, Last - First + 1).Select(code => (char)code).Prepend('\n').Concat(more))

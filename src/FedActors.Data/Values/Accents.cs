@@ -1,16 +1,16 @@
 namespace FedActors.Data.Values;
 
 /// <summary>
-/// Joins letters with the accents that stand behind them: Macs write ö as o and two dots, other systems as one character (Unicode's forms NFD and NFC). Without the culture data of
-/// the system, which this program does not load, .NET leaves texts as they are.
+/// Composes letters with their combining accents (Unicode NFD to NFC). macOS writes ö as o plus two dots, whereas other systems
+/// use one character. .NET cannot normalise text without the system's culture data, which this program does not load.
 /// </summary>
 internal static class Accents
 {
-    // The first and last of Korean's jamo, of which syllables are joined by a rule (Unicode Standard, 3.12).
+    // The first code points of the Korean jamo and syllables, which are composed by formula (Unicode Standard, 3.12).
     private const char FirstLead = '\u1100', FirstVowel = '\u1161', FirstTail = '\u11A7', FirstSyllable = '\uAC00';
     private const int Leads = 19, Vowels = 21, Tails = 28;
 
-    /// <summary>Each accent with the letters that it joins, and what they become.</summary>
+    /// <summary>Each combining accent, the letters that it composes with, and the composed letters.</summary>
     private static readonly (char Accent, string Letters, string Joined)[] Pairs =
     [
         ('\u0300', "AEIOUaeiouÜüNnЕИеиĒēŌōWwÂâĂăÊêÔôƠơƯưYyἀἁἈἉἐἑἘἙἠἡἨἩἰἱἸἹὀὁὈὉὐὑὙὠὡὨὩαεηιουωΑΕΗ\u1FBFϊΙ\u1FFEϋΥ\u00A8ΟΩ", "ÀÈÌÒÙàèìòùǛǜǸǹЀЍѐѝḔḕṐṑẀẁẦầẰằỀềỒồỜờỪừỲỳἂἃἊἋἒἓἚἛἢἣἪἫἲἳἺἻὂὃὊὋὒὓὛὢὣὪὫὰὲὴὶὸὺὼᾺῈῊ\u1FCDῒῚ\u1FDDῢῪ\u1FEDῸῺ"),
@@ -74,7 +74,7 @@ internal static class Accents
     private static readonly SearchValues<char> Joining = SearchValues.Create(
         [.. Pairs.Select(pair => pair.Accent), .. Enumerable.Range(FirstVowel, Vowels).Concat(Enumerable.Range(FirstTail + 1, Tails - 1)).Select(code => (char)code)]);
 
-    /// <summary>The text with its accents joined and without letters of full width; the same text where there are neither.</summary>
+    /// <summary>Composes accents and converts full-width characters. Returns the same string if there are neither.</summary>
     public static string Join(string text)
     {
         text = FullWidth.IsIn(text) ? FullWidth.Plain(text) : text;

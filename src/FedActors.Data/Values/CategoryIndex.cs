@@ -1,6 +1,6 @@
 namespace FedActors.Data.Values;
 
-/// <summary>Finds a site's categories or classes among those of a run, in any spelling.</summary>
+/// <summary>Looks up a site's levels or classes among those of a run, in any spelling.</summary>
 internal sealed class CategoryIndex(IReadOnlyList<string> words)
 {
     private readonly Dictionary<string, int> _places = words.Index().DistinctBy(word => CategoryKey.Of(word.Item))
@@ -8,7 +8,7 @@ internal sealed class CategoryIndex(IReadOnlyList<string> words)
 
     private readonly bool _areYesNo = Wording.AreYesNo(words);
 
-    /// <summary>The index of a word; -1 if the run does not have it.</summary>
+    /// <summary>Returns the index of a level, or -1 if the run does not have it.</summary>
     public int Of(string word) => _places.TryGetValue(CategoryKey.Of(word), out int place) ? place
         : _areYesNo && Wording.YesOrNo(word) is { } yes ? (Wording.YesOrNo(words[0]) == yes ? 0 : 1) : -1;
 }

@@ -1,12 +1,15 @@
 namespace FedActors.Data.Values;
 
-/// <summary>What all spellings of a value have in common: as <see cref="Wording.Key"/> says, and 1.0 is 1, as programs write whole numbers beside missing ones.</summary>
+/// <summary>
+/// Normalises a value as <see cref="Wording.Key"/> does. It also treats 1.0 as 1, because programs write whole numbers that way
+/// in columns with missing values.
+/// </summary>
 internal static class CategoryKey
 {
-    /// <summary>Alike for all spellings of a value.</summary>
+    /// <summary>Returns a key that is equal for all spellings of a value.</summary>
     public static string Of(string value) => Wording.Key(Plain(value));
 
-    /// <summary>The value without spaces around it, a whole number without decimals, and letters joined with their accents.</summary>
+    /// <summary>Removes zero decimals from a whole number, and composes accents in any other text.</summary>
     public static string Plain(string value)
     {
         int point = value.IndexOf('.', StringComparison.Ordinal);

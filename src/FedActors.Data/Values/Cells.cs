@@ -1,7 +1,9 @@
 namespace FedActors.Data.Values;
 
-/// <summary>Tells which cells hold no value.</summary>
-/// <param name="stated">The words and numbers that a person names beside the usual words, or instead of them where the empty text is among them; null for none.</param>
+/// <summary>Recognises cells that hold a missing value.</summary>
+/// <param name="stated">
+/// Additional missing-value markers; null for none. If the list contains the empty string, it replaces the built-in markers.
+/// </param>
 internal sealed class Cells(IReadOnlyList<string>? stated)
 {
     private const int DateLengthMin = 8;
@@ -9,7 +11,7 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     private static readonly string[] Everywhere =
         ["?", "na", "n/a", "n/d", "n.a.", "#n/a", "#n/a n/a", "#nv", "#n/d", "#n/b", "nan", "-nan", "-1.#ind", "1.#qnan", "null", "<na>", "<null>", "[null]", "nat", "\\n"];
 
-    // Among words these may be values: no job, no answer. Among numbers they are none.
+    // These mean missing only in numeric columns. In a text column they may be real values, such as "none" for a job.
     private static readonly string[] AmongNumbers =
     [
         "none", "nil", "x", "nd", "n.d.", "nr", "n.r.", "tbd", "unk", "unknown", "missing", "not available", "not known", "not applicable", "not done", "not measured", "not recorded", "no data", "pending", "refused", "bad input", "i/o timeout",
@@ -17,27 +19,32 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
         "s/o", "s/d", "s.d.", "inconnu", "manquant", "non disponible", "desconocido", "no disponible", "sin datos", "sconosciuto", "onbekend", "brak", "brak danych", "(null)", "(none)", "(blank)", "(leer)", "(vide)",
     ];
 
-    // Strokes of any number, and a date of zeros as SAP and MySQL write it.
+    // Runs of dashes and similar marks, and the all-zero date that SAP and MySQL write.
     private static readonly SearchValues<char> Strokes = SearchValues.Create("?*.-_/ \u2013\u2014"), Zeros = SearchValues.Create("0.-/: ");
 
-    // Whoever gives the empty text wants only his own words.
+    // Listing the empty string disables the built-in markers.
     private readonly bool _areUsual = stated?.Contains("") != true;
     private readonly HashSet<string> _words = With(Everywhere, stated), _numberWords = With(AmongNumbers, stated);
 
-    // What the stated numbers are where a point, or a comma, stands before open decimals.
+    // The configured numeric markers, parsed with a point and with a comma as the decimal separator.
     private readonly double[] _withPoint = NumbersOf(stated, '.'), _withComma = NumbersOf(stated, ',');
 
     public static Cells Usual { get; } = new(null);
 
-    /// <summary>Whether the cell holds no value, wherever it stands. Excel has an error such as #DIV/0! or #WERT! in each language.</summary>
+    /// <summary>
+    /// Whether the cell is missing in any kind of column. This includes Excel errors in any language, such as #DIV/0! or
+    /// #WERT!.
+    /// </summary>
     public bool IsMissing(ReadOnlySpan<char> cell) => cell.IsEmpty || _words.GetAlternateLookup<ReadOnlySpan<char>>().Contains(cell)
         || (_areUsual && cell is ['#', _, .., '!' or '?']);
 
-    /// <summary>Whether it holds none in a column of numbers or dates.</summary>
+    /// <summary>Whether the cell is missing in a numeric or date column.</summary>
     public bool IsMissingNumber(ReadOnlySpan<char> cell) => IsMissing(cell) || _numberWords.GetAlternateLookup<ReadOnlySpan<char>>().Contains(cell)
         || (_areUsual && (IsStrokes(cell) || (cell.Length >= DateLengthMin && !cell.ContainsAnyExcept(Zeros)) || IsSpecial(cell)));
 
-    /// <summary>A regular expression in the syntax of RE2 for the cells of which <see cref="IsMissingNumber"/> is true.</summary>
+    /// <summary>
+    /// Returns an RE2 regular expression that matches the cells for which <see cref="IsMissingNumber"/> is true.
+    /// </summary>
     public string MissingPattern()
     {
         static string Literal(string word) => string.Concat(word.Select(letter => char.IsAscii(letter) && !char.IsAsciiLetterOrDigit(letter) ? $@"\x{{{(int)letter:X}}}" : $"{letter}"));
@@ -45,17 +52,17 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
         return $@"(?i)\s*(?:|{string.Join('|', _words.Union(_numberWords).Order(StringComparer.Ordinal).Select(Literal).Concat(usual))})\s*";
     }
 
-    /// <summary>Whether a person has named numbers that stand for a missing value.</summary>
+    /// <summary>Whether any numbers are configured as missing-value markers.</summary>
     public bool HaveNumbers => _withPoint.Length > 0;
 
-    /// <summary>These numbers, as a file with decimal points has them.</summary>
+    /// <summary>The numeric markers, parsed with a decimal point.</summary>
     public double[] Numbers => _withPoint;
 
-    /// <summary>Whether a number is one of them, in whichever spelling.</summary>
-    /// <param name="openDecimal">How its column reads 9,999.</param>
+    /// <summary>Whether a number is one of the numeric markers, in any spelling.</summary>
+    /// <param name="openDecimal">The column's decimal separator for ambiguous numbers such as 9,999.</param>
     public bool IsMissing(double number, char openDecimal) => _withPoint.Length > 0 && (openDecimal == '.' ? _withPoint : _withComma).Contains(number);
 
-    /// <summary>Puts NaN for numbers that may be missing, so that their cells are looked at.</summary>
+    /// <summary>Replaces numbers that may be markers with NaN, so that their cells take the slow path.</summary>
     public void Mark(Span<double> numbers)
     {
         foreach (ref double number in numbers)
@@ -64,15 +71,15 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
         }
     }
 
-    /// <summary>Whether a cell has only dashes, dots and similar strokes.</summary>
+    /// <summary>Whether a cell has only dashes, dots and similar marks.</summary>
     public static bool IsStrokes(ReadOnlySpan<char> cell) => !cell.ContainsAnyExcept(Strokes);
 
-    /// <summary>SAS has further missing values, .A to .Z.</summary>
+    /// <summary>SAS has special missing values, .A to .Z.</summary>
     private static bool IsSpecial(ReadOnlySpan<char> cell) => cell is ['.', var letter] && char.IsAsciiLetter(letter);
 
     public static string Shorten(string text) => text.Length <= 60 ? text : $"{text[..60]}...";
 
-    /// <summary>Names in quotes for a message, twenty at most.</summary>
+    /// <summary>Formats at most twenty names in quotes, for a message.</summary>
     public static string List(IEnumerable<string> names)
     {
         string[] shown = [.. names.Take(21).Select(name => $"\"{Shorten(name)}\"")];

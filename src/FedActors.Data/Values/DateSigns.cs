@@ -1,6 +1,6 @@
 namespace FedActors.Data.Values;
 
-/// <summary>What the spelling of dates has shown.</summary>
+/// <summary>The evidence about date order that parsed dates have provided.</summary>
 [Flags]
 internal enum DateSigns
 {
@@ -12,6 +12,6 @@ internal enum DateSigns
     /// <summary>A second number above 12: the month comes first.</summary>
     MonthFirst = 2,
 
-    /// <summary>Two different numbers up to 12.</summary>
+    /// <summary>Two different numbers up to 12: the order is ambiguous.</summary>
     Open = 4,
 }

@@ -1,8 +1,9 @@
 namespace FedActors.Data.Values;
 
 /// <summary>
-/// Reads dates and times as days since 1970-01-01: 2024-02-01, 2024/02/01 13:45, 1.2.2024, 01/02/2024, 1 Feb 2024, 1er février 2024, Feb 1, 2024, 2024年2月1日,
-/// 2024-02-01T13:45:00Z, 01FEB2024:13:45:00, 20240201, Thu, 1.2.2024, 13:45. A time alone is a part of a day, or more than one as 26:15 is, and a month alone its first day.
+/// Parses dates and times as days since 1970-01-01: 2024-02-01, 2024/02/01 13:45, 1.2.2024, 01/02/2024, 1 Feb 2024, 1er février
+/// 2024, Feb 1, 2024, 2024年2月1日, 2024-02-01T13:45:00Z, 01FEB2024:13:45:00, 20240201, Thu, 1.2.2024, 13:45. A time without a
+/// date is a fraction of a day and may exceed one day, as in 26:15. A month without a day means its first day.
 /// </summary>
 internal static class DateText
 {
@@ -10,10 +11,10 @@ internal static class DateText
 
     private static readonly NumberFormatInfo WithCommas = new() { NumberDecimalSeparator = "," };
 
-    // Between the parts of a date, as in 3 de enero, and behind its day, as in 1st.
+    // Words between the parts of a date, as in "3 de enero", and suffixes of the day, as in "1st".
     private static readonly string[] Fillers = ["de", "del", "of"], Ordinals = ["st", "nd", "rd", "th", "er", "\u00BA"];
 
-    // French and Spanish ones are months, too.
+    // French and Spanish weekdays are omitted, because their abbreviations clash with month names.
     private static readonly string[] Weekdays =
     [
         "mon", "tue", "tues", "wed", "thu", "thur", "thurs", "fri", "sat", "sun", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday",
@@ -22,10 +23,10 @@ internal static class DateText
 
     private static readonly string[] Clocks = ["uhr", "gmt", "utc"];
 
-    /// <summary>Reads a date or time without spaces around it.</summary>
-    /// <param name="openOrder">What 01/02/2024 means, where that is open.</param>
+    /// <summary>Parses a trimmed date or time.</summary>
+    /// <param name="openOrder">The order to assume for ambiguous dates such as 01/02/2024.</param>
     /// <param name="days">The days since 1970-01-01, with the time as a fraction.</param>
-    /// <param name="signs">What the spelling shows is added to it.</param>
+    /// <param name="signs">Accumulates the evidence about date order.</param>
     public static bool TryRead(ReadOnlySpan<char> text, DateOrder openOrder, out double days, ref DateSigns signs)
     {
         days = 0;
@@ -35,7 +36,7 @@ internal static class DateText
             return false;
         }
 
-        // Macs write the accent of février behind its letter.
+        // macOS writes the accent of février as a separate combining character.
         text = text.IndexOfAnyInRange('\u0300', '\u036F') < 0 ? text : Accents.Join(text.ToString());
 
         text = WithoutWords(text);
@@ -77,7 +78,9 @@ internal static class DateText
         return true;
     }
 
-    /// <summary>Reads 20240201, as SAP writes it, perhaps with the time: 20240201134500 or 20240201T134500.</summary>
+    /// <summary>
+    /// Parses a compact date as SAP writes it, 20240201, optionally with a time: 20240201134500 or 20240201T134500.
+    /// </summary>
     public static bool TryReadCompact(ReadOnlySpan<char> text, out double days)
     {
         days = 0;
@@ -94,7 +97,9 @@ internal static class DateText
         return isDate;
     }
 
-    /// <summary>The days of a duration, as in "2 days 01:00:00" and "-1 days +23:00:00" of pandas, or Python's "1 day, 1:00:00".</summary>
+    /// <summary>
+    /// Parses the days of a duration, as in pandas' "2 days 01:00:00" and "-1 days +23:00:00", or Python's "1 day, 1:00:00".
+    /// </summary>
     public static bool TryReadDays(ReadOnlySpan<char> text, out int days)
     {
         days = 0;
@@ -103,7 +108,7 @@ internal static class DateText
             && int.TryParse(text[..gap], NumberStyles.AllowLeadingSign, NumberFormatInfo.InvariantInfo, out days);
     }
 
-    /// <summary>The text without the day of the week before it and the word behind it, as in Thu, 1.2.2024 13:45 Uhr.</summary>
+    /// <summary>Removes a leading weekday and a trailing clock word, as in "Thu, 1.2.2024 13:45 Uhr".</summary>
     private static ReadOnlySpan<char> WithoutWords(ReadOnlySpan<char> text)
     {
         int letters = 0;
@@ -117,7 +122,9 @@ internal static class DateText
         return last > 0 && IsOneOf(text[(last + 1)..], Clocks) ? text[..last] : text;
     }
 
-    /// <summary>Oracle writes 01-FEB-24 01.45.00.000000 PM; null for other texts.</summary>
+    /// <summary>
+    /// Converts Oracle's time format, as in 01-FEB-24 01.45.00.000000 PM, to colons. Returns null for other text.
+    /// </summary>
     private static string? WithColons(ReadOnlySpan<char> text)
     {
         bool isHalf = text.EndsWith(" AM", StringComparison.OrdinalIgnoreCase) || text.EndsWith(" PM", StringComparison.OrdinalIgnoreCase);
@@ -155,7 +162,7 @@ internal static class DateText
         return true;
     }
 
-    /// <summary>Hours and minutes, perhaps seconds and their fraction, as a part of a day.</summary>
+    /// <summary>Parses hours, minutes and optional fractional seconds as a fraction of a day.</summary>
     private static bool TryReadClock(ReadOnlySpan<char> text, int hoursMax, out double part)
     {
         part = 0;
@@ -249,7 +256,7 @@ internal static class DateText
         return IsOneOf(rest[..length], Ordinals) ? length : 0;
     }
 
-    /// <summary>2024-02, 02/2024 and Feb 2024; 02.2024 is a number.</summary>
+    /// <summary>Parses a month such as 2024-02, 02/2024 or Feb 2024. The form 02.2024 is treated as a number.</summary>
     private static bool TryMonth(ReadOnlySpan<int> numbers, ReadOnlySpan<int> lengths, int named, char between, out double days)
     {
         days = 0;
@@ -273,7 +280,7 @@ internal static class DateText
             return named < 2 && TryCount(year, numbers[named], numbers[1 - named], out days);
         }
 
-        // 24-01-03 may begin with the year as well.
+        // Reject forms such as 24-01-03, which could also start with the year.
         if (between is not ('/' or '.' or '-') || (between == '-' && lengths[2] == 2))
         {
             return false;

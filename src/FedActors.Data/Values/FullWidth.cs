@@ -1,13 +1,13 @@
 namespace FedActors.Data.Values;
 
-/// <summary>Letters and digits as wide as Chinese characters, which East Asian keyboards type, as everybody else writes them.</summary>
+/// <summary>Converts the full-width letters and digits of East Asian keyboards to ASCII.</summary>
 internal static class FullWidth
 {
     private const char First = '\uFF01', Last = '\uFF5E', Narrow = '!';
 
     public static bool IsIn(ReadOnlySpan<char> text) => text.ContainsAnyInRange(First, Last);
 
-    /// <summary>The text with plain ones in their place.</summary>
+    /// <summary>Replaces every full-width character with its ASCII equivalent.</summary>
     public static string Plain(ReadOnlySpan<char> text) => string.Create(text.Length, text, static (plain, wide) =>
     {
         for (int i = 0; i < plain.Length; i++)

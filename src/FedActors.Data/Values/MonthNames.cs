@@ -1,14 +1,15 @@
 namespace FedActors.Data.Values;
 
 /// <summary>
-/// Tells months by their names, whole or cut after three letters or more, in the languages whose tables are read. The program does not load the system's languages, and .NET would
-/// know English only.
+/// Recognises month names in several languages, in full or abbreviated to three or more letters. .NET would know only English,
+/// because the program does not load the system's culture data.
 /// </summary>
 internal static class MonthNames
 {
     private const int LettersMin = 3, LettersMax = 9;
 
-    // Where two languages cut two months alike, the first one here has it: mar is March, though Finns have marraskuu. Cases and abbreviations that are no beginnings stand apart.
+    // If an abbreviation fits two months, the earlier month wins: "mar" is March, not the Finnish marraskuu. Inflected forms
+    // and abbreviations that are not prefixes are listed separately.
     private static readonly string[] Names =
     [
         "january januar jänner jaenner janvier enero gennaio janeiro januari styczeń styczen stycznia leden ledna tammikuu tammikuuta január janúar ianuarie январь января",
@@ -29,7 +30,7 @@ internal static class MonthNames
 
     private static readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> Months = Cut().GetAlternateLookup<ReadOnlySpan<char>>();
 
-    /// <summary>The month from 1 to 12; 0 for none.</summary>
+    /// <summary>Returns the month from 1 to 12, or 0 if the word is not a month.</summary>
     public static int Find(ReadOnlySpan<char> word)
     {
         if (Months.TryGetValue(word, out int month))
@@ -37,7 +38,7 @@ internal static class MonthNames
             return month;
         }
 
-        // People write Febuary.
+        // Accept misspellings such as "Febuary" by their first three letters.
         for (int i = 0; i < English.Length && word.Length is >= LettersMin and <= LettersMax; i++)
         {
             month = word.StartsWith(English[i], StringComparison.OrdinalIgnoreCase) ? i + 1 : month;

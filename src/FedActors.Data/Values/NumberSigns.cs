@@ -1,26 +1,26 @@
 namespace FedActors.Data.Values;
 
-/// <summary>What the spelling of numbers has shown.</summary>
+/// <summary>The evidence about number format that parsed numbers have provided.</summary>
 [Flags]
 internal enum NumberSigns
 {
     None = 0,
 
-    /// <summary>A point can only stand before decimals, as in 36.5 and 1,234.56.</summary>
+    /// <summary>A point that can only be a decimal separator, as in 36.5 and 1,234.56.</summary>
     PointIsDecimal = 1,
 
-    /// <summary>A comma can only stand before decimals, as in 36,5 and 1.234,56.</summary>
+    /// <summary>A comma that can only be a decimal separator, as in 36,5 and 1.234,56.</summary>
     CommaIsDecimal = 2,
 
-    /// <summary>A point before three digits, as in 1.234, which may be a thousand or one.</summary>
+    /// <summary>An ambiguous point before three digits, as in 1.234.</summary>
     PointIsOpen = 4,
 
-    /// <summary>A comma before three digits, as in 1,234.</summary>
+    /// <summary>An ambiguous comma before three digits, as in 1,234.</summary>
     CommaIsOpen = 8,
 
     Percent = 16,
 
-    /// <summary>A limit, as in &lt;0.5.</summary>
+    /// <summary>A detection limit, as in &lt;0.5.</summary>
     Limit = 32,
 
     /// <summary>Brackets around a negative number, as in (2.5).</summary>

@@ -1,15 +1,16 @@
 namespace FedActors.Data.Values;
 
 /// <summary>
-/// Reads numbers as people and programs of several countries write them: 1234.56, 1,234.56, 1.234,56, 1 234,56, 1'234.56, 12 %, &lt;0.5, −3, 2e-5, and (3) or 300- for negative ones.
-/// Each spelling says by itself what its marks mean, but for one mark before three digits: there the caller decides.
+/// Parses numbers in the formats of many countries: 1234.56, 1,234.56, 1.234,56, 1 234,56, 1'234.56, 12 %, &lt;0.5, −3, 2e-5,
+/// and the negative forms (3) and 300-. Only a single separator before three digits is ambiguous, and the caller decides how to
+/// read it.
 /// </summary>
 internal static class NumberText
 {
-    /// <summary>The longest number that is read.</summary>
+    /// <summary>The maximum length of a number, in characters.</summary>
     private const int LengthMax = 64;
 
-    // As many fit into 64 bits.
+    // The number of decimal digits that always fit in 64 bits.
     private const int DigitsMax = 19;
 
     private const string Currency = "$€£¥₹₽₺₩₪฿₫₴₦";
@@ -17,9 +18,9 @@ internal static class NumberText
     private static readonly SearchValues<char> Currencies = SearchValues.Create(Currency);
     private static readonly SearchValues<char> Spaces = SearchValues.Create(" \u00A0\u2009\u202F\t");
 
-    /// <summary>Reads a number without spaces around it.</summary>
-    /// <param name="openDecimal">Which mark stands before decimals where that is open: a point or a comma.</param>
-    /// <param name="signs">What the spelling shows is added to it.</param>
+    /// <summary>Parses a trimmed number.</summary>
+    /// <param name="openDecimal">The decimal separator to assume for ambiguous numbers: a point or a comma.</param>
+    /// <param name="signs">Accumulates the evidence about number format.</param>
     public static bool TryRead(ReadOnlySpan<char> text, char openDecimal, out double number, ref NumberSigns signs)
     {
         int start = text.Length > 0 && text[0] == '-' ? 1 : 0, at = start;
@@ -55,7 +56,9 @@ internal static class NumberText
         return digits;
     }
 
-    /// <summary>Divides digits by a power of ten; false where it is not sure which float64 is the nearest.</summary>
+    /// <summary>
+    /// Divides the digits by a power of ten. Returns false if the correctly rounded float64 cannot be determined.
+    /// </summary>
     private static bool TryDivide(ulong digits, int decimals, out double quotient)
     {
         double size = digits, power = PlainNumber.Powers[decimals];
@@ -65,7 +68,8 @@ internal static class NumberText
             return true;
         }
 
-        // What both roundings have left over is known to 50 bits, which nearly always tell on which side of the middle between two float64 the number lies.
+        // The residual of both roundings is known to 50 bits, which is nearly always enough to decide between two neighbouring
+        // float64 values.
         double rest = (Math.FusedMultiplyAdd(-quotient, power, size) + (long)(digits - (ulong)size)) / power, doubt = rest * 1e-15;
         double nearest = quotient + (rest - doubt);
         bool isSure = nearest == quotient + (rest + doubt);
@@ -107,7 +111,7 @@ internal static class NumberText
             text = text[..^1].Trim();
         }
 
-        // Accounting programs write 1.250,00-; a grade such as 2- is no number.
+        // Accounting programs write a trailing minus, as in 1.250,00-. A short text such as the grade 2- is not a number.
         bool isMinusBehind = text.Length > 3 && text[^1] == '-' && char.IsAsciiDigit(text[^2]);
         text = isMinusBehind ? text[..^1] : text;
         Span<char> plain = stackalloc char[LengthMax];
@@ -126,7 +130,10 @@ internal static class NumberText
     private static ReadOnlySpan<char> WithoutCurrency(ReadOnlySpan<char> text) =>
         text.Length > 1 && (Currencies.Contains(text[0]) || Currencies.Contains(text[^1])) ? text.Trim(Currency).Trim() : text;
 
-    /// <summary>Writes the number with a point before its decimals and without marks for thousands; returns its length, 0 for no number.</summary>
+    /// <summary>
+    /// Writes the number with a decimal point and no thousands separators. Returns its length, or 0 if the text is not a
+    /// number.
+    /// </summary>
     private static int Simplify(ReadOnlySpan<char> text, char openDecimal, Span<char> plain, ref NumberSigns signs)
     {
         int length = 0;
@@ -143,7 +150,7 @@ internal static class NumberText
             return 0;
         }
 
-        // Indians write 12,34,567: groups of two, and the last of three.
+        // Also accept Indian grouping, as in 12,34,567: groups of two digits, and a last group of three.
         int place = mark == 0 ? mantissa.Length : mantissa.LastIndexOf(mark), sinceGroup = -1, groupLength = 0;
         for (int i = 0; i < place; i++)
         {
@@ -175,7 +182,7 @@ internal static class NumberText
             plain[length++] = '.';
         }
 
-        // What follows must be digits and an exponent, of which double.TryParse judges.
+        // The rest must be digits and an exponent, which double.TryParse validates.
         if (rest.IndexOfAny(Spaces) >= 0)
         {
             return 0;
@@ -185,7 +192,7 @@ internal static class NumberText
         return length + rest.Length;
     }
 
-    /// <summary>The mark before the decimals, 0 where there are none, or null where the marks contradict each other.</summary>
+    /// <summary>Returns the decimal separator, 0 if there are no decimals, or null if the separators are inconsistent.</summary>
     private static char? DecimalMark(ReadOnlySpan<char> mantissa, char openDecimal, bool hasExponent, ref NumberSigns signs)
     {
         int points = mantissa.Count('.'), commas = mantissa.Count(',');
@@ -208,7 +215,8 @@ internal static class NumberText
             return '\0';
         }
 
-        // One mark: only before three digits and no exponent, and after one to three of which the first is no 0, may it stand for thousands.
+        // A single separator can group thousands only if it follows one to three digits without a leading 0, and precedes
+        // exactly three digits with no exponent.
         int place = mantissa.IndexOf(mark);
         bool isOpen = !hasExponent && mantissa.Length - place == 4 && place is >= 1 and <= 3 && mantissa[0] != '0' && !mantissa[..place].ContainsAnyExceptInRange('0', '9');
         if (!isOpen)

@@ -4,24 +4,26 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Data.Values;
 
 /// <summary>
-/// Reads plain numbers, such as 12, -3.75 or 36,5, from 16 characters at once. Where their digits end is chance: a loop over them costs more for branches that the processor
-/// foretells wrongly than for all else.
+/// Parses plain numbers, such as 12, -3.75 or 36,5, from 16 characters at once with SIMD. Number lengths are unpredictable, so
+/// a loop over the digits would spend most of its time on branch mispredictions.
 /// </summary>
 internal static class PlainNumber
 {
-    /// <summary>How many characters are looked at, whatever the length of the cell.</summary>
+    /// <summary>The number of characters that are loaded, regardless of the cell's length.</summary>
     public const int Room = 16;
 
-    // As many digits, and their power of ten, are exact in float64, so that one division rounds as reading the text would.
+    // Up to 15 digits and their power of ten are exact in float64, so a single division rounds correctly.
     private const int LengthMax = 15;
 
-    /// <summary>Powers of ten, all exact.</summary>
+    /// <summary>The powers of ten, all exact in float64.</summary>
     public static ReadOnlySpan<double> Powers =>
         [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19];
 
-    /// <summary>Reads a cell; NaN where it is no plain number, which <see cref="NumberText"/> may still read.</summary>
-    /// <param name="text">The first of <see cref="Room"/> characters, of which the first ones are the cell.</param>
-    /// <param name="signs">What the spelling shows.</param>
+    /// <summary>
+    /// Parses a cell. Returns NaN if it is not a plain number; <see cref="NumberText"/> may still be able to parse it.
+    /// </summary>
+    /// <param name="text">The start of the cell. At least <see cref="Room"/> characters must be readable from it.</param>
+    /// <param name="signs">Receives the evidence about the number's format.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Read(ref char text, int length, out NumberSigns signs)
     {
@@ -46,7 +48,7 @@ internal static class PlainNumber
                 return double.NaN;
             }
 
-            // Before three digits it may stand for thousands.
+            // A separator before three digits may be a thousands separator.
             bool isOpen = decimals == 3 && (uint)(point - (int)minus - 1) < 3 && Unsafe.Add(ref text, minus) != '0';
             signs = mark == '.' ? isOpen ? NumberSigns.PointIsOpen : NumberSigns.PointIsDecimal : isOpen ? NumberSigns.CommaIsOpen : NumberSigns.CommaIsDecimal;
         }
@@ -55,14 +57,14 @@ internal static class PlainNumber
             return double.NaN;
         }
 
-        // The last digit goes to the last place, and those before the mark one further; before them come zeros.
+        // Right-align the digits, closing the gap left by the separator, and pad with leading zeros.
         Vector128<sbyte> places = Vector128.Create((sbyte)(length - Room)) + Vector128<sbyte>.Indices;
         places += Vector128.LessThanOrEqual(places, Vector128.Create((sbyte)point));
         double size = Join(Vector128.ShuffleNative(Vector128.AndNot(digits, others), places.AsByte())) / Powers[decimals];
         return BitConverter.UInt64BitsToDouble(BitConverter.DoubleToUInt64Bits(size) | ((ulong)minus << 63));
     }
 
-    /// <summary>The number of 16 digits: pairs first, then fours, eights and all.</summary>
+    /// <summary>Combines 16 digits into one number: first in pairs, then in fours, and then all together.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static long Join(Vector128<byte> digits)
     {

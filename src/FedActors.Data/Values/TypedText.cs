@@ -1,6 +1,6 @@
 namespace FedActors.Data.Values;
 
-/// <summary>Writes values that have a type in the spelling that can mean nothing else.</summary>
+/// <summary>Formats typed values as text that parses unambiguously.</summary>
 internal static class TypedText
 {
     public static string Of(object? value) => value switch
@@ -16,11 +16,11 @@ internal static class TypedText
         _ => value.ToString()?.Trim() ?? "",
     };
 
-    /// <summary>1.234 could be read as a thousand; 1.2340 cannot.</summary>
+    /// <summary>Appends a zero to a number with three decimals: 1.234 could be read as 1234, but 1.2340 cannot.</summary>
     public static string Unambiguous(string number) =>
         number.IndexOf('.', StringComparison.Ordinal) is var point and > 0 && number.Length - point == 4 ? $"{number}0" : number;
 
-    /// <summary>A time of day or a duration, as pandas writes them: 13:45:00, 2 days 01:00:00, -1 days +23:00:00.</summary>
+    /// <summary>Formats a time of day or a duration as pandas does: 13:45:00, 2 days 01:00:00, -1 days +23:00:00.</summary>
     private static string OfTime(TimeSpan time)
     {
         int days = (int)Math.Floor(time.TotalDays);

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Values;
 
-/// <summary>Tells whether two people mean the same by two spellings of a column or a value.</summary>
+/// <summary>Compares different spellings of column names and values.</summary>
 internal static class Wording
 {
     private static readonly HashSet<string> YesWords = 
@@ -15,8 +15,9 @@ internal static class Wording
 
 
     /// <summary>
-    /// What all spellings of a name have in common: no capitals, no spaces around it, and one space for each run of spaces, underscores or hyphens between letters
-    /// or digits, or of points between words, as R has them. "Blood.Pressure " and "blood_pressure" are "blood pressure"; "A-" stays apart from "A". Accents count alike whether they are part of their letter or stand behind it.
+    /// Normalises a name: trims it, converts it to lower case and composes accents. Each run of spaces, underscores or hyphens
+    /// between letters or digits becomes one space, as do the points that R puts between words. "Blood.Pressure " and
+    /// "blood_pressure" both become "blood pressure", but "A-" stays distinct from "A".
     /// </summary>
     public static string Key(string text)
     {
@@ -47,16 +48,18 @@ internal static class Wording
         return key.ToString();
     }
 
-    /// <summary>Whether a value says yes (true), no (false), or neither (null).</summary>
+    /// <summary>Returns true if a value means yes, false if it means no, and null otherwise.</summary>
     public static bool? YesOrNo(string text) => Key(text) is var key && YesWords.Contains(key) ? true : NoWords.Contains(key) ? false : null;
 
-    /// <summary>Whether of two values one says yes and the other no.</summary>
+    /// <summary>Whether there are exactly two values, one meaning yes and the other no.</summary>
     public static bool AreYesNo(IReadOnlyList<string> values) => values.Count == 2 && values.Select(YesOrNo).OfType<bool>().Distinct().Count() == 2;
 
     internal static IEnumerable<string> WordsFor(bool yes) => yes ? YesWords : NoWords;
 
-    /// <summary>The known name that is nearest to a spelling, for messages; null where none is near.</summary>
-    /// <param name="spelling">What somebody wrote.</param>
+    /// <summary>
+    /// Returns the known name that is closest to a spelling, for suggestions in messages, or null if none is close.
+    /// </summary>
+    /// <param name="spelling">The text that the user wrote.</param>
     public static string? Nearest(string spelling, IEnumerable<string> known)
     {
         string key = Key(spelling);
@@ -71,8 +74,8 @@ internal static class Wording
     }
 
     /// <summary>
-    /// Whether two people may mean the same by two words, such as died and dead, or pos and positive. Numbers, and letters that only count, such as those of type A and type B, are
-    /// never alike.
+    /// Whether two words may be variants of each other, such as died and dead, or pos and positive. Numbers and single letters,
+    /// as in type A and type B, never count as variants.
     /// </summary>
     public static bool AreAlike(string one, string other)
     {
@@ -82,7 +85,7 @@ internal static class Wording
             && (a.StartsWith(b, StringComparison.Ordinal) || b.StartsWith(a, StringComparison.Ordinal) || (least > 3 && 2 * Distance(a, b) <= least));
     }
 
-    /// <summary>How many letters have to be changed, added, left out or swapped with their neighbour.</summary>
+    /// <summary>Returns the edit distance, counting substitutions, insertions, deletions and swaps of adjacent letters.</summary>
     private static int Distance(string a, string b)
     {
         var costs = new int[a.Length + 1, b.Length + 1];

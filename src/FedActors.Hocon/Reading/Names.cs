@@ -1,12 +1,12 @@
 namespace FedActors.Hocon.Reading;
 
-/// <summary>Names in errors: the nearest allowed one, and enum members as they are written in a file.</summary>
+/// <summary>Helpers for names in error messages: spelling suggestions and the file spelling of enum members.</summary>
 internal static class Names
 {
-    /// <summary>Finds the allowed name that the operator most likely meant; null where none is near.</summary>
+    /// <summary>Returns the allowed name that the user most likely meant, or null if none is close.</summary>
     public static string? Nearest(string found, IEnumerable<string> allowed)
     {
-        // A hostile or pasted name of many characters is nobody's typing error, and would cost a large table.
+        // A very long name is not a typing error, and its edit distance would need a large table.
         if (found.Length > 64)
             return null;
         var limit = Math.Max(1, found.Length / 3);
@@ -20,7 +20,7 @@ internal static class Names
             .FirstOrDefault();
     }
 
-    /// <summary>Writes <c>TrimmedMean</c> as <c>trimmed-mean</c>.</summary>
+    /// <summary>Converts <c>TrimmedMean</c> to <c>trimmed-mean</c>.</summary>
     public static string Kebab(string member)
     {
         var text = new StringBuilder();
@@ -39,7 +39,9 @@ internal static class Names
 
     private static string Plain(string name) => name.ToLowerInvariant().Replace('_', '-');
 
-    /// <summary>Insertions, deletions, replacements and swaps of neighbours that turn one name into the other.</summary>
+    /// <summary>
+    /// Returns the edit distance, counting insertions, deletions, substitutions and swaps of adjacent characters.
+    /// </summary>
     public static int Distance(string a, string b)
     {
         var rows = new int[a.Length + 1, b.Length + 1];

@@ -1,12 +1,12 @@
 namespace FedActors.Hocon.Reading;
 
-/// <summary>Reads quantities with a unit: durations and sizes.</summary>
+/// <summary>Parses durations and sizes with units.</summary>
 internal static class Units
 {
     public const string DurationWanted = "a duration with a unit of ns, us, ms, s, m, h or d (milliseconds without one)";
     public const string SizeWanted = "a size with a unit of B, kB, MB, GB, TB, PB (powers of 1000) or KiB, MiB, GiB, TiB, PiB (powers of 1024)";
 
-    /// <summary>Reads for example <c>1.5 s</c> into a time span, rounded to 100 ns.</summary>
+    /// <summary>Parses a duration such as <c>1.5 s</c>, rounded to 100 ns.</summary>
     public static bool TryDuration(string text, out TimeSpan duration)
     {
         duration = default;
@@ -15,7 +15,7 @@ internal static class Units
         return TryScale(number, ticks, out var total) && Assign(TimeSpan.FromTicks(total), out duration);
     }
 
-    /// <summary>Reads for example <c>64 MiB</c> into bytes; a fraction of a byte is cut off.</summary>
+    /// <summary>Parses a size such as <c>64 MiB</c>, truncated to whole bytes.</summary>
     public static bool TrySize(string text, out long bytes)
     {
         bytes = 0;
@@ -44,7 +44,7 @@ internal static class Units
     private static bool TryScale(decimal number, decimal factor, out long scaled)
     {
         scaled = 0;
-        // Decimal arithmetic keeps 0.1 s exact; its range is far larger than that of the result, but not without end.
+        // Decimal arithmetic keeps 0.1 s exact, but it can still overflow, so check the range first.
         if (Math.Abs(number) > long.MaxValue / factor)
             return false;
         scaled = (long)(factor < 1 ? Math.Round(number * factor) : Math.Truncate(number * factor));
@@ -81,7 +81,7 @@ internal static class Units
         _ => null,
     };
 
-    /// <summary>Shows a duration the way it can be written in a file.</summary>
+    /// <summary>Formats a duration as it can be written in a file.</summary>
     public static string Show(TimeSpan duration) => duration switch
     {
         _ when duration.Ticks % TimeSpan.TicksPerDay == 0 && duration != TimeSpan.Zero => $"{duration.Ticks / TimeSpan.TicksPerDay} d",

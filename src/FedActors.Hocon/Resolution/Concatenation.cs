@@ -1,6 +1,6 @@
 namespace FedActors.Hocon.Resolution;
 
-/// <summary>Joins values written side by side: all texts, all lists, or all objects.</summary>
+/// <summary>Concatenates adjacent values, which must be all strings, all lists or all objects.</summary>
 internal static class Concatenation
 {
     private const int TextMax = 16 * 1024 * 1024;
@@ -19,8 +19,8 @@ internal static class Concatenation
             return JoinTexts(node, views, present);
         throw new HoconException(
             node.Origin, node.Place.ToString(),
-            $"found {string.Join(" next to ", present.Select(Kind).Distinct())}; only texts, only lists or only objects can be joined. "
-            + "Separate them with a comma or a newline, or put a text in quotes.");
+            $"found {string.Join(" next to ", present.Select(Kind).Distinct())}; only values of the same kind (text, list or "
+            + "object) can be joined. Separate them with a comma or a newline, or put the text in quotes.");
     }
 
     private static string Kind(View view) => view.Leaf switch
@@ -55,7 +55,7 @@ internal static class Concatenation
             }
         }
 
-        // A single value next to absent ones keeps its type: ${?missing}5 is still a number.
+        // A single value next to absent ones keeps its type, so ${?missing}5 is still a number.
         var joined = text.ToString();
         var only = (HoconScalar)present[0].Leaf!;
         return present.Count == 1 && only.Text == joined

@@ -5,18 +5,20 @@ internal abstract class Node(HoconOrigin origin)
 {
     public HoconOrigin Origin { get; } = origin;
 
-    /// <summary>Whether nothing that was set earlier can show through this value, whatever its substitutions give.</summary>
+    /// <summary>
+    /// Whether this value completely replaces earlier values of its key, regardless of how substitutions resolve.
+    /// </summary>
     public bool HidesEarlier => this is ScalarNode or ArrayNode;
 
 }
 
-/// <summary>A text, number, boolean or null.</summary>
+/// <summary>A string, number, boolean or null.</summary>
 internal sealed class ScalarNode(HoconScalar value) : Node(value.Origin)
 {
     public HoconScalar Value { get; } = value;
 }
 
-/// <summary>A value that must be computed. It can meet itself while it is, so it knows that it is under way.</summary>
+/// <summary>A value that must be computed. It records that it is in progress, so that self-references can be detected.</summary>
 internal abstract class ComputedNode(HoconOrigin origin) : Node(origin)
 {
     public bool InProgress { get; set; }
@@ -29,7 +31,7 @@ internal sealed class ArrayNode(List<Node> items, HoconOrigin origin) : Computed
 {
     public List<Node> Items { get; } = items;
 
-    /// <summary>Whether no element needs an earlier value of the list, so that earlier values can be forgotten.</summary>
+    /// <summary>Whether the list contains no substitution, so that earlier values of its key can be discarded.</summary>
     public bool IsFixed => Items.TrueForAll(i => i is ScalarNode or ArrayNode { IsFixed: true });
 }
 
@@ -38,7 +40,7 @@ internal sealed class ReferenceNode(KeyPath target, HoconOrigin origin) : Comput
 {
     public KeyPath Target { get; } = target;
 
-    /// <summary>Where the file was included: the path is tried below this place first.</summary>
+    /// <summary>The path at which the file was included. The target is first looked up under this prefix.</summary>
     public required KeyPath Prefix { get; init; }
 
     /// <summary>The setting that the substitution is part of, for errors.</summary>
@@ -46,29 +48,29 @@ internal sealed class ReferenceNode(KeyPath target, HoconOrigin origin) : Comput
 
     public required bool Optional { get; init; }
 
-    /// <summary>False for the look back of <c>+=</c>, which means an earlier setting and never an environment variable.</summary>
+    /// <summary>False for the implicit self-reference of <c>+=</c>, which never refers to an environment variable.</summary>
     public bool SeesEnvironment { get; init; } = true;
 
     public override string ToString() => $"${{{(Optional ? "?" : "")}{Target}}}";
 }
 
-/// <summary>One part of a concatenation and the white space before it, which counts between texts.</summary>
+/// <summary>One part of a concatenation and the white space before it, which is preserved between strings.</summary>
 internal readonly record struct Piece(Node Node, string Spacing);
 
-/// <summary>Values written side by side.</summary>
+/// <summary>A concatenation of adjacent values.</summary>
 internal sealed class ConcatenationNode(IReadOnlyList<Piece> pieces, KeyPath place, HoconOrigin origin) : ComputedNode(origin)
 {
     public IReadOnlyList<Piece> Pieces { get; } = pieces;
 
     public KeyPath Place { get; } = place;
 
-    /// <summary>For <c>a += x</c>, which means <c>a = ${?a} [x]</c>: the list that a further <c>+=</c> can grow.</summary>
+    /// <summary>For <c>a += x</c>, which means <c>a = ${?a} [x]</c>: the list that a later <c>+=</c> can extend.</summary>
     public ArrayNode? Appended { get; init; }
 }
 
 /// <summary>
-/// What stands at a place, known only as far as it had to be: nothing, a finished value, or an object whose members are not
-/// resolved yet. Keeping members open is what lets an object refer to its own parts.
+/// A lazily resolved value: absent, fully resolved, or an object whose members are not resolved yet. Resolving members lazily
+/// lets an object refer to its own parts.
 /// </summary>
 internal sealed class View
 {
@@ -78,16 +80,16 @@ internal sealed class View
         Parts = parts;
     }
 
-    /// <summary>Nothing was set.</summary>
+    /// <summary>No value was set.</summary>
     public static View Undefined { get; } = new(null, []);
 
-    /// <summary>Nothing was set, apart from values that are just being computed.</summary>
+    /// <summary>No value was set, except values that are currently being computed.</summary>
     public static View Cycle { get; } = new(null, []);
 
-    /// <summary>A finished text, number, boolean, null or list.</summary>
+    /// <summary>A resolved string, number, boolean, null or list.</summary>
     public HoconValue? Leaf { get; }
 
-    /// <summary>The objects to merge, oldest first; empty where the view is no object.</summary>
+    /// <summary>The objects to merge, oldest first; empty if the view is not an object.</summary>
     public IReadOnlyList<ObjectNode> Parts { get; }
 
     public bool IsAbsent => Leaf is null && Parts.Count == 0;

@@ -1,6 +1,6 @@
 namespace FedActors.Hocon.Resolution;
 
-/// <summary>An object as written: for every key what was assigned to it.</summary>
+/// <summary>An unresolved object, with all assignments to each of its keys.</summary>
 internal sealed class ObjectNode(HoconOrigin origin) : Node(origin)
 {
     private readonly OrderedDictionary<string, Slot> _slots = [];
@@ -15,7 +15,7 @@ internal sealed class ObjectNode(HoconOrigin origin) : Node(origin)
         return slot;
     }
 
-    /// <summary>Assigns to a path: every name but the last becomes an object.</summary>
+    /// <summary>Assigns a value to a path, creating an object for every name but the last.</summary>
     public void Put(IReadOnlyList<string> path, Node value, HoconOrigin keyOrigin)
     {
         for (var i = path.Count - 1; i > 0; i--)
@@ -28,7 +28,7 @@ internal sealed class ObjectNode(HoconOrigin origin) : Node(origin)
         SlotOf(path[0], keyOrigin).Put(value);
     }
 
-    /// <summary>Lays a later object over this one; its nodes move here, so it is not used again.</summary>
+    /// <summary>Merges a later object into this one. Its nodes are moved, so it must not be used again.</summary>
     public void MergeOver(ObjectNode later)
     {
         foreach (var (name, slot) in later._slots)
@@ -41,7 +41,7 @@ internal sealed class ObjectNode(HoconOrigin origin) : Node(origin)
 }
 
 /// <summary>
-/// Everything that was assigned to one key, oldest first. Resolution looks at the newest, and back where it must.
+/// All assignments to one key, oldest first. Resolution starts with the newest and uses older ones only if needed.
 /// </summary>
 internal sealed class Slot
 {
@@ -51,7 +51,7 @@ internal sealed class Slot
 
     public HoconOrigin KeyOrigin { get; set; }
 
-    /// <summary>Set while the finished value of this slot is being built, to notice a value that contains itself.</summary>
+    /// <summary>Set while this slot is being resolved, to detect a value that contains itself.</summary>
     public bool IsOpen { get; set; }
 
     public void Put(Node node)
@@ -65,7 +65,7 @@ internal sealed class Slot
             case ObjectNode map when newest is ObjectNode below:
                 below.MergeOver(map);
                 return;
-            // Growing the list in place keeps a thousand += from becoming a chain of a thousand substitutions.
+            // Extend the list in place, so that many += assignments do not form a deep chain of substitutions.
             case ConcatenationNode { Appended: { } more } when newest is ArrayNode list:
                 list.Items.AddRange(more.Items);
                 return;

@@ -1,16 +1,16 @@
 namespace FedActors.Hocon.Resolution;
 
 /// <summary>
-/// Computes the finished tree from the text's nodes: merges objects, follows substitutions, joins concatenations.
+/// Resolves the parsed nodes into the final tree: merges objects, follows substitutions and joins concatenations.
 /// </summary>
 /// <remarks>
-/// Every key keeps all that was assigned to it (<see cref="Slot"/>). A substitution that meets a value which is being
-/// computed looks only at what was assigned before that value: this one rule gives the specification's self reference
-/// (<c>path = ${path}":/more"</c>), and where nothing was assigned before, a cycle.
+/// Every key keeps all of its assignments (see <see cref="Slot"/>). A substitution that reaches a value which is being computed
+/// sees only the assignments before that value. This rule implements the specification's self-reference (<c>path =
+/// ${path}":/more"</c>), and detects a cycle if there is no earlier assignment.
 /// </remarks>
 internal sealed class Resolver(ObjectNode root, Func<string, string?>? environment, bool keepsUndefined = false)
 {
-    // Each level costs a few hundred bytes of stack; this leaves most of a small thread's 1 MiB free.
+    // Each level uses a few hundred bytes of stack, so this limit leaves most of a 1 MiB stack free.
     private const int DepthMax = 400;
     private const int StepsMax = 4_000_000;
     private const int WeightMax = 4_000_000;
@@ -24,7 +24,7 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
 
     public HoconValue ResolveValue(Node node) => Finish(ViewOfLayers([node]), node.Origin);
 
-    /// <summary>Builds the finished value of a view that is not absent.</summary>
+    /// <summary>Fully resolves a view, which must not be absent.</summary>
     private HoconValue Finish(View view, HoconOrigin at)
     {
         if (view.Leaf is not null)
@@ -79,7 +79,7 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         return value;
     }
 
-    /// <summary>What a sequence of assignments comes to, newest last.</summary>
+    /// <summary>Evaluates a sequence of assignments, ordered oldest first.</summary>
     private View ViewOfLayers(IReadOnlyList<Node> layers)
     {
         var limit = UsableLayers(layers);
@@ -105,7 +105,7 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         return View.Of(parts);
     }
 
-    /// <summary>Those assigned before the oldest one that is being computed: the look back of self reference.</summary>
+    /// <summary>Counts the assignments before the oldest one that is being computed. A self-reference sees only those.</summary>
     private int UsableLayers(IReadOnlyList<Node> layers)
     {
         _steps += layers.Count;
@@ -168,7 +168,8 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         where T : HoconValue
     {
         return value.Weight <= WeightMax ? value : throw new HoconException(
-            value.Origin, KeyPath.Show(_finishing), $"found a value that grows to more than {WeightMax} values; use fewer substitutions.");
+            value.Origin, KeyPath.Show(_finishing),
+                $"found a value that expands to more than {WeightMax} values; use fewer substitutions.");
     }
 
     private View Follow(ReferenceNode reference)
@@ -210,7 +211,7 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         return ViewOfLayers(layers);
     }
 
-    /// <summary>Everything assigned to a member, looking into older objects only as far as they can show through.</summary>
+    /// <summary>Collects the assignments to a member, stopping at the first one that hides earlier values.</summary>
     private List<Node> Members(IReadOnlyList<Node> layers, string name)
     {
         var found = new List<Slot>();
@@ -263,11 +264,11 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         var chain = string.Join(" -> ", _following.Append(_following[0]).Select(r => $"{r} ({r.Origin})"));
         return new HoconException(
             reference.Origin, reference.Place.ToString(),
-            $"found {reference}, which leads back to itself: {chain}; give one of these settings a value of its own.");
+            $"found {reference}, which leads back to itself: {chain}; give one of these settings a literal value.");
     }
 
     private static HoconException UndefinedError(ReferenceNode reference) => new(
         reference.Origin, reference.Place.ToString(),
-        $"found {reference}, but neither a setting nor an environment variable {reference.Target} is there; "
-        + $"set it, or write ${{?{reference.Target}}} where it may be absent.");
+        $"found {reference}, but there is no setting or environment variable {reference.Target}; set it, or write "
+        + $"${{?{reference.Target}}} if it is optional.");
 }

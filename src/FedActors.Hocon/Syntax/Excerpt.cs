@@ -1,12 +1,12 @@
 namespace FedActors.Hocon.Syntax;
 
-/// <summary>Texts of a configuration as errors show them: no longer than a line takes, and with control characters visible.</summary>
+/// <summary>Shortens configuration text for error messages, and makes control characters visible.</summary>
 internal static class Excerpt
 {
     public static string Of(string text, int lengthMax)
     {
         var end = Math.Min(text.Length, lengthMax);
-        // Half a surrogate pair would be shown as a question mark.
+        // Do not split a surrogate pair, which would be shown as a question mark.
         if (end < text.Length && char.IsHighSurrogate(text[end - 1]))
             end--;
         var shown = new StringBuilder(end);

@@ -1,27 +1,31 @@
 namespace FedActors.Hocon.Syntax;
 
-/// <summary>What a configuration may draw on besides its own text.</summary>
+/// <summary>The external inputs of a configuration: environment, overrides and files.</summary>
 internal sealed record HoconParseOptions
 {
     /// <summary>
-    /// Looks up an environment variable for a substitution that no setting answers; none is consulted where this is null.
+    /// Looks up an environment variable for a substitution that matches no setting. If null, the environment is not used.
     /// </summary>
     public Func<string, string?>? Environment { get; init; }
 
-    /// <summary>Whether a required substitution that nothing answers stays as the text <c>${NAME}</c> instead of being an error.</summary>
+    /// <summary>
+    /// Whether an unresolved required substitution is kept as the text <c>${NAME}</c> instead of causing an error.
+    /// </summary>
     public bool KeepsUndefined { get; init; }
 
     /// <summary>
-    /// The folder that includes of a text without a file are relative to; without it such includes find nothing.
+    /// The base directory for includes in text that does not come from a file. If null, such includes find nothing.
     /// </summary>
     public string? BaseDirectory { get; init; }
 
     /// <summary>
-    /// Texts <c>path=value</c> laid over the whole configuration before substitutions are resolved, so that values computed
-    /// from an overridden setting follow it.
+    /// Overrides of the form <c>path=value</c>. They are applied before substitutions are resolved, so values that depend on an
+    /// overridden setting change with it.
     /// </summary>
     public IReadOnlyList<string> Overrides { get; init; } = [];
 
-    /// <summary>Reads a file's bytes by full path, null where it is missing; the disk is read where this is null.</summary>
+    /// <summary>
+    /// Reads a file by its full path, returning null if it is missing. If this property is null, files are read from disk.
+    /// </summary>
     public Func<string, byte[]?>? ReadFile { get; init; }
 }

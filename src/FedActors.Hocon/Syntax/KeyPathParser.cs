@@ -23,7 +23,7 @@ internal static class KeyPathParser
     }
 
     /// <summary>
-    /// Joins the tokens of a path expression: dots split unquoted text only, and inner white space belongs to the name.
+    /// Builds a path from tokens. Dots separate names only in unquoted text, and inner white space is part of the name.
     /// </summary>
     public static KeyPath FromTokens(IReadOnlyList<Token> tokens, HoconOrigin origin)
     {

@@ -1,6 +1,6 @@
 namespace FedActors.Hocon.Syntax;
 
-/// <summary>Tells what an unquoted text means when it stands alone.</summary>
+/// <summary>Determines the type of a standalone unquoted value.</summary>
 internal static class Literal
 {
     public static HoconKind KindOf(string text) => text switch

@@ -1,12 +1,13 @@
 namespace FedActors.Hocon.Syntax;
 
-/// <summary>Reads one text into nodes, by recursive descent with one token of look-ahead.</summary>
+/// <summary>Parses one source into nodes, by recursive descent with one token of look-ahead.</summary>
 internal sealed class Parser
 {
-    /// <summary>The deepest setting, counting path names, braces, list positions and the place of includes.</summary>
+    /// <summary>The maximum nesting depth, counting path names, braces, list indices and the path of an include.</summary>
     public const int NestingMax = 128;
 
-    private const string NothingOpen = "no '{' is open there: remove it, or an earlier '}' that came too soon";
+    private const string NothingOpen =
+        "no '{' is open here: remove it, or remove an earlier '}' that closed an object too soon";
 
     private readonly Source _source;
     private readonly SourceFiles _files;
@@ -26,7 +27,7 @@ internal sealed class Parser
         _tokenizer = new Tokenizer(source);
     }
 
-    /// <summary>The whole text: an object, with or without braces, or a list.</summary>
+    /// <summary>Parses the whole source: an object, with or without braces, or a list.</summary>
     public Node ParseDocument()
     {
         Advance();
@@ -75,7 +76,9 @@ internal sealed class Parser
         return fields;
     }
 
-    /// <summary>Parses a setting, or an include, and gives the names that led to it.</summary>
+    /// <summary>
+    /// Parses a setting or an include. Returns the names of the setting's key, or an empty list for an include.
+    /// </summary>
     private IReadOnlyList<string> ParseField(ObjectNode fields)
     {
         if (_token is { Kind: TokenKind.Unquoted, Text: "include" })
@@ -105,7 +108,7 @@ internal sealed class Parser
         return key.Names;
     }
 
-    /// <summary>The sign that is missing in <c>rounds 10</c> stands where the space is.</summary>
+    /// <summary>Suggests the fix for <c>rounds 10</c> by putting the missing equals sign at the space.</summary>
     private static string WithSign(KeyPath key) =>
         key.ToString().Split(' ', 2, StringSplitOptions.RemoveEmptyEntries) is [var name, var value] ? $"{name} = {value}" : "name = value";
 
@@ -142,7 +145,8 @@ internal sealed class Parser
         if (kind is not (TokenKind.Separator or TokenKind.Append))
             throw Error($"found {_token.Shown} after the setting's name; write '=', ':', '+=' or '{{' there.");
         if (kind == TokenKind.Append && _listDepth > 0)
-            throw Error("found '+=' inside a list, where a value has no path to look back to; write the whole list with '='.");
+            throw Error(
+                "found '+=' inside a list, where there is no earlier value to append to; write the whole list with '='.");
         var origin = _token.Origin;
         Advance();
         var value = SkipNewlines() || _token.Kind is TokenKind.End or TokenKind.ObjectClose ? ParseValueBelow(keyOrigin) : ParseValue();
@@ -157,7 +161,7 @@ internal sealed class Parser
         return new ConcatenationNode([new(before, ""), new(appended, "")], place, origin) { Appended = appended };
     }
 
-    /// <summary>A value may stand on a later line than its '='; the next setting is none.</summary>
+    /// <summary>A value may be on a later line than its '='. Do not mistake the next setting for that value.</summary>
     private Node ParseValueBelow(HoconOrigin keyOrigin)
     {
         var first = _token;
@@ -276,8 +280,8 @@ internal sealed class Parser
         if (_listDepth > 0)
         {
             throw new HoconException(
-                origin, Place().ToString(), "found an include inside a list; "
-                + "include under a name, and refer to that with ${name}.");
+                origin, Place().ToString(),
+                    "found an include inside a list; include the file under a name, and refer to it with ${name}.");
         }
 
         var required = call.StartsWith("required", StringComparison.Ordinal);
@@ -285,7 +289,7 @@ internal sealed class Parser
             fields.MergeOver(included);
     }
 
-    /// <summary>Between elements: a newline or a comma, newlines around it, and nothing twice.</summary>
+    /// <summary>Skips the separator between elements: newlines and at most one comma.</summary>
     private void SkipElementEnd(TokenKind closing, string elements, IReadOnlyList<string> name)
     {
         var value = _before;
@@ -313,10 +317,13 @@ internal sealed class Parser
         }
     }
 
-    /// <summary>An address with a port is the one text that many write without quotes; on a command line the shell takes the outer ones.</summary>
+    /// <summary>
+    /// The usual cause is an unquoted address with a port. On a command line, the shell removes the outer quotes.
+    /// </summary>
     private string QuotesWanted() => _source.HasLines
-        ? "a text that has ':' in it stands in double quotes, such as \"0.0.0.0:7443\""
-        : "a text that has ':' in it stands in double quotes, and the whole in single ones: --set 'name=\"0.0.0.0:7443\"'";
+        ? "text that contains ':' must be in double quotes, such as \"0.0.0.0:7443\""
+        : "text that contains ':' must be in double quotes, and the whole argument in single quotes: --set "
+            + "'name=\"0.0.0.0:7443\"'";
 
     private bool SkipNewlines()
     {

@@ -1,6 +1,6 @@
 namespace FedActors.Hocon.Syntax;
 
-/// <summary>Reads a Java <c>.properties</c> text: every value is a text, and dots in keys make objects.</summary>
+/// <summary>Parses a Java <c>.properties</c> file. Every value is a string, and dots in keys create objects.</summary>
 internal static class PropertiesText
 {
     public static ObjectNode Parse(Source source, int depth)
@@ -32,13 +32,13 @@ internal static class PropertiesText
             settings.Add((path, new ScalarNode(new HoconScalar(HoconKind.String, value, origin))));
         }
 
-        // An object wins over a text of the same name: texts first, so that longer paths override them.
+        // An object takes precedence over a string of the same name, so apply shorter paths first.
         foreach (var (path, value) in settings.OrderBy(s => s.Path.Length))
             root.Put(path, value, value.Origin);
         return root;
     }
 
-    /// <summary>Whether a line goes on in the next: it ends in an odd number of backslashes.</summary>
+    /// <summary>Whether a line continues on the next one, because it ends in an odd number of backslashes.</summary>
     private static bool EndsOpen(string line) => (line.Length - line.TrimEnd('\\').Length) % 2 == 1;
 
     private static (string Key, string Value) Split(string line, HoconOrigin origin)
@@ -53,7 +53,7 @@ internal static class PropertiesText
         if (value < line.Length && line[value] is '=' or ':')
             value++;
         var written = line[value..].TrimStart();
-        // Java drops the backslashes of C:\data without a word.
+        // Java would silently drop the backslashes of C:\data.
         if (written is [var drive, ':', '\\', not '\\', ..] && char.IsAsciiLetter(drive))
             throw new HoconException(origin, "", $"found a path whose backslashes are escapes. Write it as {written.Replace('\\', '/')}.");
         return (Unescape(line[..end], origin), Unescape(written, origin));

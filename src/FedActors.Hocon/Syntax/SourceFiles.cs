@@ -1,6 +1,6 @@
 namespace FedActors.Hocon.Syntax;
 
-/// <summary>Loads the files of one configuration and keeps the chain of includes.</summary>
+/// <summary>Loads the files of one configuration and tracks the chain of includes.</summary>
 internal sealed class SourceFiles(HoconParseOptions options)
 {
     public const int FileBytesMax = 16 * 1024 * 1024;
@@ -14,24 +14,26 @@ internal sealed class SourceFiles(HoconParseOptions options)
     private int _includes;
 
     public static string TooLarge(long length) =>
-        $"found a text of {length} bytes; at most {FileBytesMax} are read. Move data that is not settings to a file of its own.";
+        $"found {length} bytes; a configuration may have at most {FileBytesMax}. Move any data that is not a setting to a "
+        + "separate file.";
 
     public ObjectNode LoadRoot(string path)
     {
         var origin = new HoconOrigin(path, 0, 0);
         if (path.Length == 0 || path.Contains('\0'))
-            throw new HoconException(origin, "", "found an empty or impossible file name; give the path of a .conf file.");
+            throw new HoconException(origin, "", "found an empty or invalid file name; give the path of a .conf file.");
         return Load(path, Path.GetFullPath(path), KeyPath.Root, origin)
-            ?? throw new HoconException(origin, "", "the file is not there; check the path, which is relative to the current folder.");
+            ?? throw new HoconException(origin, "",
+                "the file does not exist; check the path, which is relative to the current folder.");
     }
 
-    /// <summary>Loads what an include names; null where nothing is there and that is allowed.</summary>
+    /// <summary>Loads an included file. Returns null if an optional include does not exist.</summary>
     public ObjectNode? LoadInclude(string name, Source from, bool required, HoconOrigin origin, KeyPath place)
     {
         if (name.Length == 0 || name.Contains('\0'))
         {
             throw new HoconException(
-                origin, place.ToString(), "found an include of an empty or impossible file name; name a file.");
+                origin, place.ToString(), "found an include with an empty or invalid file name; specify a file.");
         }
 
         string[] names = Extensions.Contains(Path.GetExtension(name)) ? [name] : [.. Extensions.Select(e => name + e)];
@@ -54,8 +56,8 @@ internal sealed class SourceFiles(HoconParseOptions options)
         {
             throw new HoconException(
                 origin, place.ToString(),
-                $"the required include \"{name}\" is not there (looked for {string.Join(", ", names)} in {from.Directory ?? "no folder"}); "
-                + "add the file, or drop required(...) if it may be absent.");
+                $"the required include \"{name}\" does not exist (looked for {string.Join(", ", names)} in "
+                + $"{from.Directory ?? "no folder"}); add the file, or remove required(...) if it is optional.");
         }
 
         return merged;
@@ -67,7 +69,7 @@ internal sealed class SourceFiles(HoconParseOptions options)
         {
             var loop = string.Join(" -> ", _chain.SkipWhile(f => f != fullPath).Append(fullPath).Select(f => Path.GetFileName(f)));
             throw new HoconException(
-                includedAt, place.ToString(), $"found an include that loops: {loop}; remove one of these includes.");
+                includedAt, place.ToString(), $"found an include cycle: {loop}; remove one of these includes.");
         }
 
         if (_chain.Count > IncludeDepthMax)
@@ -102,7 +104,7 @@ internal sealed class SourceFiles(HoconParseOptions options)
             if (Directory.Exists(fullPath))
                 return null;
             using var file = File.OpenRead(fullPath);
-            // One byte more than allowed shows that a file is too large, also where its length is not known beforehand.
+            // Read just past the limit, to detect an oversized file even if its length is not known in advance.
             using var content = new MemoryStream();
             var buffer = new byte[64 * 1024];
             for (int n; content.Length <= FileBytesMax && (n = file.Read(buffer)) > 0;)
@@ -125,11 +127,13 @@ internal sealed class SourceFiles(HoconParseOptions options)
         : bytes;
 }
 
-/// <param name="Directory">The folder that its includes are relative to; null where it has none.</param>
-/// <param name="HasLines">False where positions would mean nothing to the reader, as in a command line override.</param>
+/// <param name="Directory">The base directory of the source's includes; null if it has none.</param>
+/// <param name="HasLines">False if line numbers would be meaningless, as in a command-line override.</param>
 internal sealed record Source(string Name, string Text, string? Directory, bool HasLines)
 {
-    /// <summary>The text, in which a lone carriage return is a line feed: as white space, it would let a comment take the lines after it.</summary>
+    /// <summary>
+    /// The text, with each lone carriage return replaced by a line feed. Otherwise a comment would swallow the following lines.
+    /// </summary>
     public string Text { get; } = EndLines(Text);
 
     private static string EndLines(string text)
@@ -153,10 +157,10 @@ internal sealed record Source(string Name, string Text, string? Directory, bool 
     }
 }
 
-/// <summary>Decodes a file: UTF-8, or UTF-16 and UTF-32 as Windows' editors save them.</summary>
+/// <summary>Decodes a file as UTF-8, or as the UTF-16 or UTF-32 that Windows editors may save.</summary>
 internal static class FileText
 {
-    // UTF-32 first: its little-endian mark begins with that of UTF-16.
+    // Check UTF-32 first, because its little-endian byte-order mark starts with that of UTF-16.
     private static readonly Encoding[] Marked =
     [
         new UTF32Encoding(bigEndian: false, byteOrderMark: true, throwOnInvalidCharacters: true),
@@ -181,7 +185,9 @@ internal static class FileText
         catch (DecoderFallbackException e)
         {
             throw new HoconException(
-                new HoconOrigin(shown, 0, 0), "", $"found bytes that are not {encoding.WebName} at offset {e.Index}, as the file's mark says; save it as UTF-8.");
+                new HoconOrigin(shown, 0, 0), "",
+                    $"found bytes at offset {e.Index} that are not valid {encoding.WebName}, the encoding of the file's "
+                    + "byte-order mark; save the file as UTF-8.");
         }
     }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Hocon.Syntax;
 
-/// <summary>Cuts a text into tokens, one at a time so that a large file needs no list of them.</summary>
+/// <summary>Splits text into tokens one at a time, so that a large file needs no token list.</summary>
 internal sealed class Tokenizer(Source source)
 {
     private static readonly SearchValues<char> Reserved = SearchValues.Create("$\"{}[]:=,+#`^?!@*&\\");
@@ -67,7 +67,7 @@ internal sealed class Tokenizer(Source source)
         _ => null,
     };
 
-    /// <summary>The character as a text, without making a new one for each of a file's many commas.</summary>
+    /// <summary>Returns the character as a constant string, to avoid an allocation for every comma.</summary>
     private static string NameOf(char c) => c switch
     {
         '\n' => "\n",
@@ -89,7 +89,8 @@ internal sealed class Tokenizer(Source source)
     }
 
     /// <summary>
-    /// White space of the specification: Unicode separators, the byte order mark and these controls, but not newline.
+    /// White space as the specification defines it: Unicode separators, the byte-order mark and these control characters, but
+    /// not newline.
     /// </summary>
     private static bool IsSpacing(char c) => c switch
     {
@@ -114,7 +115,7 @@ internal sealed class Tokenizer(Source source)
         while (_at < _text.Length)
         {
             var c = _text[_at];
-            // A plus sign is reserved, but belongs to a number's exponent: 1e+5.
+            // A plus sign is reserved, except in a number's exponent, as in 1e+5.
             var exponentSign = c == '+' && numeric && _at + 1 < _text.Length
                 && _text[_at - 1] is 'e' or 'E' && char.IsAsciiDigit(_text[_at + 1]);
             if ((Reserved.Contains(c) && !exponentSign) || c == '\n' || IsSpacing(c) || (c == '/' && StartsWith("//")))
@@ -135,7 +136,7 @@ internal sealed class Tokenizer(Source source)
             if (_at == _text.Length || _text[_at] == '\n')
             {
                 var escaped = _text.AsSpan(start, _at - start).TrimEnd().EndsWith("\\\"")
-                    ? "the last \\\" is a quote inside the text, so write a path with / instead of \\."
+                    ? "the last \\\" is an escaped quote, so write a path with / instead of \\."
                     : "close it on the same line, or use triple quotes.";
                 throw new HoconException(origin, "", $"found a quoted text without its closing quote; {escaped}");
             }
@@ -181,12 +182,14 @@ internal sealed class Tokenizer(Source source)
             default:
                 var length = _text.AsSpan(textStart).IndexOfAny('"', '\n');
                 throw new HoconException(
-                    origin, "", "found an unknown escape; allowed are \\\" \\\\ \\/ \\b \\f \\n \\r \\t and \\u with four hexadecimal digits. "
+                    origin, "",
+                        "found an unknown escape; the valid escapes are \\\" \\\\ \\/ \\b \\f \\n \\r \\t and \\u with four "
+                        + "hexadecimal digits. "
                     + LikelyCause.PathAdvice(length < 0 ? "" : _text.Substring(textStart, length)));
         }
     }
 
-    /// <summary>Reads up to the last three of a run of quotes; the quotes before them belong to the text.</summary>
+    /// <summary>Reads a triple-quoted string. If more than three quotes end it, the extra ones are part of the string.</summary>
     private string ReadTripleQuoted(HoconOrigin origin)
     {
         var start = _at + 3;
@@ -208,7 +211,7 @@ internal sealed class Tokenizer(Source source)
     private Token ReadSubstitution(string spacing, HoconOrigin origin)
     {
         var start = _at;
-        // Refused at once: a text of many ${ would otherwise recurse as deep as it is long.
+        // Reject nesting immediately, because many repetitions of ${ would otherwise overflow the stack.
         if (_inSubstitution)
         {
             throw new HoconException(
@@ -251,12 +254,10 @@ internal sealed class Tokenizer(Source source)
     private HoconOrigin Here() => source.HasLines ? new(source.Name, _line, _at - _lineStart + 1) : new(source.Name, 0, 0);
 }
 
-/// <summary>
-/// One piece of text. White space is no token: it belongs to the token that follows, where a concatenation may need it.
-/// </summary>
+/// <summary>A token. White space is stored with the token that follows it, because a concatenation may need it.</summary>
 internal readonly record struct Token(TokenKind Kind, string Text, string Spacing, HoconOrigin Origin)
 {
-    /// <summary>Where the token begins in the whole text.</summary>
+    /// <summary>The token's offset in the source text.</summary>
     public int At { get; init; }
 
     /// <summary>The path inside <c>${...}</c>; null for every other kind.</summary>
@@ -270,7 +271,7 @@ internal readonly record struct Token(TokenKind Kind, string Text, string Spacin
     public bool StartsValue =>
         Kind is TokenKind.Unquoted or TokenKind.Quoted or TokenKind.Substitution or TokenKind.ObjectOpen or TokenKind.ArrayOpen;
 
-    /// <summary>How an error names what was found.</summary>
+    /// <summary>The token as described in error messages.</summary>
     public string Shown => Kind switch
     {
         TokenKind.End => "the end of the text",

@@ -1,6 +1,6 @@
 namespace FedActors.Hocon.Values;
 
-/// <summary>A resolved value: immutable, without substitutions, and aware of where it was written.</summary>
+/// <summary>A resolved, immutable value with its source location.</summary>
 internal abstract class HoconValue
 {
     private protected HoconValue(HoconKind kind, HoconOrigin origin)
@@ -11,21 +11,23 @@ internal abstract class HoconValue
 
     public HoconKind Kind { get; }
 
-    /// <summary>Where the value was written; for a substituted value, where the original stands.</summary>
+    /// <summary>Where the value was written. For a substituted value, this is the location of the original.</summary>
     public HoconOrigin Origin { get; }
 
     /// <summary>
-    /// How much a reader of the whole tree has to walk. A value that was substituted in many places is one object in memory,
-    /// but counts in each of them, so a small text can be larger than any machine.
+    /// The size of the value when fully expanded. A value that is substituted in many places is stored once but counts each
+    /// time, so a small source can expand to an enormous tree.
     /// </summary>
     internal abstract double Weight { get; }
 
     /// <summary>
-    /// Writes the value as JSON with sorted keys, no spaces and normal numbers: equal settings give equal text.
+    /// Writes the value as JSON with sorted keys, no spaces and normalised numbers, so that equal settings give equal text.
     /// </summary>
     public string ToCanonicalJson() => JsonText.Write(this, canonical: true);
 
-    /// <summary>Writes the value as indented JSON, keys in the order they were first set and numbers as written.</summary>
+    /// <summary>
+    /// Writes the value as indented JSON, with keys in the order in which they were first set and numbers as written.
+    /// </summary>
     public string ToJson() => JsonText.Write(this, canonical: false);
 
     public override string ToString() => ToJson();
@@ -43,7 +45,7 @@ internal enum HoconKind
     /// <summary>A number in JSON's notation, kept as it was written.</summary>
     Number,
 
-    /// <summary>A text: quoted, unquoted or concatenated.</summary>
+    /// <summary>A string: quoted, unquoted or concatenated.</summary>
     String,
 
     /// <summary>A list of values.</summary>
@@ -53,29 +55,29 @@ internal enum HoconKind
     Object,
 }
 
-/// <summary>The place a value was written: a file (or the name of another source) and a position in it.</summary>
-/// <param name="File">The file as it was named to the reader, or for example <c>--set rounds=5</c>.</param>
-/// <param name="Line">The line, from 1; 0 where the source has no lines (an override, an environment variable).</param>
-/// <param name="Column">The column in UTF-16 code units, from 1; 0 where the source has no lines.</param>
+/// <summary>A source location: a file or other source, and a position in it.</summary>
+/// <param name="File">The file name as given, or another source such as <c>--set rounds=5</c>.</param>
+/// <param name="Line">The one-based line; 0 if the source has no lines, such as an override or environment variable.</param>
+/// <param name="Column">The one-based column in UTF-16 code units; 0 if the source has no lines.</param>
 internal readonly record struct HoconOrigin(string File, int Line, int Column)
 {
-    /// <summary>Shows <c>file:line:column</c>, or the bare source name where there are no lines.</summary>
+    /// <summary>Returns <c>file:line:column</c>, or only the source name if it has no lines.</summary>
     public override string ToString() => Line > 0 ? $"{File}:{Line}:{Column}" : File ?? "";
 }
 
-/// <summary>A text, number, boolean or null.</summary>
+/// <summary>A string, number, boolean or null.</summary>
 internal sealed class HoconScalar : HoconValue
 {
-    /// <param name="text">The text; for a number, boolean or null exactly as it was written.</param>
+    /// <param name="text">The text. A number, boolean or null is given exactly as it was written.</param>
     public HoconScalar(HoconKind kind, string text, HoconOrigin origin)
         : base(kind, origin)
     {
         if (kind is HoconKind.Array or HoconKind.Object)
-            throw new ArgumentException($"A scalar was asked to be of kind {kind}, which is not a scalar one.", nameof(kind));
+            throw new ArgumentException($"{kind} is not a scalar kind.", nameof(kind));
         Text = text;
     }
 
-    /// <summary>The text without quotes and escapes; for a number, boolean or null exactly as it was written.</summary>
+    /// <summary>The text without quotes and escapes. A number, boolean or null appears exactly as it was written.</summary>
     public string Text { get; }
 
     internal override double Weight => 1 + Text.Length / 64;
@@ -114,5 +116,5 @@ internal sealed class HoconObject : HoconValue
     internal override double Weight { get; }
 }
 
-/// <param name="KeyOrigin">Where the name was last written, which may be another place than where its value stands.</param>
+/// <param name="KeyOrigin">Where the key was last written, which may differ from the location of its value.</param>
 internal readonly record struct HoconField(HoconValue Value, HoconOrigin KeyOrigin);

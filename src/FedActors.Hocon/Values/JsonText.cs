@@ -1,6 +1,6 @@
 namespace FedActors.Hocon.Values;
 
-/// <summary>Writes resolved values as JSON, either for reading or in the one canonical form used for hashing.</summary>
+/// <summary>Writes resolved values as JSON, either indented or in the canonical form used for hashing.</summary>
 internal static class JsonText
 {
     public static string Write(HoconValue value, bool canonical)
@@ -64,7 +64,7 @@ internal static class JsonText
         text.Append(close);
     }
 
-    /// <summary>1.0, 1e0 and 1 mean the same setting, so that they must hash alike.</summary>
+    /// <summary>1.0, 1e0 and 1 are the same value, so they must hash identically.</summary>
     private static string CanonicalNumber(string written)
     {
         if (long.TryParse(written, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var whole))
@@ -96,7 +96,7 @@ internal static class JsonText
                     text.Append(c).Append(value[++i]);
                     break;
                 case var _ when c < ' ' || char.IsSurrogate(c):
-                    // A lone surrogate has no UTF-8 form; escaped, the text can still be hashed and stored.
+                    // A lone surrogate has no UTF-8 encoding. Escape it, so that the text can still be hashed and stored.
                     text.Append("\\u").Append(((int)c).ToString("x4", CultureInfo.InvariantCulture));
                     break;
                 default: text.Append(c); break;

@@ -12,7 +12,7 @@ internal sealed class KeyPath(IReadOnlyList<string> names)
     public override string ToString() => Show(Names);
 
     /// <summary>
-    /// Writes a path so that it can be copied into a file: quoted where a name needs it, list positions as <c>[0]</c>.
+    /// Formats a path so that it can be copied into a file, with names quoted if necessary and list indices as <c>[0]</c>.
     /// </summary>
     public static string Show(IReadOnlyList<string> names)
     {

@@ -1,22 +1,28 @@
 namespace FedActors.Learning.Attacks;
 
-/// <summary>Attacks models and gradients with and without protection, on the same pictures.</summary>
-/// <param name="pictures">What is attacked: a set for each model, and the first for gradients.</param>
-/// <param name="seed">Of models, batches and, since this protects nobody, noise.</param>
+/// <summary>Runs attacks on models and gradients, with and without protection, on the same images.</summary>
+/// <param name="pictures">One set of images per attacked model. Gradient attacks use the first set.</param>
+/// <param name="seed">
+/// The random seed for models, batches and noise. Seeded noise is acceptable, because no real data is protected.
+/// </param>
 internal sealed class AttackDemonstration(IReadOnlyList<AttackImages> pictures, ulong seed)
 {
     private const int Batch = 100, Epochs = 100, Cohort = 40, Victim = 7;
 
     private const double Delta = 1e-3, NoiseMultiplier = 3;
 
-    /// <summary>Overfitted models, and private ones that are trained alike.</summary>
+    /// <summary>
+    /// Runs membership inference against overfitted models, and against private models with the same training settings.
+    /// </summary>
     public IReadOnlyList<MembershipRow> Membership() =>
     [
         Row("not protected", null),
         Row(FormattableString.Invariant($"example privacy, noise multiplier {NoiseMultiplier}"), new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = NoiseMultiplier }),
     ];
 
-    /// <summary>The gradient of one picture, the same clipped and noised, the mean gradient of a cohort, and that of a few pictures.</summary>
+    /// <summary>
+    /// Runs gradient inversion on one image, the same with clipping and noise, the mean of a cohort, and a small batch.
+    /// </summary>
     public IReadOnlyList<InversionRow> Inversion()
     {
         int pixels = pictures[0].Members.FeatureCount;
@@ -30,12 +36,12 @@ internal sealed class AttackDemonstration(IReadOnlyList<AttackImages> pictures, 
         [
             .. models.SelectMany(model => (InversionRow[])
             [
-                Row(model.Spec, $"{model.Name}, gradient of one picture", Victim, 1, null),
+                Row(model.Spec, $"{model.Name}, gradient of one image", Victim, 1, null),
                 Row(model.Spec, $"{model.Name}, clipped, noise multiplier 1", Victim, 1, privacy),
                 Row(model.Spec, $"{model.Name}, only the sum over {Cohort}", 0, Cohort, null),
             ]),
-            Few(models[1].Spec, $"mlp, gradient of {AttackImages.Few} pictures", null),
-            Few(models[1].Spec, $"mlp, {AttackImages.Few} pictures clipped, noise multiplier 1", privacy),
+            Few(models[1].Spec, $"mlp, gradient of {AttackImages.Few} images", null),
+            Few(models[1].Spec, $"mlp, {AttackImages.Few} images clipped, noise multiplier 1", privacy),
         ];
     }
 
@@ -46,7 +52,8 @@ internal sealed class AttackDemonstration(IReadOnlyList<AttackImages> pictures, 
     {
         ModelSpec spec = ModelSpec.Mlp([set.Members.FeatureCount, 64, 10], Activation.Relu, Loss.CrossEntropy);
 
-        // The attacker does not know the noise: a reference with the same would cancel it.
+        // The reference model uses different noise. The attacker does not know the real noise, and reusing it would cancel it
+        // out.
         float[] model = Trained(spec, set.Members, privacy, seed, noiseStream: 0), reference = Trained(spec, set.Own, privacy, seed, noiseStream: 1);
         double rate = (double)Batch / set.Members.Count;
         double? epsilon = privacy is null

@@ -1,37 +1,43 @@
 namespace FedActors.Learning.Attacks;
 
-/// <summary>The pictures that demonstrations attack: members, others of the same kind, and what an attacker has of his own.</summary>
-/// <param name="Own">The attacker's, for a reference model.</param>
+/// <summary>
+/// The images for an attack demonstration: training members, non-members from the same distribution, and the attacker's own.
+/// </summary>
+/// <param name="Own">The attacker's images, for training a reference model.</param>
 internal sealed record AttackImages(ExampleSet Members, ExampleSet Others, ExampleSet Own, string Source)
 {
-    /// <summary>Pictures of each part: few enough for a model to learn them by heart, and enough to train one with noise.</summary>
+    /// <summary>The number of images in each part: few enough for a model to memorise, and enough to train with noise.</summary>
     public const int CountEach = 1000;
 
-    /// <summary>Pictures of a small batch, or of a small cohort with one each.</summary>
+    /// <summary>The number of images in a small batch, or in a small cohort with one image per site.</summary>
     public const int Few = 6;
 
-    /// <summary>The share of pictures that bear an arbitrary label, so that they can only be learnt by heart.</summary>
+    /// <summary>The fraction of images with a random label, which a model can learn only by memorising them.</summary>
     private const double LabelNoise = 0.2;
 
-    /// <summary>Takes Fashion-MNIST, or another set of such files; a fifth of the labels are made arbitrary.</summary>
-    /// <returns>The same pictures for the same seed; those of seeds that follow each other have none in common, as long as there are more.</returns>
+    /// <summary>Loads Fashion-MNIST or another set in the same format, and randomises a fifth of the labels.</summary>
+    /// <returns>
+    /// A function from a random seed to images. Consecutive seeds give disjoint images until the set is exhausted.
+    /// </returns>
     public static Func<ulong, AttackImages> Load(string directory)
     {
         ExampleSet all = ImageSet.Load(directory).Train;
         if (all.Count < 3 * CountEach)
         {
-            throw new MalformedInputException(directory, $"there are {all.Count} pictures to train on; attacks need {3 * CountEach}. Name another data set, or none to have pictures drawn.");
+            throw new MalformedInputException(directory,
+                $"there are {all.Count} training images; the attacks need {3 * CountEach}. Specify another data set, or none to "
+                + "use synthetic images.");
         }
 
         return seed => new AttackImages(Part(all, seed, 0), Part(all, seed, 1), Part(all, seed, 2), directory);
     }
 
-    /// <summary>Draws pictures; a fifth of the labels are arbitrary.</summary>
+    /// <summary>Generates synthetic images, a fifth of them with random labels.</summary>
     public static AttackImages Draw(ulong seed) => new(
         SyntheticImages.Draw(CountEach, (3 * seed) + 1, LabelNoise),
         SyntheticImages.Draw(CountEach, (3 * seed) + 2, LabelNoise),
         SyntheticImages.Draw(CountEach, (3 * seed) + 3, LabelNoise),
-        "drawn pictures");
+        "synthetic images");
 
     private static ExampleSet Part(ExampleSet all, ulong seed, int part)
     {
@@ -47,7 +53,10 @@ internal sealed record AttackImages(ExampleSet Members, ExampleSet Others, Examp
     }
 }
 
-/// <summary>Grey pictures of 28 x 28 pixels, drawn from a seed, for attacks where no data set is at hand: each class has strokes of its own, each picture its own place and more strokes.</summary>
+/// <summary>
+/// Generates 28 x 28 greyscale images for attacks when no data set is available. Each class has its own strokes, and each image
+/// adds a random offset and extra strokes.
+/// </summary>
 internal static class SyntheticImages
 {
     public const int Edge = 28;
@@ -56,9 +65,9 @@ internal static class SyntheticImages
 
     private const int ClassStrokes = 4, OwnStrokes = 3;
 
-    /// <summary>Draws pictures with pixels from 0 to 1.</summary>
-    /// <param name="seed">The same pictures for the same seed; classes look alike for all seeds.</param>
-    /// <param name="labelNoise">The share of pictures that bear any label, so that only memory can learn them; in [0, 1].</param>
+    /// <summary>Generates images with pixel values from 0 to 1.</summary>
+    /// <param name="seed">The random seed of the images. The classes' strokes are the same for all seeds.</param>
+    /// <param name="labelNoise">The fraction of images, in [0, 1], with a random label that can only be memorised.</param>
     public static ExampleSet Draw(int count, ulong seed, double labelNoise = 0)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);

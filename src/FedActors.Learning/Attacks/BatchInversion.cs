@@ -2,32 +2,37 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Learning.Attacks;
 
-/// <summary>Computes all examples of a small batch from the gradient of a ReLU network.</summary>
+/// <summary>Reconstructs all examples of a small batch from the gradient of a ReLU network.</summary>
 /// <remarks>
-/// D. Dimitrov et al., "SPEAR: Exact gradient inversion of batches in federated learning", NeurIPS 2024. The first layer's gradient is D X: errors of the units,
-/// [units, batch], times the examples. Its rank is the batch's size, which leaves the examples known up to a basis; and since ReLU silences units, each column of D
-/// has zeros, which hardly any other combination of the columns has. Here the bias is one more feature that is 1 in every example, which fixes the scale.
+/// D. Dimitrov et al., "SPEAR: Exact gradient inversion of batches in federated learning", NeurIPS 2024. The first layer's
+/// gradient is D X, where D[units, batch] holds the units' errors and X the examples. Its rank equals the batch size, which
+/// determines the examples up to a change of basis. ReLU makes each column of D sparse, and almost no other combination of the
+/// columns is sparse. The bias is treated as an extra feature that is always 1, which fixes the scale.
 /// </remarks>
 internal static class BatchInversion
 {
-    // A sample finds an example if that example is silent at all of its units: one in some thousand for eight examples.
+    // A sample finds an example if that example is inactive at all sampled units: about once in a few thousand for eight
+    // examples.
     private const int Samples = 50_000;
 
-    /// <summary>Below this cosine a unit's error counts for zero: the gradient is a sum of float32 numbers.</summary>
+    /// <summary>A cosine below this counts as zero error at a unit, allowing for float32 rounding in the gradient.</summary>
     private const double Silence = 1e-3;
 
     private const double Negligible = 1e-9;
 
-    /// <summary>The examples, in any order, each float32[features]; what no example explains is nobody's picture.</summary>
+    /// <summary>
+    /// Returns the reconstructed examples in any order, each float32[features]. If the attack fails, they are meaningless.
+    /// </summary>
     /// <param name="spec">A model whose first layer is dense.</param>
-    /// <param name="gradient">float32[d], of the whole batch, at any scale.</param>
-    /// <param name="count">How many examples it is of; fewer than the first layer's units.</param>
+    /// <param name="gradient">The gradient of the whole batch, float32[d], at any scale.</param>
+    /// <param name="count">The batch size, which must be less than the number of units in the first layer.</param>
     public static IReadOnlyList<float[]> Of(ModelSpec spec, ReadOnlySpan<float> gradient, int count)
     {
         int units = spec.Sizes[1], features = spec.Features;
         if (count < 1 || count >= units)
         {
-            throw new ArgumentOutOfRangeException(nameof(count), count, $"A batch of {count} is asked for; 1 to {units - 1} examples can be told apart by {units} units.");
+            throw new ArgumentOutOfRangeException(nameof(count), count,
+                $"A batch of {count} was requested; {units} units can separate 1 to {units - 1} examples.");
         }
 
         double[][] layer = FirstLayer(spec, gradient);
@@ -56,7 +61,7 @@ internal static class BatchInversion
         return found;
     }
 
-    /// <summary>Each unit's weights, and its bias behind them.</summary>
+    /// <summary>Returns each unit's weight gradients, followed by its bias gradient.</summary>
     private static double[][] FirstLayer(ModelSpec spec, ReadOnlySpan<float> gradient)
     {
         TensorShape weight = spec.Shape.Tensors[0], bias = spec.Shape.Tensors[1];
@@ -83,7 +88,7 @@ internal static class BatchInversion
         return gram;
     }
 
-    /// <summary>The directions at right angles to the most units, independent of each other.</summary>
+    /// <summary>Finds linearly independent directions that are orthogonal to as many units as possible.</summary>
     private static double[][] Sparsest(double[][] rows, int count)
     {
         double largest = rows.Max(row => Dot(row, row));
@@ -116,7 +121,7 @@ internal static class BatchInversion
             }
         }
 
-        // Where nothing is sparse any direction is as good as another.
+        // If too few sparse directions were found, complete the basis with coordinate axes.
         for (int k = 0; chosen.Count < count; k++)
         {
             double[] axis = [.. Enumerable.Range(0, count).Select(i => i == k ? 1.0 : 0)], rest = Without(axis, spanned);
@@ -130,7 +135,9 @@ internal static class BatchInversion
         return [.. chosen];
     }
 
-    /// <summary>The direction at right angles to all but one dimension's worth of units drawn at random; null where they are not independent.</summary>
+    /// <summary>
+    /// Returns the direction orthogonal to count - 1 randomly chosen units, or null if they are linearly dependent.
+    /// </summary>
     private static double[]? AtRightAngles(double[][] live, int count, SeededRandom random)
     {
         var drawn = new List<double[]>(count);
@@ -150,7 +157,7 @@ internal static class BatchInversion
         return drawn[^1];
     }
 
-    /// <summary>What is left of a vector at right angles to unit vectors that are so to each other.</summary>
+    /// <summary>Removes a vector's components along a set of orthonormal vectors.</summary>
     private static double[] Without(double[] vector, List<double[]> others)
     {
         double[] rest = [.. vector];

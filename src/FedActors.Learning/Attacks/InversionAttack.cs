@@ -1,16 +1,18 @@
 namespace FedActors.Learning.Attacks;
 
-/// <summary>Computes training examples from the gradient that they gave.</summary>
+/// <summary>Reconstructs training examples from their gradient.</summary>
 /// <remarks>
-/// A dense first layer gives its input away: row o of its weight gradient is d_o x, and its bias gradient is d_o (Y. Aono et al., "Privacy-preserving deep
-/// learning", 2018; L. Zhu et al., "Deep leakage from gradients", NeurIPS 2019; B. Zhao et al., "iDLG", 2020, for the label). For one example this is
-/// exact at any depth.
+/// A dense first layer reveals its input: row o of its weight gradient is d_o x, and its bias gradient is d_o (Y. Aono et al.,
+/// "Privacy-preserving deep learning", 2018; L. Zhu et al., "Deep leakage from gradients", NeurIPS 2019; B. Zhao et al.,
+/// "iDLG", 2020, for the label). For a single example, this is exact for networks of any depth.
 /// </remarks>
 internal static class InversionAttack
 {
-    /// <summary>The example behind a gradient of one example: one candidate for each unit of the first layer that was active.</summary>
-    /// <param name="spec">A model whose first layer is dense, as all are here.</param>
-    /// <returns>Candidates, the one with the largest bias gradient first; none where no unit was active.</returns>
+    /// <summary>
+    /// Reconstructs a single example from its gradient, giving one candidate per active unit of the first layer.
+    /// </summary>
+    /// <param name="spec">A model whose first layer is dense.</param>
+    /// <returns>The candidates, by descending bias gradient; empty if no unit was active.</returns>
     public static IReadOnlyList<float[]> OfOne(ModelSpec spec, ReadOnlySpan<float> gradient)
     {
         TensorShape weight = spec.Shape.Tensors[0], bias = spec.Shape.Tensors[1];
@@ -27,18 +29,18 @@ internal static class InversionAttack
     private static float[] Row(float[] gradient, int start, int length, float bias) => [.. gradient.AsSpan(start, length).ToArray().Select(value => value / bias)];
 }
 
-/// <summary>What an attacker computes from one gradient.</summary>
-/// <param name="Truth">The pictures behind it, pixels from 0 to 1.</param>
-/// <param name="Found">The best candidate for each, float32 of the same length.</param>
-/// <param name="Likeness">How alike they are, on average.</param>
+/// <summary>The result of inverting one gradient.</summary>
+/// <param name="Truth">The true images, with pixel values from 0 to 1.</param>
+/// <param name="Found">The best reconstruction of each image.</param>
+/// <param name="Likeness">The mean similarity between the true and reconstructed images.</param>
 internal sealed record InversionRow(string Setting, bool IsProtected, IReadOnlyList<float[]> Truth, IReadOnlyList<float[]> Found, ImageSimilarity Likeness)
 {
-    /// <summary>In dB: an attack succeeds where its pictures are nearer to the truth.</summary>
+    /// <summary>The peak signal-to-noise ratio, in dB, above which an attack counts as successful.</summary>
     public const double PsnrBound = 30;
 
     public bool Succeeds => Likeness.PeakSignalToNoise > PsnrBound;
 
-    /// <summary>Grants the attacker to know which candidate is best for each picture.</summary>
+    /// <summary>Scores an attack, assuming that the attacker knows which candidate best matches each image.</summary>
     public static InversionRow Of(string setting, bool isProtected, ExampleSet pictures, IReadOnlyList<float[]> candidates)
     {
         int pixels = pictures.FeatureCount;
@@ -50,14 +52,19 @@ internal sealed record InversionRow(string Setting, bool IsProtected, IReadOnlyL
     }
 }
 
-/// <summary>How much a computed picture is like the true one.</summary>
-/// <param name="Correlation">Pearson's, of the pixels: 1 is the same picture up to brightness and contrast, 0 has nothing to do with it.</param>
-/// <param name="PeakSignalToNoise">In decibels, for pixels from 0 to 1: above 30 nobody sees a difference, below 10 nothing is left. At most 100.</param>
+/// <summary>The similarity between a reconstructed image and the true one.</summary>
+/// <param name="Correlation">
+/// The Pearson correlation of the pixels: 1 for the same image up to brightness and contrast, and 0 for an unrelated image.
+/// </param>
+/// <param name="PeakSignalToNoise">
+/// The PSNR in decibels, at most 100, for pixels from 0 to 1. Above 30 the difference is invisible; below 10 nothing is
+/// recognisable.
+/// </param>
 internal sealed record ImageSimilarity(double Correlation, double PeakSignalToNoise)
 {
     private const double DecibelsMax = 100;
 
-    /// <summary>Compares two pictures of the same size; pixels of the computed one are first cut to 0 to 1.</summary>
+    /// <summary>Compares two images of the same size, after clamping the reconstructed pixels to [0, 1].</summary>
     public static ImageSimilarity Of(ReadOnlySpan<float> truth, ReadOnlySpan<float> computed)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(computed.Length, truth.Length);

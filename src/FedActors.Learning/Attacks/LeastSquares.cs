@@ -3,10 +3,10 @@ namespace FedActors.Learning.Attacks;
 /// <summary>Small dense least squares, for attacks on a handful of examples.</summary>
 internal static class LeastSquares
 {
-    /// <summary>A little on the diagonal, so that errors that have become alike do not divide by nothing.</summary>
+    /// <summary>A small ridge term, which avoids division by zero if rows are nearly identical.</summary>
     private const double Ridge = 1e-12;
 
-    /// <summary>P[rows, columns] with P x A' as near to the identity as can be: (A A')^-1 A, for A of full row rank.</summary>
+    /// <summary>Returns P = (A A')^-1 A for a matrix A of full row rank, so that P A' is the identity.</summary>
     public static double[,] PseudoInverse(double[][] a)
     {
         int rows = a.Length, columns = a[0].Length;
@@ -37,7 +37,7 @@ internal static class LeastSquares
         return inverse;
     }
 
-    /// <summary>Gauss and Jordan; the matrix is symmetric and positive definite, so that no pivot is sought.</summary>
+    /// <summary>Gauss-Jordan elimination. The matrix is symmetric and positive definite, so no pivoting is needed.</summary>
     private static void Eliminate(double[,] system, int rows, int width)
     {
         for (int pivot = 0; pivot < rows; pivot++)
@@ -60,15 +60,15 @@ internal static class LeastSquares
     }
 }
 
-/// <summary>Eigenvectors of small symmetric matrices, by Jacobi's rotations.</summary>
+/// <summary>Computes eigenvectors of small symmetric matrices with Jacobi rotations.</summary>
 internal static class SymmetricEigen
 {
     private const int SweepsMax = 60;
 
     private const double Negligible = 1e-30;
 
-    /// <summary>The unit eigenvectors of the largest eigenvalues, the largest first.</summary>
-    /// <param name="matrix">Symmetric, n x n; is written to.</param>
+    /// <summary>Returns the unit eigenvectors of the largest eigenvalues, in descending order of eigenvalue.</summary>
+    /// <param name="matrix">A symmetric n x n matrix, which is overwritten.</param>
     public static double[][] Leading(double[,] matrix, int count)
     {
         int n = matrix.GetLength(0);
@@ -102,7 +102,7 @@ internal static class SymmetricEigen
         return off <= Negligible * on;
     }
 
-    /// <summary>Turns the plane of p and q so that their common element vanishes.</summary>
+    /// <summary>Rotates in the (p, q) plane so that element [p, q] becomes zero.</summary>
     private static void Rotate(double[,] matrix, double[][] vectors, int p, int q)
     {
         if (matrix[p, q] == 0)

@@ -1,20 +1,23 @@
 namespace FedActors.Learning.Attacks;
 
-/// <summary>Tells from a model alone which examples it was trained on.</summary>
+/// <summary>Infers from a model which examples it was trained on.</summary>
 /// <remarks>
-/// The loss threshold of S. Yeom et al., "Privacy risk in machine learning", CSF 2018, and the difficulty-calibrated likelihood ratio of L. Watson et al.,
-/// "On the importance of difficulty calibration in membership inference attacks", ICLR 2022: the score is the log of p(label | reference) under
-/// p(label | attacked), with one reference model that never saw the examples instead of many shadow models.
+/// Implements the loss threshold of S. Yeom et al., "Privacy risk in machine learning", CSF 2018, and the calibrated likelihood
+/// ratio of L. Watson et al., "On the importance of difficulty calibration in membership inference attacks", ICLR 2022. The
+/// latter score is log p(label | attacked) - log p(label | reference). It uses one reference model that never saw the examples,
+/// instead of many shadow models.
 /// </remarks>
 internal static class MembershipAttack
 {
-    /// <summary>Members have lower losses.</summary>
-    /// <param name="others">Examples of the same population that it was not trained on.</param>
-    /// <param name="together">So many examples, one after the other, are those of one centre, which is found or not as a whole.</param>
+    /// <summary>Scores examples by their loss, which is lower for members.</summary>
+    /// <param name="others">Examples from the same population that the model was not trained on.</param>
+    /// <param name="together">The number of consecutive examples that belong to one site and are scored together.</param>
     public static MembershipResult ByLoss(ModelSpec spec, ReadOnlySpan<float> model, ExampleSet members, ExampleSet others, int together = 1) =>
         MembershipResult.Of(Means(Negated(ExampleLosses.Of(spec, members, model)), together), Means(Negated(ExampleLosses.Of(spec, others, model)), together));
 
-    /// <summary>Members have lower losses than the reference model lets one expect of examples as hard as they are.</summary>
+    /// <summary>
+    /// Scores examples by how much lower their loss is than under a reference model, which corrects for their difficulty.
+    /// </summary>
     /// <param name="reference">Parameters trained on none of the examples.</param>
     public static MembershipResult ByLikelihoodRatio(
         ModelSpec spec, ReadOnlySpan<float> model, ReadOnlySpan<float> reference, ExampleSet members, ExampleSet others, int together = 1) =>
@@ -36,12 +39,14 @@ internal static class MembershipAttack
     private static double[] Negated(double[] losses) => [.. losses.Select(loss => -loss)];
 }
 
-/// <summary>How well a score tells members of one model's training data from others.</summary>
-/// <param name="Auc">The probability that a member scores higher than another; 0.5 is a coin.</param>
-/// <param name="Found">The ROC curve: the share of members found while so many of the others are taken for members, from 0 to all of them.</param>
+/// <summary>How well a score separates the members of one model's training data from non-members.</summary>
+/// <param name="Auc">The probability that a member scores higher than a non-member; 0.5 is chance.</param>
+/// <param name="Found">
+/// The ROC curve: the true-positive rate for each number of false positives, from 0 to all non-members.
+/// </param>
 internal sealed record MembershipResult(double Auc, IReadOnlyList<double> Found)
 {
-    /// <summary>Measures scores, higher for likely members; ties count half.</summary>
+    /// <summary>Evaluates scores that are higher for likely members. Ties count as half.</summary>
     /// <param name="members">Scores of examples that were trained on, one or more.</param>
     /// <param name="others">Scores of examples that were not, one or more.</param>
     public static MembershipResult Of(ReadOnlySpan<double> members, ReadOnlySpan<double> others)
@@ -66,22 +71,22 @@ internal sealed record MembershipResult(double Auc, IReadOnlyList<double> Found)
     }
 }
 
-/// <summary>What membership attacks find out about models that were trained alike.</summary>
-/// <param name="Epsilon">What the training of one reveals at most, at delta 1e-3; null where nothing bounds it.</param>
-/// <param name="Accuracy">On examples that they were not trained on, the mean.</param>
-/// <param name="ByLikelihoodRatio">The likelihood ratio against a reference model.</param>
+/// <summary>The results of membership attacks on several models with the same training settings.</summary>
+/// <param name="Epsilon">The epsilon of each model's training at delta 1e-3; null without differential privacy.</param>
+/// <param name="Accuracy">The models' mean accuracy on examples that they were not trained on.</param>
+/// <param name="ByLikelihoodRatio">The results of the likelihood-ratio attack.</param>
 internal sealed record MembershipRow(string Setting, double? Epsilon, double Accuracy, MembershipTrials ByLoss, MembershipTrials ByLikelihoodRatio)
 {
-    /// <summary>Whether either attack succeeds: false where both fail, null where neither is sure.</summary>
+    /// <summary>True if either attack succeeds, false if both fail, and null if the result is inconclusive.</summary>
     public bool? Succeeds => ByLoss.Succeeds | ByLikelihoodRatio.Succeeds;
 
-    /// <summary>Sums up models, two or more.</summary>
+    /// <summary>Combines the results for two or more models.</summary>
     public static MembershipRow Of(string setting, IReadOnlyList<MembershipTrial> each) => new(
         setting, each[0].Epsilon, each.Average(one => one.Accuracy), new([.. each.Select(one => one.ByLoss)]), new([.. each.Select(one => one.ByLikelihoodRatio)]));
 }
 
-/// <summary>What membership attacks find out about one model.</summary>
-/// <param name="Epsilon">What its training reveals at most, at delta 1e-3; null where nothing bounds it.</param>
-/// <param name="Accuracy">On examples that it was not trained on.</param>
-/// <param name="ByLikelihoodRatio">The likelihood ratio against a reference model.</param>
+/// <summary>The results of membership attacks on one model.</summary>
+/// <param name="Epsilon">The epsilon of the model's training at delta 1e-3; null without differential privacy.</param>
+/// <param name="Accuracy">The accuracy on examples that the model was not trained on.</param>
+/// <param name="ByLikelihoodRatio">The result of the likelihood-ratio attack.</param>
 internal sealed record MembershipTrial(double? Epsilon, double Accuracy, MembershipResult ByLoss, MembershipResult ByLikelihoodRatio);

@@ -1,15 +1,17 @@
 namespace FedActors.Learning.Attacks;
 
-/// <summary>How well an attack did against several models that were trained alike, each on examples of its own.</summary>
+/// <summary>The results of one attack on several models, trained with the same settings on different examples.</summary>
 internal sealed class MembershipTrials
 {
-    /// <summary>An attack succeeds where its AUC is above this, and fails where it is below: with the whole interval.</summary>
+    /// <summary>
+    /// An attack succeeds if the whole confidence interval of its AUC is above this, and fails if it is all below.
+    /// </summary>
     public const double AucBound = 0.6;
 
-    // The 97.5 % quantiles of Student's t from one degree of freedom on.
+    // The 97.5 % quantiles of Student's t, starting at one degree of freedom.
     private static readonly double[] Student = [12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262];
 
-    /// <param name="each">One for each model, two or more, with as many others each.</param>
+    /// <param name="each">One result per model, at least two, all with the same number of non-members.</param>
     public MembershipTrials(IReadOnlyList<MembershipResult> each)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(each.Count, 2);
@@ -19,23 +21,25 @@ internal sealed class MembershipTrials
         Found = [.. Enumerable.Range(0, each[0].Found.Count).Select(wrong => each.Average(one => one.Found[wrong]))];
     }
 
-    /// <summary>The mean over the models of the probability that a member scores higher than another; 0.5 is a coin.</summary>
+    /// <summary>The mean AUC: the probability that a member scores higher than a non-member. 0.5 is chance.</summary>
     public double Auc { get; }
 
-    /// <summary>How far the 95 % interval of <see cref="Auc"/> reaches to either side, by Student's t over the models.</summary>
+    /// <summary>The half-width of the 95 % confidence interval of <see cref="Auc"/>, from Student's t over the models.</summary>
     public double Margin { get; }
 
-    /// <summary>The mean ROC curve: the share of members found while so many of the others are taken for members, from 0 to all of them.</summary>
+    /// <summary>
+    /// The mean ROC curve: the true-positive rate for each number of false positives, from 0 to all non-members.
+    /// </summary>
     public IReadOnlyList<double> Found { get; }
 
-    /// <summary>The share of members found while 1 % of the others are taken for members; 0.01 is a coin.</summary>
+    /// <summary>The true-positive rate at a false-positive rate of 1 %; 0.01 is chance.</summary>
     public double FoundAt1Percent => Found[(Found.Count - 1) / 100];
 
-    /// <summary>Whether the attack found members: null where the interval holds <see cref="AucBound"/>, so that more models would have to tell.</summary>
+    /// <summary>Whether the attack succeeded; null if the confidence interval contains <see cref="AucBound"/>.</summary>
     public bool? Succeeds => Auc - Margin > AucBound ? true : Auc + Margin < AucBound ? false : null;
 }
 
-/// <summary>The loss of each single example, which is what membership attacks look at.</summary>
+/// <summary>Computes the loss of each example, which membership attacks use as a score.</summary>
 internal static unsafe class ExampleLosses
 {
     public static double[] Of(ModelSpec spec, ExampleSet examples, ReadOnlySpan<float> model)

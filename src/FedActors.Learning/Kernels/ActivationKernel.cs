@@ -3,7 +3,7 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Learning.Kernels;
 
-/// <summary>The functions between layers and their slopes, in place over rows of whole lanes.</summary>
+/// <summary>Applies activation functions and their derivatives in place, to rows that are padded to whole lanes.</summary>
 internal static unsafe class ActivationKernel
 {
     public static void Apply(Activation activation, float* values, nint stride, int rows, int columns)
@@ -26,7 +26,7 @@ internal static unsafe class ActivationKernel
         }
     }
 
-    /// <summary>Multiplies the gradient with the function's slope, which each of the three functions gives from its own value.</summary>
+    /// <summary>Multiplies the gradient by the activation's derivative, which is computed from the activation's output.</summary>
     public static void MultiplyBySlope(
         Activation activation, float* values, nint stride, int rows, int columns, float* gradient, nint gradientStride)
     {
@@ -51,7 +51,7 @@ internal static unsafe class ActivationKernel
     {
         for (int i = 0; i < columns; i += Vector128<float>.Count)
         {
-            // Selecting by "less than zero" keeps NaN: a diverged model must not look healthy further on.
+            // Selecting on "less than zero" preserves NaN, so that a diverged model does not appear healthy.
             Vector128<float> x = Vector128.Load(values + i);
             Vector128.ConditionalSelect(Vector128.LessThan(x, Vector128<float>.Zero), Vector128<float>.Zero, x).Store(values + i);
         }

@@ -3,13 +3,13 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// One row of a register tile: a few vectors side by side that the micro kernel keeps in registers. Every implementation rounds
-/// alike (one fused multiply-add per term), so that the vector width never shows in a result.
+/// One row of a register tile: a few adjacent vectors that the micro-kernel keeps in registers. All implementations use one
+/// fused multiply-add per term, so results do not depend on the vector width.
 /// </summary>
 internal unsafe interface ITileRow<TSelf>
     where TSelf : unmanaged, ITileRow<TSelf>
 {
-    /// <summary>float32 elements in the row, a multiple of <see cref="PanelLayout.Lane"/>.</summary>
+    /// <summary>The number of float32 elements in the row, a multiple of <see cref="PanelLayout.Lane"/>.</summary>
     static abstract int Width { get; }
 
     static abstract TSelf Load(float* source);
@@ -22,18 +22,18 @@ internal unsafe interface ITileRow<TSelf>
     static abstract TSelf MultiplyAdd(float factor, TSelf row, TSelf sum);
 }
 
-/// <summary>A tile row of exactly one lane, that can also be multiplied with another and folded.</summary>
+/// <summary>A tile row of exactly one lane, which also supports element-wise products and folding.</summary>
 internal interface ILane<TSelf> : ITileRow<TSelf>
     where TSelf : unmanaged, ILane<TSelf>
 {
     /// <summary>sum + x * y in each element, rounded once.</summary>
     static abstract TSelf MultiplyAdd(TSelf x, TSelf y, TSelf sum);
 
-    /// <summary>The upper eight elements added to the lower eight, for <see cref="LaneSum"/>.</summary>
+    /// <summary>Adds the upper eight elements to the lower eight, for <see cref="LaneSum"/>.</summary>
     static abstract Vector256<float> Fold(TSelf row);
 }
 
-/// <summary>Four 128-bit vectors: 16 columns of a tile on any machine, in software where there is no SIMD at all.</summary>
+/// <summary>Four 128-bit vectors: 16 columns of a tile on any machine, emulated if there is no SIMD.</summary>
 internal unsafe readonly struct Row128x4(Vector128<float> a, Vector128<float> b, Vector128<float> c, Vector128<float> d) : ILane<Row128x4>
 {
     private readonly Vector128<float> _a = a, _b = b, _c = c, _d = d;

@@ -38,7 +38,8 @@ internal static unsafe class InputGradient
             {
                 float* d = outputGradient + (row * outputStride), x = inputGradient + (row * inputStride) + input;
 
-                // An odd last row is its own partner: it is computed twice and written twice to the same place.
+                // If the row count is odd, the last row is paired with itself: it is computed twice and written twice to the
+                // same place.
                 bool isPair = row + 1 < rows;
                 TwoByEight<TLane>(layout, weights, input, d, isPair ? outputStride : 0, x, isPair ? inputStride : 0);
             }

@@ -4,8 +4,8 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// Sums of lanes that were already folded to eight elements, always as ((0 + 1) + (2 + 3)) + ((4 + 5) + (6 + 7)). Eight sums at once
-/// share their shuffles, which cost as much as the products of a layer of 100 outputs otherwise.
+/// Sums lanes that were already folded to eight elements, always in the order ((0 + 1) + (2 + 3)) + ((4 + 5) + (6 + 7)). Eight
+/// sums are computed at once to share the shuffles, which would otherwise cost as much as the products of a 100-output layer.
 /// </summary>
 internal static unsafe class LaneSum
 {

@@ -3,7 +3,7 @@ namespace FedActors.Learning.Kernels;
 /// <summary>The two products of a dense layer with its working copy of weights: Y = X W + bias, and W += X' D.</summary>
 internal static unsafe class LayerKernel
 {
-    /// <summary>Y[b] = bias + X[b] W, float32[rows x PaddedOutputs] at the given distances of rows.</summary>
+    /// <summary>Computes Y[b] = bias + X[b] W, as float32[rows x PaddedOutputs] with the given row strides.</summary>
     public static void Forward(in PanelLayout layout, float* weights, float* x, nint xStride, int rows, float* y, nint yStride)
     {
         for (int panel = 0; panel < layout.Panels; panel++)
@@ -29,8 +29,8 @@ internal static unsafe class LayerKernel
     }
 
     /// <summary>
-    /// W = scale x W + X' D and bias = scale x bias + sum of D's rows. With D scaled by minus the step size this is the whole step of
-    /// plain SGD; the gradient is never stored.
+    /// Computes W = scale x W + X' D and bias = scale x bias + the sum of D's rows. If D is scaled by minus the learning rate,
+    /// this is a complete SGD step, and the gradient is never stored.
     /// </summary>
     public static void AddWeightGradient(
         in PanelLayout layout, float* weights, float scale, float* x, nint xStride, int rows, float* d, nint dStride)
@@ -94,7 +94,10 @@ internal static unsafe class LayerKernel
         }
     }
 
-    /// <summary>tile = the rows of X' D, or of D's sum for the bias, that belong to these rows of a panel; nothing is added to.</summary>
+    /// <summary>
+    /// Overwrites <paramref name="tile"/> with some rows of a panel's weight gradient X' D. The bias row is the sum of D's
+    /// rows.
+    /// </summary>
     public static void WeightGradientTile(
         in PanelLayout layout, int panel, int firstRow, int tileRows, float* x, nint xStride, int rows, float* d, nint dStride, float* tile)
     {

@@ -1,13 +1,19 @@
 namespace FedActors.Learning.Kernels;
 
-/// <summary>Losses of a few examples from the last layer's outputs and, where asked for, their gradient.</summary>
+/// <summary>Computes the losses of a batch from the last layer's outputs, and optionally their gradient.</summary>
 internal static unsafe class LossKernel
 {
     /// <param name="outputs">float32[rows x count], the last layer before softmax or sigmoid.</param>
-    /// <param name="stride">Distance of rows, of the gradient's rows too.</param>
-    /// <param name="targets">Labels, or values for the squared error. Class weights, where there are any, count in the gradient and not in the sums.</param>
-    /// <param name="gradient">Receives scale x gradient of the summed losses by the outputs; null where only the loss is wanted.</param>
-    /// <param name="scale">One over the batch size, times minus the step size where the gradient is a step at once.</param>
+    /// <param name="stride">The row stride of both the outputs and the gradient.</param>
+    /// <param name="targets">
+    /// The labels, or the target values for the squared error. Class weights affect the gradient but not the reported loss.
+    /// </param>
+    /// <param name="gradient">
+    /// Receives scale x the gradient of the summed loss with respect to the outputs; null to compute only the loss.
+    /// </param>
+    /// <param name="scale">
+    /// 1 / batch size, multiplied by minus the learning rate if the gradient is applied directly as a step.
+    /// </param>
     public static LossTally Run(
         Loss loss, float* outputs, nint stride, int rows, int count, OutputTargets targets, float* gradient, float scale)
     {
@@ -68,12 +74,12 @@ internal static unsafe class LossKernel
             d[label] -= scale;
         }
 
-        // A tie is not a right answer; best is the first of the greatest.
+        // A tie does not count as correct. "best" is the first of the largest outputs.
         hit = best == label && !float.IsNaN(sum) && !z[(label + 1)..].Contains(z[label]);
         return Math.Log(sum) + z[best] - z[label];
     }
 
-    /// <summary>max(z, 0) - z y + log(1 + exp(-|z|)), which overflows for no z.</summary>
+    /// <summary>Computes max(z, 0) - z y + log(1 + exp(-|z|)), which cannot overflow.</summary>
     private static double BinaryCrossEntropy(float z, int label, Span<float> d, float scale)
     {
         double tail = Math.Exp(-Math.Abs((double)z));
@@ -109,12 +115,12 @@ internal readonly record struct LossTally(double LossSum, long Correct)
     public static LossTally operator +(LossTally left, LossTally right) => new(left.LossSum + right.LossSum, left.Correct + right.Correct);
 }
 
-/// <summary>What the outputs of a few examples should be: one label each, or a row of values each.</summary>
+/// <summary>The targets of a batch: one label or one row of values per example.</summary>
 internal unsafe struct OutputTargets
 {
     public int* Labels;
     public float* Values;
 
-    /// <summary>What an example of each class weighs in the gradient; null where all weigh the same.</summary>
+    /// <summary>The weight of each class in the gradient; null for equal weights.</summary>
     public float* ClassWeights;
 }

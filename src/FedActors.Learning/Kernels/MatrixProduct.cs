@@ -2,13 +2,15 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Learning.Kernels;
 
-/// <summary>Cuts a product into register tiles and into depths whose part of B stays in the first-level cache.</summary>
+/// <summary>Splits a matrix product into register tiles, and into depth blocks whose part of B fits in the L1 cache.</summary>
 internal static unsafe class MatrixProduct
 {
     /// <summary>Terms per block: 144 rows of 64 columns are 36 KiB of a 48 KiB cache.</summary>
     private const int DepthMax = 144;
 
-    /// <summary>Runs the product over so many rows of C and so many lanes of columns, at most <see cref="PanelLayout.PanelLanesMax"/>.</summary>
+    /// <summary>
+    /// Runs the product over the given rows of C and at most <see cref="PanelLayout.PanelLanesMax"/> lanes of columns.
+    /// </summary>
     public static void Run(in TileProduct product, int rows, int lanes)
     {
         if (Vector512.IsHardwareAccelerated)
@@ -25,7 +27,7 @@ internal static unsafe class MatrixProduct
         }
     }
 
-    /// <summary>All columns, as many at a time as the tile row is wide.</summary>
+    /// <summary>Processes all columns, one tile width at a time.</summary>
     internal static void Sweep<TRow>(TileProduct product, int rows, int lanes)
         where TRow : unmanaged, ITileRow<TRow>
     {

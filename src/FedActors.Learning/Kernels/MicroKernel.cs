@@ -1,13 +1,13 @@
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// The innermost product: up to six rows of C, one tile row wide, stay in registers while k runs. Every element is summed in
-/// ascending k with one rounding per term, so tiling and blocking never change a bit.
+/// The innermost product. Up to six rows of C, one tile row wide, stay in registers during the loop over k. Every element is
+/// summed in ascending k with one rounding per term, so tiling and blocking never change the result.
 /// </summary>
 /// <remarks>
-/// Register tiling as in K. Goto, R. van de Geijn, "Anatomy of high-performance matrix multiplication", ACM TOMS 2008. Six rows of
-/// four 512-bit vectors fill 24 of 32 registers and need 10 loads for 24 multiply-adds. The methods are optimised at their first
-/// call: a process's first client round was measured two to four times as fast as with tiered compilation, later rounds alike.
+/// Register tiling as in K. Goto, R. van de Geijn, "Anatomy of high-performance matrix multiplication", ACM TOMS 2008. Six rows
+/// of four 512-bit vectors fill 24 of 32 registers and need 10 loads for 24 multiply-adds. The methods bypass tiered
+/// compilation, which makes a process's first round two to four times faster and does not affect later rounds.
 /// </remarks>
 internal static unsafe class MicroKernel
 {

@@ -1,16 +1,16 @@
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// How the working copy of a layer's weights lies in memory: the outputs are cut into panels of up to 64 columns, padded with zeros
-/// to whole lanes, and each panel holds its inputs one row after another with the bias as the last row. Forward pass and weight
-/// update then both stream through memory in order.
+/// The memory layout of a layer's working copy of weights. The outputs are split into panels of up to 64 columns, zero-padded
+/// to whole lanes. Each panel has one row per input, followed by the bias row. The forward pass and the weight update then both
+/// access memory sequentially.
 /// </summary>
 internal readonly struct PanelLayout
 {
-    /// <summary>float32 elements per lane: one 512-bit vector, one cache line.</summary>
+    /// <summary>The number of float32 elements per lane: one 512-bit vector, or one cache line.</summary>
     public const int Lane = 16;
 
-    /// <summary>Lanes of the widest panel: what a register tile can hold.</summary>
+    /// <summary>The maximum number of lanes in a panel, which is what a register tile can hold.</summary>
     public const int PanelLanesMax = 4;
 
     private readonly int _lanesEach, _panelsWithOneMore;
@@ -34,18 +34,21 @@ internal readonly struct PanelLayout
 
     public int PaddedOutputs => Lanes * Lane;
 
-    /// <summary>float32 elements of the whole working copy, bias included.</summary>
+    /// <summary>The number of float32 elements in the working copy, including the bias.</summary>
     public int Length => checked((Inputs + 1) * PaddedOutputs);
 
     public static int LanesOf(int columns) => (columns + Lane - 1) / Lane;
 
     /// <summary>
-    /// The distance of rows that hold so many columns: whole cache lines, and an odd number of them, since rows at an even distance
-    /// (1,024 columns, say) compete for a few sets of the cache when a column is read.
+    /// Returns a row stride of an odd number of cache lines. With an even stride, such as 1,024 columns, the elements of a
+    /// column would compete for a few cache sets.
     /// </summary>
     public static int RowStride(int columns) => (LanesOf(columns) | 1) * Lane;
 
-    /// <summary>First lane of a panel; panels differ by at most one lane, so that none is too thin to keep the multipliers busy.</summary>
+    /// <summary>
+    /// Returns the first lane of a panel. Panel widths differ by at most one lane, so that none is too narrow to use the FMA
+    /// units fully.
+    /// </summary>
     public int FirstLane(int panel) => (panel * _lanesEach) + Math.Min(panel, _panelsWithOneMore);
 
     public int Width(int panel) => (_lanesEach + (panel < _panelsWithOneMore ? 1 : 0)) * Lane;
@@ -69,10 +72,10 @@ internal unsafe struct TileProduct
     public float* B;
     public nint BStride;
 
-    /// <summary>How many k there are; zero leaves the scaled start.</summary>
+    /// <summary>The number of terms k. With zero terms, the result is the scaled start.</summary>
     public nint Depth;
 
-    /// <summary>What the sums start from; may be C itself, or one bias row with stride 0.</summary>
+    /// <summary>The initial values of the sums. This may be C itself, or one bias row with stride 0.</summary>
     public float* Start;
     public nint StartStride;
     public float StartScale;

@@ -3,18 +3,18 @@ using System.Runtime.Intrinsics.X86;
 
 namespace FedActors.Learning.Kernels;
 
-/// <summary>Copies a matrix so that its rows become columns: the way between PyTorch's weight[out, in] and panels.</summary>
+/// <summary>Transposes a matrix, to convert between PyTorch's weight[out, in] and panels.</summary>
 internal static unsafe class Transposition
 {
     private const int Tile = 4;
 
-    /// <summary>destination[c, r] = source[r, c], for float32[rows x columns] at the given distances of rows.</summary>
+    /// <summary>Computes destination[c, r] = source[r, c] for float32[rows x columns] with the given row strides.</summary>
     public static void Run(float* source, nint sourceStride, int rows, int columns, float* destination, nint destinationStride)
     {
         int tiledRows = Sse.IsSupported ? rows - (rows % Tile) : 0;
         for (int column = 0; column < columns; column += PanelLayout.Lane)
         {
-            // One cache line of each source row at a time against sixteen rows of the destination.
+            // Transpose one cache line of each source row at a time, into sixteen destination rows.
             int taken = Math.Min(PanelLayout.Lane, columns - column);
             float* from = source + column, to = destination + (column * destinationStride);
             int tiledColumns = taken - (taken % Tile);

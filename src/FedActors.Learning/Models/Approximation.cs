@@ -1,6 +1,8 @@
 namespace FedActors.Learning.Models;
 
-/// <summary>Tells users that a regression trained by gradient steps is not the pooled fit, and how to get that.</summary>
+/// <summary>
+/// The notice that a regression trained by gradient steps differs from the pooled fit, and how to get the exact fit.
+/// </summary>
 internal static class Approximation
 {
     /// <summary>The notice; null unless the model is a regression on the columns of a table.</summary>
@@ -11,8 +13,9 @@ internal static class Approximation
             return null;
         }
 
-        const string Cause = "this model is approximate: it averages gradient steps, so its coefficients can differ from those of "
-            + "one regression over all rows, most of all if the sites differ.";
+        const string Cause =
+            "this model is approximate: it averages gradient steps, so its coefficients can differ from those of one "
+            + "regression over all rows, especially if the sites differ.";
         string outcome = label.Name.All(letter => char.IsAsciiLetter(letter) || letter == '_') ? label.Name : $"`{label.Name}`";
         return label.Classes.Count > 2
             ? $"{Cause} For an outcome with two classes, analysis {{ kind = glm, family = binomial }} gives the exact fit"

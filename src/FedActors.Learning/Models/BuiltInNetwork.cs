@@ -1,17 +1,21 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// The tensors and first weights of a network that libtorch trains. They are known here, and not only where it trains, so that a seed that just adds up models needs no library for it.
+/// The tensors and initial weights of a network that libtorch trains. They are defined here so that a seed node, which only
+/// aggregates models, does not need libtorch.
 /// </summary>
 internal abstract class BuiltInNetwork
 {
-    /// <param name="tensors">Names as PyTorch gives them, and sizes, in any order.</param>
+    /// <param name="tensors">The tensors' PyTorch names and dimensions, in any order.</param>
     private protected BuiltInNetwork(IEnumerable<(string Name, int[] Dimensions)> tensors) => Shape = ModelShape.Of([.. tensors.OrderBy(tensor => tensor.Name, StringComparer.Ordinal)]);
 
-    /// <summary>The tensors in the order of their names, as model files have them: "layer10" comes before "layer2".</summary>
+    /// <summary>The tensors in ordinal order of their names, as in model files: "layer10" comes before "layer2".</summary>
     public ModelShape Shape { get; }
 
-    /// <summary>Draws the first weights as PyTorch does: uniform within 1 / sqrt(inputs), biases too; normalisation begins as 1 and 0. The same seed gives the same bits everywhere.</summary>
+    /// <summary>
+    /// Initialises the model as PyTorch does: weights and biases are uniform within ±1 / sqrt(inputs), and normalisation layers
+    /// start with weight 1 and bias 0. The same random seed gives the same bits on every machine.
+    /// </summary>
     public ModelVector Initialise(ulong seed)
     {
         var model = new ModelVector(Shape);
@@ -34,26 +38,31 @@ internal abstract class BuiltInNetwork
         return model;
     }
 
-    /// <summary>The pictures that a network can tell apart.</summary>
-    /// <param name="picture">What the examples are; where nobody says they may be square and grey.</param>
-    /// <exception cref="ArgumentException">It cannot; the message says why, without its end.</exception>
+    /// <summary>Checks that the examples are images that the network can classify, and returns their shape.</summary>
+    /// <param name="picture">The image shape. If null, the examples are assumed to be square greyscale images.</param>
+    /// <exception cref="ArgumentException">
+    /// The examples are not suitable. The message gives the reason, without a final full stop.
+    /// </exception>
     private protected static PictureShape PictureIn(PictureShape? picture, int features, int classes, int sideMin)
     {
         picture ??= PictureShape.Square(features);
-        return classes < 2 ? throw new ArgumentException("it tells classes apart, two or more, and the examples have none. Use model.kind = mlp")
-            : picture is null ? throw new ArgumentException($"it takes pictures, and the examples have {features} features that are none. Use pictures, or model.kind = mlp")
-            : Math.Min(picture.Height, picture.Width) < sideMin ? throw new ArgumentException($"it takes pictures of {sideMin} x {sideMin} pixels or more, and these are {picture}. Use model.kind = mlp")
+        return classes < 2 ? throw new ArgumentException(
+            "it is a classifier and needs two or more classes, but the examples have none. Use model.kind = mlp")
+            : picture is null ? throw new ArgumentException(
+                $"it needs images, but the examples' {features} features are not an image. Use images, or model.kind = mlp")
+            : Math.Min(picture.Height, picture.Width) < sideMin ? throw new ArgumentException(
+                $"it needs images of at least {sideMin} x {sideMin} pixels, but these are {picture}. Use model.kind = mlp")
             : picture;
     }
 
-    /// <summary>The greatest first weight of a tensor.</summary>
+    /// <summary>Returns the maximum magnitude of a tensor's initial weights.</summary>
     private protected virtual double BoundOf(TensorShape tensor)
     {
         TensorShape weight = WeightOf(tensor) ?? tensor;
         return 1 / Math.Sqrt(weight.Length / weight.Dimensions[0]);
     }
 
-    /// <summary>Only normalisation has one weight for each channel.</summary>
+    /// <summary>Only normalisation layers have a one-dimensional weight.</summary>
     private bool IsOfNormalisation(TensorShape tensor) => WeightOf(tensor) is { Dimensions: [_] };
 
     private TensorShape? WeightOf(TensorShape tensor) => Shape.Find($"{tensor.Name[..tensor.Name.LastIndexOf('.')]}.weight");

@@ -1,10 +1,10 @@
 namespace FedActors.Learning.Models;
 
-/// <summary>Two LSTM layers that read a text character by character and say which one comes next.</summary>
+/// <summary>Two LSTM layers that read text character by character and predict the next character.</summary>
 /// <remarks>The network for Shakespeare's plays of B. McMahan et al., "Communication-efficient learning of deep networks from decentralized data", AISTATS 2017.</remarks>
 internal sealed class CharacterNetwork : BuiltInNetwork
 {
-    /// <summary>Numbers that stand for a character; units of each layer; layers.</summary>
+    /// <summary>The embedding size per character, the units per layer, and the number of layers.</summary>
     public const int Embedding = 8, Units = 256, Layers = 2;
 
     private const int Gates = 4;
@@ -14,25 +14,30 @@ internal sealed class CharacterNetwork : BuiltInNetwork
 
     public int Characters { get; }
 
-    /// <exception cref="ArgumentException">There is no such network for these examples; the message says why, without its end.</exception>
+    /// <exception cref="ArgumentException">
+    /// The examples are not suitable. The message gives the reason, without a final full stop.
+    /// </exception>
     public static CharacterNetwork For(int characters) => characters >= 2 ? new CharacterNetwork(characters)
-        : throw new ArgumentException("it reads characters by their numbers and says which one comes next: the examples need a class for each character, two or more, and have none. Use a text as data, or model.kind = mlp");
+        : throw new ArgumentException(
+            "it predicts the next character and needs one class per character, two or more, but the examples have none. Use "
+            + "text as data, or model.kind = mlp");
 
-    /// <summary>Why these values are no characters, as a sentence without its end; null where they are.</summary>
+    /// <summary>Returns why the values are not character codes, without a final full stop, or null if they are.</summary>
     public string? FlawOf(ReadOnlySpan<float> features)
     {
         foreach (float value in features)
         {
             if (!(value >= 0 && value < Characters && value == MathF.Floor(value)))
             {
-                return $"it reads characters by their numbers, 0 to {Characters - 1} as there are classes, and the examples have a feature of {value}. Use a text as data, or model.kind = mlp";
+                return $"it reads character codes from 0 to {Characters - 1}, one per class, but the examples have a feature of "
+                    + $"{value}. Use text as data, or model.kind = mlp";
             }
         }
 
         return null;
     }
 
-    /// <summary>PyTorch draws what stands for characters wider than it draws weights.</summary>
+    /// <summary>PyTorch initialises embeddings with a wider range than other weights.</summary>
     private protected override double BoundOf(TensorShape tensor) =>
         tensor.Name.StartsWith("embedding.", StringComparison.Ordinal) ? Math.Sqrt(3)
         : tensor.Name.StartsWith("lstm.", StringComparison.Ordinal) ? 1 / Math.Sqrt(Units)

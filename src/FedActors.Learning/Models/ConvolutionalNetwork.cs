@@ -1,9 +1,10 @@
 namespace FedActors.Learning.Models;
 
-/// <summary>Convolutions with pooling, then dense layers, for pictures.</summary>
+/// <summary>An image classifier with convolution and pooling layers, followed by dense layers.</summary>
 /// <remarks>
-/// Without layers of one's own it is the CNN of B. McMahan et al., "Communication-efficient learning of deep networks from decentralized data", AISTATS 2017: 5x5 convolutions with 32 and 64
-/// channels that keep the size, each with ReLU and 2x2 max pooling, then 512 units with ReLU.
+/// The default layers are the CNN of B. McMahan et al., "Communication-efficient learning of deep networks from decentralized
+/// data", AISTATS 2017: padded 5x5 convolutions with 32 and 64 channels, each with ReLU and 2x2 max pooling, then 512 units
+/// with ReLU.
 /// </remarks>
 internal sealed class ConvolutionalNetwork : BuiltInNetwork
 {
@@ -19,15 +20,20 @@ internal sealed class ConvolutionalNetwork : BuiltInNetwork
 
     public PictureShape Picture { get; }
 
-    /// <summary>All but the last one, which has an output for each class.</summary>
+    /// <summary>The layers, excluding the output layer, which has one output per class.</summary>
     public IReadOnlyList<NetworkLayer> Layers { get; }
 
-    /// <summary>The weights of the layers that have any, with their names (conv1, conv2, ..., fc1, ...) and from first to last: [outputs, inputs, window, window] or [outputs, inputs].</summary>
+    /// <summary>
+    /// The names (conv1, conv2, ..., fc1, ...) and dimensions of the weight tensors, in layer order. Dimensions are [outputs,
+    /// inputs, window, window] or [outputs, inputs].
+    /// </summary>
     public IReadOnlyList<(string Name, int[] Dimensions)> Weights { get; }
 
-    /// <param name="picture">What it looks at; null where nobody says.</param>
-    /// <param name="layers">As <see cref="NetworkLayer.Parse"/> reads them.</param>
-    /// <exception cref="ArgumentException">There is no such network for these examples; the message says why, without its end.</exception>
+    /// <param name="picture">The image shape; null if it is not known.</param>
+    /// <param name="layers">The layers, in the syntax of <see cref="NetworkLayer.Parse"/>.</param>
+    /// <exception cref="ArgumentException">
+    /// The examples or layers are not suitable. The message gives the reason, without a final full stop.
+    /// </exception>
     public static ConvolutionalNetwork For(PictureShape? picture, int features, int classes, IReadOnlyList<string> layers)
     {
         picture = PictureIn(picture, features, classes, SideMin);
@@ -37,7 +43,9 @@ internal sealed class ConvolutionalNetwork : BuiltInNetwork
         foreach (NetworkLayer layer in all)
         {
             (int, int) Shrunk(int sideMin, Func<int, int> shrink) => Math.Min(height, width) >= sideMin ? (shrink(height), shrink(width))
-                : throw new ArgumentException($"model.layers has \"{layer}\" where pictures of {picture.Height} x {picture.Width} pixels have shrunk to {height} x {width}. Pool less");
+                : throw new ArgumentException(
+                    $"model.layers has \"{layer}\" at a point where images of {picture.Height} x {picture.Width} pixels have "
+                    + $"shrunk to {height} x {width}. Use less pooling");
 
             switch (layer)
             {
@@ -46,7 +54,9 @@ internal sealed class ConvolutionalNetwork : BuiltInNetwork
                     units = next;
                     break;
                 case var _ when units > 0:
-                    throw new ArgumentException($"model.layers has \"{layer}\" after a dense layer, which leaves no picture. Put convolutions and pooling first");
+                    throw new ArgumentException(
+                        $"model.layers has \"{layer}\" after a dense layer, whose output is not an image. Put convolutions and "
+                        + "pooling first");
                 case NetworkLayer.Conv(var next, var window, var isPadded):
                     weights.Add(($"conv{++convolutions}", [next, channels, window, window]));
                     channels = next;

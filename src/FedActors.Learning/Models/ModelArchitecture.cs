@@ -1,28 +1,28 @@
 namespace FedActors.Learning.Models;
 
-/// <summary>What a model's tensors do not say by their names and sizes, and whoever computes with them has to know.</summary>
+/// <summary>The information needed to run a model that cannot be derived from its tensors' names and dimensions.</summary>
 internal sealed record ModelArchitecture
 {
     private static readonly string[] Kinds = ["softmax", "logistic", "linear", "mlp"];
 
-    /// <summary>softmax, logistic, linear or mlp, as <c>model.kind</c> names them; files of other versions may have more.</summary>
+    /// <summary>The <c>model.kind</c>: softmax, logistic, linear or mlp. Files of other versions may have other kinds.</summary>
     public required string Kind { get; init; }
 
-    /// <summary>What was minimised: says whether the outputs are classes' scores, one class's, or values.</summary>
+    /// <summary>The training loss, which determines whether the outputs are class scores, one binary score, or values.</summary>
     public required Loss Loss { get; init; }
 
     public Activation Activation { get; init; }
 
     public Normalisation Normalisation { get; init; }
 
-    /// <summary>Into how many groups the units of a hidden layer fall; 1 but for <see cref="Normalisation.Group"/>.</summary>
+    /// <summary>The number of groups per hidden layer; 1 unless the model uses <see cref="Normalisation.Group"/>.</summary>
     public int Groups { get; init; } = 1;
 
-    /// <summary>Whether it is a stack of dense layers, with which this version computes without a trainer.</summary>
+    /// <summary>Whether the model is a stack of dense layers, which this version can run without a trainer process.</summary>
     [JsonIgnore]
     public bool IsDense => Kinds.Contains(Kind);
 
-    /// <summary>The layers of a cnn but the last, where they are not the usual ones.</summary>
+    /// <summary>The layers of a cnn, excluding the output layer; null for the default layers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Layers { get; init; }
 
@@ -37,26 +37,30 @@ internal sealed record ModelArchitecture
 
     public string ToJson() => JsonSerializer.Serialize(this, ModelArchitectureJson.Default.ModelArchitecture);
 
-    /// <exception cref="MalformedInputException">It is something else.</exception>
+    /// <exception cref="MalformedInputException">The JSON is not a valid architecture.</exception>
     public static ModelArchitecture Read(string json, string source)
     {
         try
         {
-            return JsonSerializer.Deserialize(json, ModelArchitectureJson.Default.ModelArchitecture) ?? throw new JsonException("null is no model.");
+            return JsonSerializer.Deserialize(json, ModelArchitectureJson.Default.ModelArchitecture) ?? throw new JsonException(
+                "the model description must not be null.");
         }
         catch (JsonException error)
         {
-            throw new MalformedInputException(source, $"what it says of the model's kind cannot be read: {error.Message}");
+            throw new MalformedInputException(source, $"its model description cannot be read: {error.Message}");
         }
     }
 
-    /// <param name="tensors">The file's, in any order; those of a strategy are passed over.</param>
-    /// <exception cref="MalformedInputException">They are not those of a stack of dense layers, or of another one.</exception>
+    /// <param name="tensors">The file's tensors, in any order. A strategy's tensors are ignored.</param>
+    /// <exception cref="MalformedInputException">
+    /// The tensors are not a stack of dense layers that matches this architecture.
+    /// </exception>
     public ModelSpec SpecOf(ModelShape tensors, string source)
     {
         if (!Kinds.Contains(Kind))
         {
-            throw new MalformedInputException(source, $"the model is of the kind {Kind}; this version computes with {string.Join(", ", Kinds)}.");
+            throw new MalformedInputException(source,
+                $"the model's kind is {Kind}; this version supports {string.Join(", ", Kinds)}.");
         }
 
         int[] sizes = SizesOf(tensors, source);
@@ -66,11 +70,11 @@ internal sealed record ModelArchitecture
         }
         catch (ArgumentException error)
         {
-            throw new MalformedInputException(source, $"its tensors and its note of the model contradict each other: {error.Message}");
+            throw new MalformedInputException(source, $"its tensors do not match its model description: {error.Message}");
         }
     }
 
-    /// <summary>Features, then the outputs of each layer.</summary>
+    /// <summary>Returns the number of features, followed by the number of outputs of each layer.</summary>
     internal static int[] SizesOf(ModelShape tensors, string source)
     {
         List<int> sizes = [];
@@ -89,8 +93,9 @@ internal sealed record ModelArchitecture
         }
 
         return sizes.Count > 0 ? [.. sizes] : throw new MalformedInputException(source,
-            "it has no tensor layers.0.weight[outputs, inputs]; wanted is a stack of dense layers: layers.0.weight, layers.0.bias, layers.1.weight and so on. "
-            + $"It has {string.Join(", ", tensors.Tensors.Where(tensor => !tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal)).Take(4).Select(tensor => tensor.Name))}.");
+            "it has no tensor layers.0.weight[outputs, inputs]; expected a stack of dense layers: layers.0.weight, "
+            + "layers.0.bias, layers.1.weight and so on. It has "
+            + $"{string.Join(", ", tensors.Tensors.Where(tensor => !tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal)).Take(4).Select(tensor => tensor.Name))}.");
     }
 }
 
@@ -100,7 +105,7 @@ internal sealed record ModelArchitecture
 [JsonSerializable(typeof(ModelArchitecture))]
 internal sealed partial class ModelArchitectureJson : JsonSerializerContext
 {
-    /// <summary>Enumerations as configurations spell them: cross-entropy.</summary>
+    /// <summary>Serialises enum members as configurations spell them, such as cross-entropy.</summary>
     internal sealed class WordsOf<TEnum>() : JsonStringEnumConverter<TEnum>(JsonNamingPolicy.KebabCaseLower, allowIntegerValues: false)
         where TEnum : struct, Enum;
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// What a model's file says beside its tensors, so that the file alone suffices to predict: whose model it is, how to compute with it, and what its features
-/// and outputs mean. These are notes: the model's digest is that of its tensors.
+/// The metadata that makes a model file sufficient for prediction: its run, its architecture, and the meaning of its features
+/// and outputs. The metadata is not part of the model's digest, which covers only the tensors.
 /// </summary>
 internal sealed record ModelCard
 {
@@ -12,10 +12,12 @@ internal sealed record ModelCard
 
     public int? Round { get; init; }
 
-    /// <summary>How its tensors are computed with; null where nobody says.</summary>
+    /// <summary>The model's architecture; null if the file does not record it.</summary>
     public ModelArchitecture? Architecture { get; init; }
 
-    /// <summary>How rows of a table become its features, and its outputs classes or values; null where it was trained on no table.</summary>
+    /// <summary>
+    /// How table rows map to features, and outputs to classes or values; null if the model was not trained on a table.
+    /// </summary>
     public Schema? Schema { get; init; }
 
     public IReadOnlyDictionary<string, string> ToNotes()
@@ -30,9 +32,9 @@ internal sealed record ModelCard
         return notes.Where(note => note.Value is not null).ToDictionary(note => note.Name, note => note.Value!, StringComparer.Ordinal);
     }
 
-    /// <summary>Reads the notes of a file; other notes are passed over.</summary>
-    /// <param name="notes">What <see cref="SafetensorsReader.ReadNotes"/> found.</param>
-    /// <exception cref="MalformedInputException">A note of ours is damaged.</exception>
+    /// <summary>Reads the card from a file's metadata, ignoring unrelated entries.</summary>
+    /// <param name="notes">The result of <see cref="SafetensorsReader.ReadNotes"/>.</param>
+    /// <exception cref="MalformedInputException">A FedActors metadata entry is damaged.</exception>
     public static ModelCard Read(IReadOnlyDictionary<string, string> notes, string source) => new()
     {
         RunId = notes.GetValueOrDefault(RunNote),
@@ -41,11 +43,11 @@ internal sealed record ModelCard
         Schema = notes.TryGetValue(SchemaNote, out string? schema) ? SchemaJson.Read(schema, source) : null,
     };
 
-    /// <summary>What is needed to predict, as one JSON object with <c>model</c> and <c>schema</c>.</summary>
+    /// <summary>Returns what is needed for prediction, as one JSON object with <c>model</c> and <c>schema</c>.</summary>
     public string ToJson() => $$"""{"model":{{Architecture?.ToJson() ?? "null"}},"schema":{{(Schema is null ? "null" : SchemaJson.Write(Schema))}}}""";
 
-    /// <summary>Reads what <see cref="ToJson"/> has written, or a schema alone.</summary>
-    /// <exception cref="MalformedInputException">It is something else.</exception>
+    /// <summary>Reads the output of <see cref="ToJson"/>, or a bare schema.</summary>
+    /// <exception cref="MalformedInputException">The text is neither a model card nor a schema.</exception>
     public static ModelCard ReadJson(string json, string source)
     {
         try
@@ -61,14 +63,16 @@ internal sealed record ModelCard
         }
         catch (JsonException error)
         {
-            throw new MalformedInputException(source, $"this is no JSON: {error.Message}");
+            throw new MalformedInputException(source, $"this is not valid JSON: {error.Message}");
         }
     }
 
-    /// <summary>Whether a note is JSON that the card reads, and no words for people.</summary>
+    /// <summary>
+    /// Whether a metadata entry is machine-readable JSON that belongs to the card, as opposed to text for users.
+    /// </summary>
     public static bool IsOnCard(string note) => note is ArchitectureNote or SchemaNote || TensorRoles.IsNote(note);
 
-    /// <summary>Copies a model's file with these notes in place of its own, whole or not at all.</summary>
+    /// <summary>Atomically copies a model file, replacing its metadata with this card's.</summary>
     /// <param name="model">A safetensors file.</param>
     public void CopyTo(string model, string destination)
     {

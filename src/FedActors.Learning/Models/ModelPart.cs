@@ -2,16 +2,21 @@ using System.Collections.Immutable;
 
 namespace FedActors.Learning.Models;
 
-/// <summary>The tensors of a model that a run trains, where it does not train all. Only they are in its vectors; the others stay as the first model has them.</summary>
+/// <summary>
+/// The trained subset of a model's tensors, for a run that does not train all of them. Only these tensors are in the run's
+/// vectors; the others keep their initial values.
+/// </summary>
 internal sealed class ModelPart
 {
     private readonly ModelVector _first;
     private readonly ImmutableArray<(TensorShape Whole, TensorShape Own)> _tensors;
 
-    /// <summary>Chooses tensors.</summary>
-    /// <param name="first">The first model, whole; not to be changed any more.</param>
-    /// <param name="patterns">Which are trained, as <see cref="TensorPatterns"/> reads them.</param>
-    /// <exception cref="ArgumentException">A pattern fits none; the message names those that there are, without its end.</exception>
+    /// <summary>Selects the trained tensors.</summary>
+    /// <param name="first">The complete initial model. It must not be modified afterwards.</param>
+    /// <param name="patterns">The patterns that select the trained tensors (see <see cref="TensorPatterns"/>).</param>
+    /// <exception cref="ArgumentException">
+    /// A pattern matches no tensor. The message lists the existing tensors, without a final full stop.
+    /// </exception>
     public ModelPart(ModelVector first, IReadOnlyList<string> patterns)
     {
         if (TensorPatterns.FlawOf(patterns, first.Shape) is { } flaw)
@@ -36,15 +41,17 @@ internal sealed class ModelPart
         return own;
     }
 
-    /// <summary>The tensors that are not trained. Sites whose networks differ there would train other models.</summary>
+    /// <summary>
+    /// Returns the frozen tensors. They must be identical at all sites, or the sites would train different models.
+    /// </summary>
     public ModelRest Rest(TensorRoles? roles = null)
     {
         StoredTensor[] rest = [.. TensorFile.Of(_first).Tensors.Where(tensor => Shape.Find(tensor.Name) is null)];
         return new ModelRest(() => rest, roles) { FrozenDigests = rest.Take(1).Select(_ => new TensorFile(rest).Digest()) };
     }
 
-    /// <summary>A model with its trained part and the rest of the first one.</summary>
-    /// <param name="part">The trained part; what follows it in the vector is not the model's.</param>
+    /// <summary>Combines the trained part with the frozen tensors of the initial model.</summary>
+    /// <param name="part">The trained part. Any values after it in the vector are ignored.</param>
     public ModelVector Join(ReadOnlySpan<float> part)
     {
         ModelVector whole = _first.Copy();
@@ -52,7 +59,7 @@ internal sealed class ModelPart
         return whole;
     }
 
-    /// <summary>Copies the part into a whole vector and leaves the rest of it.</summary>
+    /// <summary>Copies the trained part into a complete vector, leaving the other values unchanged.</summary>
     public void Put(ReadOnlySpan<float> part, Span<float> whole)
     {
         foreach ((TensorShape there, TensorShape here) in _tensors)

@@ -1,31 +1,33 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// What a model has beside the tensors that travel. Files hold both, so that they give the model that was measured.
+/// The tensors of a model that are not exchanged during training. Model files include them, so that a file holds exactly the
+/// model that was evaluated.
 /// </summary>
-/// <param name="tensors">The tensors that do not travel; asked for once, when they are first needed.</param>
+/// <param name="tensors">Returns the tensors. It is called when they are first needed.</param>
 internal sealed class ModelRest(Func<IReadOnlyList<StoredTensor>> tensors, TensorRoles? roles = null)
 {
     private readonly Lazy<IReadOnlyList<StoredTensor>> _tensors = new(tensors, LazyThreadSafetyMode.PublicationOnly);
 
     /// <summary>
-    /// The digests by which the floating-point tensors may be known: a file may name them otherwise than a trainer.
+    /// The possible digests of the frozen floating-point tensors. There may be several, because a file and a trainer may name
+    /// the tensors differently.
     /// </summary>
     public IEnumerable<Sha256Digest> FrozenDigests { get; init; } = [];
 
-    /// <summary>Null if all floating-point tensors travel.</summary>
+    /// <summary>The first of the frozen digests; null if all floating-point tensors are exchanged.</summary>
     public Sha256Digest? FrozenDigest => FrozenDigests.Cast<Sha256Digest?>().FirstOrDefault();
 
     public Sha256Digest? KeptDigest => roles?.KeptDigest is { } digest ? Sha256Digest.Parse(digest) : null;
 
     public static ModelRest Of(WeightsFile first) => new(() => first.Stored.Tensors, first.Roles);
 
-    /// <summary>Gets the tensors now, while their trainer is known to work.</summary>
+    /// <summary>Loads the tensors now, while their trainer is known to be running.</summary>
     public void Fetch() => _ = _tensors.Value;
 
-    /// <summary>The whole model.</summary>
-    /// <param name="trained">The tensors that travel. What a strategy shares beside them is left out.</param>
-    /// <param name="everyName">Whether a tied tensor is written under each of its names, as PyTorch's state_dict has it.</param>
+    /// <summary>Assembles the complete model.</summary>
+    /// <param name="trained">The exchanged tensors. A strategy's extra tensors are omitted.</param>
+    /// <param name="everyName">Whether a tied tensor is written under each of its names, as in PyTorch's state_dict.</param>
     public TensorFile Join(TensorFile trained, IReadOnlyDictionary<string, string> notes, bool everyName = true)
     {
         var whole = new Dictionary<string, StoredTensor>(StringComparer.Ordinal);

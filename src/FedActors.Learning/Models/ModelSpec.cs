@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace FedActors.Learning.Models;
 
-/// <summary>A model as a stack of dense layers: its sizes, the function between layers, the loss, and how it starts.</summary>
+/// <summary>The specification of a stack of dense layers: sizes, activation, loss and initialisation.</summary>
 internal sealed class ModelSpec
 {
     private readonly ImmutableArray<int> _sizes;
@@ -30,7 +30,9 @@ internal sealed class ModelSpec
 
         if (groups < 1 || sizes[1..^1].Any(units => units % groups != 0))
         {
-            throw new ArgumentException($"Each hidden layer must fall into {groups} equally large groups of units; hidden are [{string.Join(", ", sizes[1..^1])}].", nameof(groups));
+            throw new ArgumentException(
+                $"Each hidden layer's size must be divisible by {groups} groups; the hidden sizes are "
+                + $"[{string.Join(", ", sizes[1..^1])}].", nameof(groups));
         }
 
         _sizes = sizes;
@@ -42,7 +44,9 @@ internal sealed class ModelSpec
         Shape = ShapeOf(sizes, normalisation);
     }
 
-    /// <summary>Features first, then the outputs of every layer; two or more, all positive.</summary>
+    /// <summary>
+    /// The number of features, followed by the outputs of each layer. There are at least two sizes, all positive.
+    /// </summary>
     public IReadOnlyList<int> Sizes => _sizes;
 
     public Activation Activation { get; }
@@ -51,15 +55,18 @@ internal sealed class ModelSpec
 
     public Initialisation Initialisation { get; }
 
-    /// <summary>What comes before the activation of each hidden layer.</summary>
+    /// <summary>The normalisation before the activation of each hidden layer.</summary>
     public Normalisation Normalisation { get; }
 
-    /// <summary>Into how many groups the units of a hidden layer fall, each of which is normalised for itself; 1 but for <see cref="Normalisation.Group"/>.</summary>
+    /// <summary>
+    /// The number of separately normalised groups per hidden layer; 1 unless the model uses <see cref="Normalisation.Group"/>.
+    /// </summary>
     public int Groups { get; }
 
     /// <summary>
-    /// Tensors <c>layers.N.weight</c>[out, in] and <c>layers.N.bias</c>[out] for N = 0, 1, ..., in this order; after those of a hidden layer with normalisation
-    /// <c>layers.N.norm.weight</c>[out], <c>.bias</c>[out] and, over batches, <c>.running_mean</c>[out] and <c>.running_var</c>[out].
+    /// The tensors <c>layers.N.weight</c>[out, in] and <c>layers.N.bias</c>[out] for N = 0, 1, ..., in this order. A normalised
+    /// hidden layer also has <c>layers.N.norm.weight</c>[out] and <c>.bias</c>[out], and with batch normalisation
+    /// <c>.running_mean</c>[out] and <c>.running_var</c>[out].
     /// </summary>
     public ModelShape Shape { get; }
 
@@ -67,12 +74,16 @@ internal sealed class ModelSpec
 
     public int Outputs => _sizes[^1];
 
-    /// <summary>A multi-layer perceptron; with two sizes, a linear model.</summary>
-    /// <param name="sizes">Features, hidden layers' units, outputs; all positive.</param>
-    /// <param name="activation">After every layer but the last.</param>
-    /// <param name="loss">What training minimises; the last layer is linear and the loss applies softmax or sigmoid where it needs it.</param>
-    /// <param name="groups">With <see cref="Normalisation.Group"/>, how many; each hidden size is a multiple of it.</param>
-    /// <exception cref="ArgumentException">A size is not positive, does not fit the loss, or the model is larger than a vector can be.</exception>
+    /// <summary>Creates a multi-layer perceptron, or a linear model if there are only two sizes.</summary>
+    /// <param name="sizes">
+    /// The number of features, the units of each hidden layer, and the number of outputs; all positive.
+    /// </param>
+    /// <param name="activation">The activation after every layer except the last.</param>
+    /// <param name="loss">The training loss. The last layer is linear, and the loss applies softmax or sigmoid if needed.</param>
+    /// <param name="groups">The number of groups for <see cref="Normalisation.Group"/>. It must divide every hidden size.</param>
+    /// <exception cref="ArgumentException">
+    /// A size is not positive or does not fit the loss, or the model exceeds the maximum vector length.
+    /// </exception>
     public static ModelSpec Mlp(
         ReadOnlySpan<int> sizes, Activation activation, Loss loss, Initialisation initialisation = Initialisation.PyTorch,
         Normalisation normalisation = Normalisation.None, int groups = 1) =>
@@ -89,8 +100,10 @@ internal sealed class ModelSpec
     public static ModelSpec LogisticRegression(int features, Initialisation initialisation = Initialisation.Zeros) =>
         new([features, 1], Activation.Relu, Loss.BinaryCrossEntropy, initialisation);
 
-    /// <summary>Draws the first model; the same seed gives the same bits everywhere.</summary>
-    /// <param name="seed">The run's seed; layer N draws from the stream (seed, 0, N, <see cref="RandomPurpose.ModelInitialisation"/>).</param>
+    /// <summary>Creates the initial model. The same random seed gives the same bits on every machine.</summary>
+    /// <param name="seed">
+    /// The run's random seed. Layer N uses the stream (seed, 0, N, <see cref="RandomPurpose.ModelInitialisation"/>).
+    /// </param>
     public ModelVector Initialise(ulong seed)
     {
         var model = new ModelVector(Shape);
@@ -113,11 +126,11 @@ internal sealed class ModelSpec
         return model;
     }
 
-    /// <summary>A tensor of a layer: its weight, its bias, or one of its normalisation.</summary>
+    /// <summary>Returns a layer's weight, bias or normalisation tensor by name.</summary>
     internal TensorShape TensorOf(int layer, string name) =>
         Shape.Find($"layers.{layer}.{name}") ?? throw new Core.InvariantBrokenException($"Layer {layer} has no tensor {name}.");
 
-    /// <summary>Throws, saying what differs, unless the examples have the features and targets this model needs.</summary>
+    /// <summary>Throws unless the examples have the features and targets that this model needs.</summary>
     internal void ThrowIfDoesNotFit(ExampleSet examples)
     {
         if (examples.FeatureCount != Features)
@@ -173,10 +186,10 @@ internal sealed class ModelSpec
     };
 }
 
-/// <summary>The function between two layers of a multi-layer perceptron, applied to each element.</summary>
+/// <summary>The element-wise activation function between the layers of a multi-layer perceptron.</summary>
 public enum Activation
 {
-    /// <summary>max(x, 0); its slope at 0 is taken as 0. NaN stays NaN.</summary>
+    /// <summary>max(x, 0). The derivative at 0 is taken as 0, and NaN is preserved.</summary>
     Relu,
     Tanh,
 
@@ -184,10 +197,10 @@ public enum Activation
     Sigmoid,
 }
 
-/// <summary>How the first model is drawn; n_in and n_out are a layer's inputs and outputs.</summary>
+/// <summary>How the initial weights are chosen. n_in and n_out are a layer's numbers of inputs and outputs.</summary>
 public enum Initialisation
 {
-    /// <summary>Weights and biases uniform in ±1/sqrt(n_in): what PyTorch's Linear does (kaiming_uniform with a = sqrt 5).</summary>
+    /// <summary>Weights and biases uniform in ±1/sqrt(n_in), as in PyTorch's Linear (kaiming_uniform with a = sqrt 5).</summary>
     PyTorch,
 
     /// <summary>Weights uniform in ±sqrt(6 / (n_in + n_out)), biases 0 (Glorot and Bengio, AISTATS 2010, equation 16).</summary>
@@ -200,30 +213,34 @@ public enum Initialisation
     Zeros,
 }
 
-/// <summary>What training minimises: the mean of one of these over the examples of a batch.</summary>
+/// <summary>The loss that training minimises, averaged over the examples of a batch.</summary>
 public enum Loss
 {
     /// <summary>Softmax over the outputs, then minus the log probability of the label, in nats.</summary>
     CrossEntropy,
 
-    /// <summary>The squared error, averaged over the outputs of an example (as PyTorch's and Keras's mean does).</summary>
+    /// <summary>The squared error, averaged over the outputs of an example, as in PyTorch and Keras.</summary>
     MeanSquaredError,
 
     /// <summary>One sigmoid output as the probability of class 1, then minus the log probability of the label, in nats.</summary>
     BinaryCrossEntropy,
 }
 
-/// <summary>What brings the outputs of hidden layers to mean 0 and deviation 1 before their activation.</summary>
+/// <summary>How the outputs of hidden layers are normalised to mean 0 and standard deviation 1 before their activation.</summary>
 public enum Normalisation
 {
     None,
 
-    /// <summary>Each unit over the examples of a batch; running means and variances, which are part of the model, take the batch's place when it is used.</summary>
+    /// <summary>
+    /// Normalises each unit over the examples of a batch. Inference uses the running means and variances stored in the model.
+    /// </summary>
     Batch,
 
-    /// <summary>The units of a layer over each example: no statistics, and no matter how large a batch is.</summary>
+    /// <summary>
+    /// Normalises each example over the units of a layer. It keeps no statistics and does not depend on the batch size.
+    /// </summary>
     Layer,
 
-    /// <summary>As <see cref="Layer"/>, but over equally large groups of neighbouring units, each for itself.</summary>
+    /// <summary>Like <see cref="Layer"/>, but separately for equally sized groups of adjacent units.</summary>
     Group,
 }

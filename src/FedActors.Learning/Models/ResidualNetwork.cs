@@ -1,15 +1,16 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// ResNet-18 for small pictures, with group normalisation: batch normalisation would mix the centres' statistics. Tensors have the names and sizes that torchvision gives them.
+/// ResNet-18 for small images. It uses group normalisation, because batch normalisation would mix the sites' statistics. The
+/// tensors have torchvision's names and dimensions.
 /// </summary>
 /// <remarks>K. He et al., "Deep residual learning for image recognition", CVPR 2016. As is usual for CIFAR, a 3x3 convolution without pooling comes first.</remarks>
 internal sealed class ResidualNetwork : BuiltInNetwork
 {
-    /// <summary>Into how many groups the channels fall that are normalised together; channels of the first part; blocks of each part.</summary>
+    /// <summary>The number of normalisation groups, the channels of the first stage, and the blocks per stage.</summary>
     public const int Groups = 32, FirstChannels = 64, Blocks = 2;
 
-    /// <summary>Parts, each with twice the channels of the one before and half the width.</summary>
+    /// <summary>The number of stages. Each has twice the channels and half the width of the previous one.</summary>
     public const int Parts = 4;
 
     private const int SideMin = 8;
@@ -21,8 +22,10 @@ internal sealed class ResidualNetwork : BuiltInNetwork
 
     public int Classes { get; }
 
-    /// <param name="picture">What it looks at; null where nobody says.</param>
-    /// <exception cref="ArgumentException">There is no such network for these examples; the message says why, without its end.</exception>
+    /// <param name="picture">The image shape; null if it is not known.</param>
+    /// <exception cref="ArgumentException">
+    /// The examples are not suitable. The message gives the reason, without a final full stop.
+    /// </exception>
     public static ResidualNetwork For(PictureShape? picture, int features, int classes) => new(PictureIn(picture, features, classes, SideMin), classes);
 
     private static IEnumerable<(string, int[])> TensorsOf(int channels, int classes)

@@ -1,26 +1,27 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// The note of a model file that says which tensors are not plain parameters. Seeds know a site's model only from it.
+/// The metadata entry of a model file that lists the tensors which are not ordinary parameters. It is a seed node's only source
+/// of this information.
 /// </summary>
 internal sealed record TensorRoles
 {
     private const string Note = "fedactors.tensors";
 
-    /// <summary>Averaged, and never stepped.</summary>
+    /// <summary>Tensors that are averaged but never updated by the server optimiser.</summary>
     public IReadOnlyList<string> Buffers { get; set; } = [];
 
-    /// <summary>They travel only if <c>training.parameters</c> names them.</summary>
+    /// <summary>Tensors that are exchanged only if <c>training.parameters</c> names them.</summary>
     public IReadOnlyList<string> Frozen { get; set; } = [];
 
-    /// <summary>Integers and constants with infinite values; they never travel.</summary>
+    /// <summary>Integer tensors and constants with infinite values, which are never exchanged.</summary>
     public IReadOnlyList<string> Kept { get; set; } = [];
 
     /// <summary>The names of each tensor that has several.</summary>
     public IReadOnlyList<IReadOnlyList<string>> Tied { get; set; } = [];
 
     /// <summary>
-    /// Whether the frozen base is too large to be in the file, so that only <see cref="FrozenDigest"/> stands for it.
+    /// Whether the frozen base model is too large for the file and is represented only by <see cref="FrozenDigest"/>.
     /// </summary>
     public bool OmitsBase { get; set; }
 
@@ -32,14 +33,15 @@ internal sealed record TensorRoles
     public PeftAdapter? Adapter { get; set; }
 
     /// <summary>
-    /// Whether the names say it all, so that the file needs no note and earlier releases give it the same digest.
+    /// Whether the roles follow from the tensor names. The file then needs no entry, and earlier releases compute the same
+    /// digest.
     /// </summary>
     [JsonIgnore]
     public bool IsPlain => this is { Frozen: [], Kept: [], Tied: [], OmitsBase: false, KeptDigest: null, Adapter: null }
         && Buffers.All(ModelShape.IsRunningStatistic);
 
-    /// <returns>Null if the file has no such note.</returns>
-    /// <exception cref="MalformedInputException">The note is damaged.</exception>
+    /// <returns>Null if the file has no such entry.</returns>
+    /// <exception cref="MalformedInputException">The entry is damaged.</exception>
     public static TensorRoles? Read(IReadOnlyDictionary<string, string>? notes, string source)
     {
         try
@@ -52,13 +54,14 @@ internal sealed record TensorRoles
         }
         catch (JsonException error)
         {
-            throw new MalformedInputException(source, $"its note {Note} is damaged: {error.Message} Write the file again.");
+            throw new MalformedInputException(source,
+                $"its metadata entry {Note} is damaged: {error.Message} Write the file again.");
         }
 
         static bool IsDigest(string? text) => text is null || Sha256Digest.ReadName(text) is not null;
     }
 
-    /// <summary>Only this note of a file, as it was written; null if it has none.</summary>
+    /// <summary>Returns only this entry of a file's metadata, unchanged, or null if there is none.</summary>
     public static IReadOnlyDictionary<string, string>? NoteOf(IReadOnlyDictionary<string, string>? notes) =>
         notes?.GetValueOrDefault(Note) is { } json ? new Dictionary<string, string> { [Note] = json } : null;
 
@@ -71,10 +74,10 @@ internal sealed record TensorRoles
     public IReadOnlyList<string> NamesOf(string name) => Tied.FirstOrDefault(names => names.Contains(name)) ?? [name];
 }
 
-/// <summary>What makes a peft adapter of a model's tensors.</summary>
+/// <summary>The information needed to export a model's tensors as a peft adapter.</summary>
 /// <param name="Config">The text of adapter_config.json.</param>
 /// <param name="Names">For each tensor of the adapter, its name in peft's file.</param>
-/// <param name="Lacks">Tensors that travel and are not part of the adapter.</param>
+/// <param name="Lacks">The exchanged tensors that are not part of the adapter.</param>
 internal sealed record PeftAdapter(string Config, IReadOnlyDictionary<string, string> Names, IReadOnlyList<string> Lacks);
 
 [JsonSourceGenerationOptions(

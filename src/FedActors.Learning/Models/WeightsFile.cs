@@ -3,13 +3,13 @@ using System.Numerics.Tensors;
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// A file that a run starts from: one of this release, of an earlier one, or of Hugging Face. It is never held in memory.
+/// A file of initial weights, written by any FedActors release or by Hugging Face. It is never loaded into memory as a whole.
 /// </summary>
 internal sealed class WeightsFile
 {
     private readonly Dictionary<string, StoredTensor> _named;
 
-    /// <exception cref="MalformedInputException">It is no safetensors file.</exception>
+    /// <exception cref="MalformedInputException">The file is not a safetensors file.</exception>
     public WeightsFile(string path)
     {
         TensorFile file = TensorFile.Open(path);
@@ -22,28 +22,30 @@ internal sealed class WeightsFile
 
     public IReadOnlyDictionary<string, string> Notes { get; }
 
-    /// <summary>Null if the file does not say. The running statistics of normalisation are then known by their names.</summary>
+    /// <summary>
+    /// The tensors' roles; null if the file does not record them. Running statistics are then recognised by their names.
+    /// </summary>
     public TensorRoles? Roles { get; }
 
-    /// <summary>The file as a store keeps it and a run's identity counts it: its tensors and their roles.</summary>
+    /// <summary>The content that a store keeps and the run identity covers: the tensors and their roles.</summary>
     public TensorFile Stored { get; }
 
-    /// <summary>The tensors that can travel, each once.</summary>
+    /// <summary>The tensors that can be exchanged, without duplicates of tied tensors.</summary>
     private IReadOnlyList<StoredTensor> Floats => field ??= [.. Stored.Tensors.Where(tensor => tensor.IsFloat
         && NamesOf(tensor.Name).First(_named.ContainsKey) == tensor.Name
         && !(Roles?.Kept.Contains(tensor.Name) ?? HasInfinity(tensor)))];
 
-    /// <summary>The tensor that has one of these names; null if there is none.</summary>
-    /// <exception cref="MalformedInputException">It has other dimensions.</exception>
+    /// <summary>Returns the tensor with one of the given names, or null.</summary>
+    /// <exception cref="MalformedInputException">The tensor has different dimensions.</exception>
     public StoredTensor? Find(IEnumerable<string> names, IReadOnlyList<int> dimensions) =>
         names.SelectMany(NamesOf).Select(_named.GetValueOrDefault).FirstOrDefault(tensor => tensor is not null) is not { } found
             ? null
         : found.Dimensions.SequenceEqual(dimensions) ? found
         : throw Misfit(names.First(), dimensions, $"{found.Name}[{string.Join(", ", found.Form.Shape)}]");
 
-    /// <summary>Reads the tensors of a model, in its order.</summary>
-    /// <param name="namesOf">All names of a tensor; null if each has one.</param>
-    /// <exception cref="MalformedInputException">The file is of another model; the message names the tensor.</exception>
+    /// <summary>Reads the tensors of a model, in the model's order.</summary>
+    /// <param name="namesOf">Returns all names of a tensor; null if each tensor has only one.</param>
+    /// <exception cref="MalformedInputException">The file belongs to a different model. The message names the tensor.</exception>
     public ModelVector Read(ModelShape shape, Func<string, IEnumerable<string>>? namesOf = null)
     {
         var model = new ModelVector(shape, LargeVectors.AllocateUninitialized(shape.Dimension));
@@ -58,9 +60,9 @@ internal sealed class WeightsFile
         return model;
     }
 
-    /// <summary>The tensors that travel in a run which knows its model only from this file.</summary>
-    /// <param name="patterns"><c>training.parameters</c>; none for all that are not frozen.</param>
-    /// <exception cref="MalformedInputException">There are none, or a pattern fits none.</exception>
+    /// <summary>Returns the exchanged tensors of a run whose model is known only from this file.</summary>
+    /// <param name="patterns">The patterns of <c>training.parameters</c>; empty for all tensors that are not frozen.</param>
+    /// <exception cref="MalformedInputException">No tensor is selected, or a pattern matches none.</exception>
     public ModelShape Travelling(IReadOnlyList<string> patterns)
     {
         if (TensorPatterns.FlawOf(patterns, [.. Floats.SelectMany(tensor => NamesOf(tensor.Name))]) is { } flaw)
@@ -74,8 +76,9 @@ internal sealed class WeightsFile
         if (chosen.Length == 0 || (Roles is { OmitsBase: true } && !chosen.SequenceEqual(usual)))
         {
             throw new MalformedInputException(
-                Path, $"{(chosen.Length == 0 ? "it has no tensor to train" : "it was written for other trained tensors")}. "
-                + "Write it by \"fedactors model first\" with the run's training.parameters.");
+                Path,
+                    $"{(chosen.Length == 0 ? "it has no tensor to train" : "it was written for a different set of trained tensors")}. "
+                    + "Write it with \"fedactors model first\" and the run's training.parameters.");
         }
 
         try
@@ -89,7 +92,7 @@ internal sealed class WeightsFile
         }
     }
 
-    /// <summary>The digest of the floating-point tensors that do not travel; null if all do.</summary>
+    /// <summary>Returns the digest of the floating-point tensors that are not exchanged, or null if all are.</summary>
     public Sha256Digest? FrozenDigest(IEnumerable<string> travelling)
     {
         HashSet<string> names = [.. travelling.SelectMany(NamesOf)];
@@ -110,6 +113,6 @@ internal sealed class WeightsFile
     private IReadOnlyList<string> NamesOf(string name) => Roles?.NamesOf(name) ?? [name];
 
     private MalformedInputException Misfit(string name, IReadOnlyList<int> dimensions, string found) => new(Path,
-        $"the run's model has {name}[{string.Join(", ", dimensions)}]; the file has {found}. "
-        + "Weights fit a model of the same section model, the same columns and the same classes.");
+        $"the run's model has {name}[{string.Join(", ", dimensions)}]; the file has {found}. Weights can be loaded only with "
+        + "the same model settings, columns and classes.");
 }

@@ -1,21 +1,24 @@
 namespace FedActors.Learning.Onnx;
 
 /// <summary>
-/// Writes a model as one ONNX file that takes the columns of a table as they are and gives what <see cref="Scorer"/> gives. Numbers and dates (in days since
-/// 1970) are float32[rows, 1] with NaN where they are missing, categories string[rows, 1]; a model without a schema takes float32[rows, features].
+/// Writes a model as one ONNX file that takes raw table columns and gives the same results as <see cref="Scorer"/>. Numbers and
+/// dates (days since 1970) are float32[rows, 1], with NaN for missing values, and categories are string[rows, 1]. A model
+/// without a schema takes float32[rows, features].
 /// </summary>
 internal static class OnnxExport
 {
-    // Protocol Buffers count a message's bytes in 31 bits.
+    // Protocol Buffers limit a message to 2 GiB.
     private const int ParametersMax = 500_000_000;
     private const float Epsilon = 1e-5f;
 
-    /// <exception cref="MalformedInputException">The model is larger than such a file can be.</exception>
+    /// <exception cref="MalformedInputException">The model is too large for one ONNX file.</exception>
     public static byte[] Write(TrainedModel model)
     {
         if (model.Parameters.Dimension > ParametersMax)
         {
-            throw new MalformedInputException("ONNX", $"the model has {model.Parameters.Dimension} parameters; one file holds {ParametersMax}. Use the safetensors file.");
+            throw new MalformedInputException("ONNX",
+                $"the model has {model.Parameters.Dimension} parameters; one file holds at most {ParametersMax}. Use the "
+                + "safetensors file.");
         }
 
         Schema? schema = model.Card.Schema;
@@ -26,7 +29,8 @@ internal static class OnnxExport
         string features = schema is null ? graph.Input("features", OnnxType.Float, model.Spec.Features) : OnnxFeatures.Add(graph, schema);
         string answers = Answers(graph, model, Layers(graph, model, features));
 
-        // Some runtimes' Relu makes 0 of NaN: a row that lacks a value has no answer instead of a wrong one.
+        // Some runtimes' Relu turns NaN into 0, so check explicitly: a row with an unfilled value must get no prediction
+        // instead of a wrong one.
         string isMissing = graph.Node("IsNaN", [graph.Node("ReduceSum", [features, graph.Constant([1L], 1)])]);
         answers = graph.Node("Where", [isMissing, graph.Constant([float.NaN], 1, 1), answers]);
         if (model.IsClassifier)
@@ -41,7 +45,7 @@ internal static class OnnxExport
         return graph.ToFile(model.Card.ToNotes());
     }
 
-    /// <summary>What the classes are called: numbers where nobody says.</summary>
+    /// <summary>Returns the class names, or their indices if the model has no schema.</summary>
     private static IReadOnlyList<string> ClassNames(TrainedModel model) =>
         model.Card.Schema?.Label.Classes ?? [.. Enumerable.Range(0, model.AnswerCount).Select(number => $"{number}")];
 

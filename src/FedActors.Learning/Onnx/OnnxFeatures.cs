@@ -1,9 +1,15 @@
 namespace FedActors.Learning.Onnx;
 
-/// <summary>The part of a graph that makes features of raw columns, as <see cref="Schema"/> says: missing values filled, numbers scaled, a feature for each category.</summary>
+/// <summary>
+/// Builds the part of a graph that encodes raw columns according to a <see cref="Schema"/>: it fills missing values, scales
+/// numbers and one-hot encodes categories.
+/// </summary>
 internal static class OnnxFeatures
 {
-    /// <summary>Adds an input for each column, and what makes float32[rows x features] of them; NaN if nothing stands for a missing value or the row has no value.</summary>
+    /// <summary>
+    /// Adds one input per column, and the nodes that encode them as float32[rows x features]. The result is NaN for a missing
+    /// value without a fill value, and for a row with no values.
+    /// </summary>
     public static string Add(OnnxGraph graph, Schema schema)
     {
         IReadOnlyList<SchemaColumn> columns = schema.Columns;
@@ -12,7 +18,7 @@ internal static class OnnxFeatures
         List<string> parts = [], present = [];
         for (int start = 0, end; start < columns.Count; start = end)
         {
-            // Neighbouring numbers are scaled together.
+            // Adjacent numeric columns are scaled together.
             for (end = start + 1; end < columns.Count && !columns[start].HasCategories && !columns[end].HasCategories; end++)
             {
             }
@@ -20,20 +26,20 @@ internal static class OnnxFeatures
             parts.Add(columns[start].HasCategories ? Category(graph, columns[start], cells, present) : Numbers(graph, [.. columns.Skip(start).Take(end - start)], missing, present));
         }
 
-        // In a table of ticks alone, an empty row says no to each.
+        // If all columns are tick marks, an empty row is valid and means no in each column.
         string features = Joined(graph, parts);
         return columns.All(IsTick) ? features : graph.Node("Where", [Any(graph, Joined(graph, present)), features, graph.Constant([float.NaN], 1, 1)]);
     }
 
     private static bool IsTick(SchemaColumn column) => column is { Kind: ColumnKind.YesNo, FillCategory: { } fill } && Wording.YesOrNo(fill) == false;
 
-    /// <summary>Whether any flag of a row is set: bool[rows, 1] of bool[rows, flags].</summary>
+    /// <summary>Reduces bool[rows, flags] to bool[rows, 1]: whether any flag of the row is set.</summary>
     private static string Any(OnnxGraph graph, string flags) => graph.Node(
         "Cast", [graph.Node("ReduceMax", [graph.Node("Cast", [flags], ("to", (long)OnnxType.Float)), graph.Constant([1L], 1)])], ("to", (long)OnnxType.Bool));
 
     private static string Joined(OnnxGraph graph, IReadOnlyList<string> parts) => parts.Count == 1 ? parts[0] : graph.Node("Concat", parts, ("axis", 1L));
 
-    /// <summary>In float64, as tables are read: a float32 date has no minutes.</summary>
+    /// <summary>Scale in float64, as the table reader does. A float32 date is too coarse for minutes.</summary>
     private static string Numbers(OnnxGraph graph, SchemaColumn[] columns, double[] missing, List<string> present)
     {
         string ForEach(Func<SchemaColumn, double> value) => graph.Constant([.. columns.Select(value)], 1, columns.Length);
@@ -41,7 +47,7 @@ internal static class OnnxFeatures
         string values = graph.Node("Cast", [raw], ("to", (long)OnnxType.Double));
         foreach (double number in missing)
         {
-            // NaN equals nothing: dates have no such numbers.
+            // Dates have no numeric markers, so compare them with NaN, which equals nothing.
             string isMissing = graph.Node("Equal", [values, ForEach(column => column.Kind == ColumnKind.Number ? (float)number : double.NaN)]);
             values = graph.Node("Where", [isMissing, ForEach(_ => double.NaN), values]);
         }
@@ -53,7 +59,7 @@ internal static class OnnxFeatures
         string scaled = graph.Node("Div", [centred, ForEach(column => column.Deviation)]);
         if (columns.Any(column => column.Limit is not null))
         {
-            // A missing value is neither greater nor less, and stays one.
+            // NaN compares as neither greater nor less, so a missing value stays missing.
             string above = ForEach(column => column.Limit ?? double.PositiveInfinity), below = ForEach(column => -column.Limit ?? double.NegativeInfinity);
             scaled = graph.Node("Where", [graph.Node("Greater", [scaled, above]), above, scaled]);
             scaled = graph.Node("Where", [graph.Node("Less", [scaled, below]), below, scaled]);
@@ -81,7 +87,9 @@ internal static class OnnxFeatures
     }
 }
 
-/// <summary>Regular expressions that match every spelling of a word for which <see cref="CategoryKey"/> says that it means the same.</summary>
+/// <summary>
+/// Builds regular expressions that match every spelling of a value that <see cref="CategoryKey"/> treats as equal.
+/// </summary>
 internal static class WordPattern
 {
     private const string Space = @"\s\x{0B}\x{85}\p{Z}";
@@ -102,7 +110,7 @@ internal static class WordPattern
             pattern.Append(isBetween ? $"[{Space}_.-]+" : char.IsAscii(key[i]) && !char.IsAsciiLetterOrDigit(key[i]) ? $@"\x{{{(int)key[i]:X}}}" : key[i]);
         }
 
-        // Programs write whole numbers with decimals beside missing values.
+        // Accept a trailing ".0", which programs add to whole numbers in columns with missing values.
         return key.AsSpan().TrimStart('-').ContainsAnyExceptInRange('0', '9') ? pattern.ToString() : $@"{pattern}(?:\.0+)?";
     }
 }

@@ -1,10 +1,10 @@
 namespace FedActors.Learning.Onnx;
 
-/// <summary>An ONNX graph as it is built: each operator gives its result a name, by which others take it.</summary>
+/// <summary>Builds an ONNX graph. Each operator's result gets a name by which other operators refer to it.</summary>
 /// <remarks>Field numbers as in onnx.proto3.</remarks>
 internal sealed class OnnxGraph
 {
-    // 20 has RegexFullMatch; runtimes know it since early 2024.
+    // Operator set 20 adds RegexFullMatch. Runtimes have supported it since early 2024.
     private const int OperatorSet = 20, IrVersion = 9;
     private const int AttributeFloat = 1, AttributeInt = 2, AttributeText = 3, AttributeInts = 7;
 
@@ -12,17 +12,17 @@ internal sealed class OnnxGraph
     private readonly HashSet<string> _names;
     private int _next;
 
-    /// <param name="taken">Names of inputs and outputs, which nothing within may have.</param>
+    /// <param name="taken">The names of the inputs and outputs, which internal values must not use.</param>
     public OnnxGraph(IEnumerable<string> taken) => _names = [.. taken];
 
-    /// <summary>A tensor with a row for each example that the caller gives.</summary>
+    /// <summary>Adds an input tensor with one row per example.</summary>
     public string Input(string name, OnnxType type, int columns)
     {
         _inputs.Add(Value(name, type, columns));
         return name;
     }
 
-    /// <summary>A result that the caller gets, with a row for each example.</summary>
+    /// <summary>Adds an output tensor with one row per example.</summary>
     public void Output(string name, string value, OnnxType type, int columns)
     {
         _nodes.Add(new ProtoMessage().Add(1, value).Add(2, name).Add(4, "Identity"));
@@ -42,7 +42,7 @@ internal sealed class OnnxGraph
         Constant(values.Aggregate(new ProtoMessage().Add(1, values.Count).Add(2, (long)OnnxType.Text), (tensor, value) => tensor.Add(6, value)));
 
     /// <summary>Applies an operator.</summary>
-    /// <param name="attributes">Its settings: long, float, string or long[].</param>
+    /// <param name="attributes">The operator's attributes: long, float, string or long[].</param>
     /// <returns>The name of its first result.</returns>
     public string Node(string type, IEnumerable<string> inputs, params ReadOnlySpan<(string Name, object Value)> attributes)
     {
@@ -139,7 +139,7 @@ internal sealed class OnnxGraph
     }
 }
 
-/// <summary>Types of elements by their numbers in TensorProto.</summary>
+/// <summary>Element types, numbered as in TensorProto.</summary>
 internal enum OnnxType
 {
     Float = 1,

@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace FedActors.Learning.Onnx;
 
-/// <summary>A message of Protocol Buffers as it is written: fields by their numbers, in the order in which they are added.</summary>
+/// <summary>Writes a Protocol Buffers message field by field, in the order in which the fields are added.</summary>
 internal sealed class ProtoMessage : IDisposable
 {
     private readonly MemoryStream _bytes = new();
@@ -46,7 +46,7 @@ internal sealed class ProtoMessage : IDisposable
         }
     }
 
-    /// <summary>What has been written; valid until more is added.</summary>
+    /// <summary>Returns the bytes written so far. They are valid until more fields are added.</summary>
     public ReadOnlyMemory<byte> ToMemory()
     {
         _fields.Flush();
@@ -59,7 +59,7 @@ internal sealed class ProtoMessage : IDisposable
         _bytes.Dispose();
     }
 
-    /// <summary>Numbers as they lie in memory, which is little-endian on all machines that .NET runs on today.</summary>
+    /// <summary>Returns the raw bytes of the values, which are little-endian on all supported platforms.</summary>
     public static byte[] BytesOf<T>(ReadOnlySpan<T> values)
         where T : unmanaged => MemoryMarshal.AsBytes(values).ToArray();
 }

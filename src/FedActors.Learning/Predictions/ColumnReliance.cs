@@ -1,20 +1,27 @@
 namespace FedActors.Learning.Predictions;
 
-/// <summary>How much a model's answers depend on each column of its schema. Needs no data: the rows are drawn from the schema.</summary>
-/// <param name="Columns">Each column's share of the whole dependence, the greatest first; they add up to 1.</param>
-/// <param name="OtherAnswers">The share of drawn rows that do not get the most frequent class; 1 for a regression.</param>
-/// <param name="Variance">Of a regression's answers to the drawn rows, in the label's units.</param>
+/// <summary>
+/// How much a model's predictions depend on each column of its schema. It needs no data, because rows are generated from the
+/// schema.
+/// </summary>
+/// <param name="Columns">Each column's share of the total dependence, in descending order. The shares add up to 1.</param>
+/// <param name="OtherAnswers">
+/// The fraction of generated rows that are not predicted as the most frequent class; 1 for a regression.
+/// </param>
+/// <param name="Variance">The variance of a regression's predictions for the generated rows, in the label's units.</param>
 /// <remarks>
-/// Total-effect indices of M. Jansen, "Analysis of variance designs for model output", 1999: the mean squared change of the answer
-/// if one column is drawn again. Scaled numbers are drawn from a standard normal distribution, categories uniformly.
+/// The total-effect indices of M. Jansen, "Analysis of variance designs for model output", 1999: the mean squared change in the
+/// prediction when one column is resampled. Scaled numbers are drawn from a standard normal distribution, and levels uniformly.
 /// </remarks>
 internal sealed record ColumnReliance(IReadOnlyList<(string Name, double Share)> Columns, double OtherAnswers, double Variance)
 {
-    // The work is rows x columns x parameters; this much takes about a second.
+    // The cost is rows x columns x parameters. This limit corresponds to about a second.
     private const double WorkMax = 1e10;
     private const int RowsMax = 512, RowsMin = 32;
 
-    /// <summary>Null if the model has no columns, is too large, has diverged, or gives one answer to all rows.</summary>
+    /// <summary>
+    /// Returns null if the model has no columns, is too large, has diverged, or predicts the same for all rows.
+    /// </summary>
     public static ColumnReliance? Of(TrainedModel model)
     {
         IReadOnlyList<SchemaColumn> columns = model.Card.Schema?.Columns ?? [];

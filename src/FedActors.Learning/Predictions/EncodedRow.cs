@@ -1,7 +1,7 @@
 namespace FedActors.Learning.Predictions;
 
-/// <summary>A row of a table whose features are in the block that is scored next.</summary>
-/// <param name="Kept">The cells that come back beside the answer.</param>
-/// <param name="Truth">Its class or number; null where it has none.</param>
-/// <param name="Problem">Why it cannot be scored; null where it can.</param>
+/// <summary>A table row whose features are in the next block to be scored.</summary>
+/// <param name="Kept">The cells to output with the prediction.</param>
+/// <param name="Truth">The row's true class or value; null if it has none.</param>
+/// <param name="Problem">Why the row cannot be scored; null if it can.</param>
 internal sealed record EncodedRow(long Line, string[] Kept, double? Truth, string? Problem);

@@ -1,28 +1,28 @@
 namespace FedActors.Learning.Predictions;
 
-/// <summary>Has a model answer one thing after another, and counts.</summary>
+/// <summary>Applies a model to a sequence of rows or images, and keeps statistics.</summary>
 internal interface IPredictor
 {
-    /// <summary>How many have been read.</summary>
+    /// <summary>The number of rows or images read so far.</summary>
     long Rows { get; }
 
     long Unscored { get; }
 
-    /// <summary>Whether the scores have the precision of float64. Otherwise only the digits of float32 are written.</summary>
+    /// <summary>Whether the scores have float64 precision. Otherwise they are written with float32 precision.</summary>
     bool IsFloat64 => false;
 
     /// <summary>The names of the scores that follow a predicted value.</summary>
     IReadOnlyList<string> FurtherScores => [];
 
-    /// <summary>What makes the answers doubtful and is known before the first, as sentences.</summary>
+    /// <summary>Warnings about the reliability of the predictions that are known before scoring starts.</summary>
     IReadOnlyList<string> Warnings => [];
 
-    /// <summary>What people should know of what was read so far, as sentences.</summary>
+    /// <summary>Notes for the user about the input read so far.</summary>
     IReadOnlyList<string> Notes { get; }
 
-    /// <summary>How good the answers are; null where nobody says what is true.</summary>
+    /// <summary>The metrics of the predictions; null if the input has no true labels.</summary>
     ModelMetrics? Metrics { get; }
 
-    /// <summary>Reads and scores all; once.</summary>
+    /// <summary>Reads and scores all input. It can be enumerated only once.</summary>
     IEnumerable<Prediction> Run();
 }

@@ -1,6 +1,9 @@
 namespace FedActors.Learning.Predictions;
 
-/// <summary>Scores the pictures below a folder, in the order of their names. Where a folder is called as a class, the answers are held against it.</summary>
+/// <summary>
+/// Scores the images under a folder, in order of their names. If a folder is named after a class, predictions are scored
+/// against that class.
+/// </summary>
 internal sealed class ImagePredictor : IPredictor
 {
     private const int BlockFiles = 64;
@@ -12,19 +15,21 @@ internal sealed class ImagePredictor : IPredictor
     private readonly Action<float[], double[]> _score;
     private readonly ScoreCounts? _counts;
 
-    /// <param name="schema">The classes, and what the model wants of pictures.</param>
-    /// <param name="path">A folder, or one picture.</param>
-    /// <param name="score">Writes the probability of each class for each picture.</param>
+    /// <param name="schema">The model's classes and image shape.</param>
+    /// <param name="path">A folder, or one image.</param>
+    /// <param name="score">Writes the probability of each class for each image.</param>
     public ImagePredictor(Schema schema, string path, Action<float[], double[]> score)
     {
-        (_schema, _shape, _score) = (schema, schema.Picture ?? throw new ArgumentException("The model was trained on no pictures.", nameof(schema)), score);
+        (_schema, _shape, _score) = (schema, schema.Picture ?? throw new ArgumentException(
+            "The model was not trained on images.", nameof(schema)), score);
         _root = Directory.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!;
         _files = Directory.Exists(path) ? [.. ImageFolder.PicturesBelow(path)] : [path];
         _classes = [.. schema.Label.Classes.Select(CategoryKey.Of)];
         _counts = schema.OutputCount > ScoreCounts.ClassesMax ? null : ScoreCounts.ForClasses(schema.OutputCount);
         if (_files.Length == 0)
         {
-            throw new MalformedInputException(path, "there is no picture in it; wanted are PNG or JPEG files, in any folders.");
+            throw new MalformedInputException(path,
+                "the folder contains no images; expected PNG or JPEG files, in any subfolders.");
         }
     }
 
@@ -60,10 +65,10 @@ internal sealed class ImagePredictor : IPredictor
         if (flaw is not null || scores.Any(score => !double.IsFinite(score)))
         {
             Unscored++;
-            return answer with { Problem = flaw ?? "the model gives no number: it has diverged in training" };
+            return answer with { Problem = flaw ?? "the model's output is not finite: training has diverged" };
         }
 
-        // The nearest folder counts.
+        // Use the innermost folder that is named after a class.
         int truth = name.Split(Path.DirectorySeparatorChar)[..^1].Reverse()
             .Select(folder => Array.IndexOf(_classes, CategoryKey.Of(folder))).FirstOrDefault(found => found >= 0, -1);
         if (truth >= 0)

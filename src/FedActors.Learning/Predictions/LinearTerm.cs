@@ -1,12 +1,14 @@
 namespace FedActors.Learning.Predictions;
 
 /// <summary>A coefficient of a trained model without hidden layers, in its column's own units.</summary>
-/// <param name="Coefficients">The change in a number; or in the log odds of each class but the first, against the first.</param>
+/// <param name="Coefficients">
+/// The change in the predicted number, or in the log odds of each later class against the first class.
+/// </param>
 internal sealed record LinearTerm(string Name, IReadOnlyList<double> Coefficients)
 {
     /// <summary>
-    /// The intercept, then each number, and each category against its first level. Null if the model is not linear in the columns
-    /// of a table.
+    /// Returns the intercept, each numeric column, and each level against its category's first level. Returns null if the model
+    /// is not linear in the columns of a table.
     /// </summary>
     public static IReadOnlyList<LinearTerm>? AllOf(TrainedModel model)
     {
@@ -39,7 +41,7 @@ internal sealed record LinearTerm(string Name, IReadOnlyList<double> Coefficient
     private static string NameOf(SchemaColumn column) =>
         (column.Kind == ColumnKind.Date ? "day" : column.Unit) is { } unit ? $"{column.Name}, per {unit}" : column.Name;
 
-    /// <summary>For each reported output, its weights for the scaled features and then its bias.</summary>
+    /// <summary>Returns, for each reported output, its weights for the scaled features followed by its bias.</summary>
     private static double[][] Rows(TrainedModel model, SchemaLabel label)
     {
         (int features, IReadOnlyList<TensorShape> tensors) = (model.Spec.Features, model.Spec.Shape.Tensors);

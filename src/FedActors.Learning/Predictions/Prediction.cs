@@ -1,16 +1,20 @@
 namespace FedActors.Learning.Predictions;
 
-/// <summary>What a model says of one row of a table.</summary>
-/// <param name="Line">The row's line in the file, from 1.</param>
-/// <param name="Kept">The cells that were asked for beside it.</param>
+/// <summary>A model's prediction for one row of a table.</summary>
+/// <param name="Line">The row's one-based line number in the file.</param>
+/// <param name="Kept">The cells to output with the prediction.</param>
 internal sealed record Prediction(long Line, IReadOnlyList<string> Kept)
 {
-    /// <summary>The probability of each class, or the values in their own units; empty where the row cannot be scored.</summary>
+    /// <summary>
+    /// The probability of each class, or the predicted values in the label's units; empty if the row cannot be scored.
+    /// </summary>
     public IReadOnlyList<double> Scores { get; init; } = [];
 
-    /// <summary>The most probable class, the first of several; -1 where there are no classes or the row cannot be scored.</summary>
+    /// <summary>
+    /// The most probable class, with ties going to the first; -1 for regression or if the row cannot be scored.
+    /// </summary>
     public int Class { get; init; } = -1;
 
-    /// <summary>Why the row cannot be scored, as a sentence; null where it is.</summary>
+    /// <summary>Why the row cannot be scored; null if it was scored.</summary>
     public string? Problem { get; init; }
 }

@@ -1,15 +1,16 @@
 namespace FedActors.Learning.Predictions;
 
 /// <summary>
-/// Reads the rows of a table to predict from. Training refuses a table with a value that it does not know; here the row is answered as if the value were missing, and what
-/// cannot be answered says so in its own place.
+/// Encodes table rows for prediction. Unlike training, it does not reject the table: an unknown level is treated as missing,
+/// and a row that cannot be scored reports its own error.
 /// </summary>
 internal sealed class RowEncoder
 {
-    // So many different words are counted; a few are named.
+    // The number of distinct unknown values that are counted, and the number that are named in notes.
     private const int WordsMax = 10_000, NamedMax = 5;
 
-    // The mean of some rows lies well within this; that of temperatures in another unit does not.
+    // The mean of a few rows normally lies well within this many standard deviations; the mean of values in a different unit
+    // does not.
     private const int FarRowsMin = 5, FarDeviations = 5;
 
     private readonly Table _table;
@@ -39,10 +40,10 @@ internal sealed class RowEncoder
 
     public bool HasLabel => _label is not null;
 
-    /// <summary>Which columns have no value that the model knows; told before any answer.</summary>
+    /// <summary>Warnings about columns in which the model recognises no value. They are shown before any prediction.</summary>
     public IReadOnlyList<string> Warnings => [.. _columns.Select(Unheard).OfType<string>()];
 
-    /// <summary>What was filled in, and which values are not known.</summary>
+    /// <summary>Notes about filled and unknown values.</summary>
     public IReadOnlyList<string> Notes
     {
         get
@@ -55,12 +56,14 @@ internal sealed class RowEncoder
 
             if (_filled.Count > 0)
             {
-                notes.Add($"{Count(_filled.Values.Sum(), "missing value")} filled as the model's schema says: {Named(_filled.Select(column => $"{column.Key} {column.Value}"))}");
+                notes.Add(
+                    $"{Count(_filled.Values.Sum(), "missing value")} filled from the model's schema: "
+                    + $"{Named(_filled.Select(column => $"{column.Key} {column.Value}"))}");
             }
 
             if (_unknown.Count > 0)
             {
-                notes.Add($"{Count(_unknown.Values.Sum(), "value")} that the model does not know taken as missing: "
+                notes.Add($"{Count(_unknown.Values.Sum(), "value")} unknown to the model treated as missing: "
                     + Named(_unknown.OrderByDescending(word => word.Value).Select(word => $"{word.Key.Column} \"{Cells.Shorten(word.Key.Value)}\" {word.Value}"))
                     + Spelling());
             }
@@ -106,17 +109,23 @@ internal sealed class RowEncoder
         return string.Join(", ", some.Take(NamedMax)) + (some.Length > NamedMax ? ", ..." : "");
     }
 
-    /// <summary>How to say that words of the file are some of the model's, for the column with the most frequent one.</summary>
+    /// <summary>
+    /// Explains how to map unknown values to the model's levels, for the column with the most frequent unknown value.
+    /// </summary>
     private string Spelling()
     {
         string name = _unknown.MaxBy(word => word.Value).Key.Column;
         SchemaColumn column = _schema.Columns.Append(_schema.Label.AsColumn()).First(column => column.Name == name);
         string[] words = [.. _unknown.Where(word => word.Key.Column == name).OrderByDescending(word => word.Value).Take(NamedMax).Select(word => word.Key.Value)];
         bool isWarned = _columns.Any(encoder => encoder.Column.Name == name && Unheard(encoder) is not null);
-        return isWarned || column.Categories.Count == 0 ? "" : $". If the model knows them by other words, {ColumnAdvice.HowToMap(name, words, column.Categories)}";
+        return isWarned || column.Categories.Count == 0 ? "" : ". If the model uses other names for them, "
+            + $"{ColumnAdvice.HowToMap(name, words, column.Categories)}";
     }
 
-    /// <summary>Says that the model knows no value of a column, so that it has no part in the answers; null where it knows one.</summary>
+    /// <summary>
+    /// Returns a warning if the model recognises none of a column's values, so that the column does not affect the predictions;
+    /// otherwise null.
+    /// </summary>
     private string? Unheard(ColumnEncoder encoder)
     {
         SchemaColumn column = encoder.Column;
@@ -127,21 +136,25 @@ internal sealed class RowEncoder
         }
 
         string[] words = [.. found.OrderByDescending(word => word.Count).Select(word => Cells.Shorten(word.Value))];
-        return $"the model knows no value of {column.Name} in this file ({Named(words.Select(word => $"\"{word}\""))}) and takes \"{usual}\" for it in every row: the answers may be wrong. "
-            + $"If it knows them by other words, {ColumnAdvice.HowToMap(column.Name, [.. words.Take(NamedMax)], column.Categories)}";
+        return $"the model knows no value of {column.Name} in this file ({Named(words.Select(word => $"\"{word}\""))}) and uses "
+            + $"\"{usual}\" in every row: the predictions may be wrong. If the model uses other names for these values, "
+            + $"{ColumnAdvice.HowToMap(column.Name, [.. words.Take(NamedMax)], column.Categories)}";
     }
 
-    /// <summary>Says that a column has numbers of another size than in training; null where it has not.</summary>
+    /// <summary>Returns a warning if a column's mean is far from its mean in training; otherwise null.</summary>
     private string? FarFromTraining(ColumnEncoder encoder)
     {
         SchemaColumn column = encoder.Column;
         return !column.HasCategories && column is not { Mean: 0, Deviation: 1 } && encoder.Serials is null && encoder.Profile is { Present: >= FarRowsMin } found
             && Math.Abs(found.Mean - column.Mean) > FarDeviations * column.Deviation && column.Kind == ColumnKind.Number
-            ? $"the mean of {column.Name} is {found.Mean:0.###} here and was {column.Mean:0.###} in training: is it in another unit? The answers are then wrong"
+            ? $"the mean of {column.Name} is {found.Mean:0.###} here and was {column.Mean:0.###} in training: is it in another "
+                + "unit? If so, the predictions are wrong"
             : null;
     }
 
-    /// <summary>An empty cell beside ticks means no, but says nothing in a row whose other columns are empty too.</summary>
+    /// <summary>
+    /// An empty cell in a tick column means no, but does not count as a value if the row's other columns are also empty.
+    /// </summary>
     private bool HasValue(CellRows rows) => _gapsOfRow.Count == 0
         || _gapsOfRow.Count + (_areAllTicked ? 0 : _columns.Count(encoder => encoder.IsTicked && rows[encoder.Place].IsEmpty)) < _columns.Length;
 
@@ -153,7 +166,8 @@ internal sealed class RowEncoder
         _problem = gap switch
         {
             CellGap.OutOfRange => $"{name}: \"{text}\" is too large",
-            CellGap.Unknown when !encoder.Column.HasCategories => $"{name}: \"{text}\" is no {(encoder.Column.Kind == ColumnKind.Date ? "date" : "number")}",
+            CellGap.Unknown when !encoder.Column.HasCategories =>
+                $"{name}: \"{text}\" is not a {(encoder.Column.Kind == ColumnKind.Date ? "date" : "number")}",
             _ when mayFill => null,
             CellGap.Unknown => $"{name}: the model does not know \"{text}\"",
             _ => $"{name} is missing",

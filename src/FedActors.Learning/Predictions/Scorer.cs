@@ -1,6 +1,8 @@
 namespace FedActors.Learning.Predictions;
 
-/// <summary>Computes a model's answers to examples: the probability of each class, or values in the label's own units. One thread at a time.</summary>
+/// <summary>
+/// Computes a model's predictions: the probability of each class, or values in the label's units. It is not thread-safe.
+/// </summary>
 internal sealed unsafe class Scorer : IDisposable
 {
     private const int BlockRows = 256;
@@ -11,7 +13,7 @@ internal sealed unsafe class Scorer : IDisposable
     private readonly ForwardPass _forward;
     private readonly float* _weights;
 
-    /// <summary>Makes the model's parameters ready; later changes to them do not count.</summary>
+    /// <summary>Copies the model's parameters. Later changes to them have no effect.</summary>
     public Scorer(TrainedModel model)
     {
         _model = model;
@@ -26,8 +28,10 @@ internal sealed unsafe class Scorer : IDisposable
     }
 
     /// <param name="features">Row-major float32[rows x features].</param>
-    /// <param name="scores">Receives [rows x <see cref="TrainedModel.AnswerCount"/>]; NaN where the model has diverged.</param>
-    /// <exception cref="ArgumentException">The lengths do not fit together.</exception>
+    /// <param name="scores">
+    /// Receives [rows x <see cref="TrainedModel.AnswerCount"/>] scores, which are NaN if the model has diverged.
+    /// </param>
+    /// <exception cref="ArgumentException">The lengths are inconsistent.</exception>
     public void Score(ReadOnlySpan<float> features, Span<double> scores)
     {
         int width = _model.Spec.Features, answers = _model.AnswerCount, rows = features.Length / width;
@@ -76,7 +80,7 @@ internal sealed unsafe class Scorer : IDisposable
         }
     }
 
-    /// <summary>Shifted by the largest output, so that nothing overflows.</summary>
+    /// <summary>Subtract the largest output first, to avoid overflow.</summary>
     private static void Softmax(ReadOnlySpan<float> outputs, Span<double> scores)
     {
         double most = double.NegativeInfinity, sum = 0;

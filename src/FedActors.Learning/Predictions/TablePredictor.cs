@@ -1,7 +1,8 @@
 namespace FedActors.Learning.Predictions;
 
 /// <summary>
-/// Scores the rows of a table one after another, by the schema that the model was trained with. Rows need no label; where they have one, the answers are held against it.
+/// Scores the rows of a table in order, using the schema that the model was trained with. Labels are optional; if the table has
+/// them, predictions are scored against them.
 /// </summary>
 internal sealed class TablePredictor : IPredictor
 {
@@ -14,7 +15,7 @@ internal sealed class TablePredictor : IPredictor
     private readonly ScoreCounts? _counts;
 
     /// <summary>Finds the columns of the model in the table.</summary>
-    /// <param name="kept">Columns whose cells come back beside the answers.</param>
+    /// <param name="kept">The columns to output with the predictions.</param>
     /// <exception cref="MalformedInputException">The table lacks a column.</exception>
     public TablePredictor(TrainedModel model, Table table, IReadOnlyList<string> kept)
     {
@@ -31,13 +32,13 @@ internal sealed class TablePredictor : IPredictor
 
     public IReadOnlyList<string> Warnings => _rows.Warnings;
 
-    /// <summary>What people should know of the rows read so far, as sentences.</summary>
+    /// <summary>Notes for the user about the rows read so far.</summary>
     public IReadOnlyList<string> Notes => [.. _table.Profile.Surprises, .. _rows.Notes];
 
-    /// <summary>How good the answers are; null where no scored row has a label.</summary>
+    /// <summary>The metrics of the predictions; null if no scored row has a label.</summary>
     public ModelMetrics? Metrics => _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _schema.Label.IsClass ? _schema.Label.Classes : null) : null;
 
-    /// <summary>Opens a table with what the schema knows of it: which columns are words or numbers, and what stands for a missing value.</summary>
+    /// <summary>Opens a table using the schema's column kinds and missing-value markers.</summary>
     public static Table OpenTable(string path, Schema schema, TableOptions options) => Table.Open(path, options.By(schema) with
     {
         Label = schema.Label.Name,
@@ -46,9 +47,9 @@ internal sealed class TablePredictor : IPredictor
         Numeric = [.. options.Numeric, .. schema.Columns.Where(column => column.Kind == ColumnKind.Number).Select(column => column.Name)],
     });
 
-    /// <summary>Reads and scores the table, a block of rows at a time; once.</summary>
-    /// <returns>An answer for each row, in the order of the file.</returns>
-    /// <exception cref="MalformedInputException">The file is damaged from some line on.</exception>
+    /// <summary>Reads and scores the table, one block of rows at a time. It can be enumerated only once.</summary>
+    /// <returns>One prediction per row, in file order.</returns>
+    /// <exception cref="MalformedInputException">The file is damaged part way through.</exception>
     public IEnumerable<Prediction> Run()
     {
         using var scorer = new Scorer(_model);
@@ -75,7 +76,8 @@ internal sealed class TablePredictor : IPredictor
     private Prediction Answer(EncodedRow row, ReadOnlySpan<double> scores)
     {
         Rows++;
-        string? problem = row.Problem ?? (scores.ContainsAnyExceptInRange(double.MinValue, double.MaxValue) ? "the model gives no number: it has diverged in training, or the row's numbers are too large." : null);
+        string? problem = row.Problem ?? (scores.ContainsAnyExceptInRange(double.MinValue, double.MaxValue) ?
+            "the model's output is not finite: training has diverged, or the row's numbers are too large." : null);
         var answer = new Prediction(row.Line, row.Kept);
         if (problem is not null)
         {

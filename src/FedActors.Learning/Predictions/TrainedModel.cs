@@ -1,19 +1,19 @@
 namespace FedActors.Learning.Predictions;
 
-/// <summary>A model as it is used: its layers, their parameters, and what its features and outputs mean.</summary>
-/// <param name="Parameters">In the order of <see cref="ModelSpec.Shape"/>.</param>
+/// <summary>A model ready for prediction: its layers, their parameters, and the meaning of its features and outputs.</summary>
+/// <param name="Parameters">The parameters, in the order of <see cref="ModelSpec.Shape"/>.</param>
 internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, ModelCard Card)
 {
-    /// <summary>Whether it tells classes and gives no values.</summary>
+    /// <summary>Whether the model predicts classes instead of values.</summary>
     public bool IsClassifier => Spec.Loss != Loss.MeanSquaredError;
 
-    /// <summary>How many classes it tells apart, or how many values it gives.</summary>
+    /// <summary>The number of classes, or of regression outputs.</summary>
     public int AnswerCount => Spec.Loss == Loss.BinaryCrossEntropy ? 2 : Spec.Outputs;
 
     public Sha256Digest Digest => ModelFile.Digest(Parameters);
 
-    /// <param name="other">What is said of it elsewhere, which goes before what the file says.</param>
-    /// <exception cref="MalformedInputException">It is none, or lacks what is needed to compute with it.</exception>
+    /// <param name="other">A model card whose entries override those in the file.</param>
+    /// <exception cref="MalformedInputException">The file is not a model, or lacks the information needed to run it.</exception>
     public static TrainedModel Open(string path, ModelCard? other = null)
     {
         using FileStream file = File.OpenRead(path);
@@ -25,10 +25,10 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
         }, path);
     }
 
-    /// <summary>Puts the tensors of a file in the order of the layers.</summary>
-    /// <param name="tensors">As they lie in the file; those of a strategy are passed over.</param>
+    /// <summary>Arranges a file's tensors in layer order.</summary>
+    /// <param name="tensors">The tensors in file order. A strategy's tensors are ignored.</param>
     /// <param name="source">The file, for messages.</param>
-    /// <exception cref="MalformedInputException">They are not those of a model that this version computes with.</exception>
+    /// <exception cref="MalformedInputException">The tensors do not form a model that this version can run.</exception>
     public static TrainedModel Of(ModelVector tensors, ModelCard card, string source)
     {
         ModelArchitecture architecture = card.Architecture ?? Guess(ModelArchitecture.SizesOf(tensors.Shape, source), card.Schema, source);
@@ -38,7 +38,8 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
         {
             if (tensors.Shape.Find(wanted.Name) is not { } found || !found.Dimensions.SequenceEqual(wanted.Dimensions))
             {
-                throw new MalformedInputException(source, $"the model needs a tensor {wanted.Name}[{string.Join(", ", wanted.Dimensions)}], which is not there.");
+                throw new MalformedInputException(source,
+                    $"the model needs a tensor {wanted.Name}[{string.Join(", ", wanted.Dimensions)}], which is missing.");
             }
 
             tensors[found].CopyTo(model[wanted]);
@@ -47,13 +48,17 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
         return new TrainedModel(spec, model, card).Fitting(source);
     }
 
-    /// <summary>Writes it as a safetensors file that says how to use it.</summary>
+    /// <summary>Writes the model as a safetensors file, with the metadata needed to use it.</summary>
     public void Write(Stream destination) => SafetensorsWriter.Write(destination, Parameters, (Card with { Architecture = ModelArchitecture.Of(Spec) }).ToNotes());
 
-    /// <summary>Files of other programs and earlier versions have tensors only; without hidden layers they say enough.</summary>
+    /// <summary>
+    /// Files from other programs and earlier versions have no metadata. The architecture can be inferred only if there are no
+    /// hidden layers.
+    /// </summary>
     private static ModelArchitecture Guess(int[] sizes, Schema? schema, string source) => sizes.Length > 2
         ? throw new MalformedInputException(source,
-            "it has hidden layers and does not say which function follows them. Write the file again with this version, or add the note "
+            "it has hidden layers but does not record their activation function. Write the file again with this version, or "
+            + "add the metadata entry "
             + """fedactors.model = {"kind":"mlp","loss":"cross-entropy","activation":"relu","normalisation":"none","groups":1}.""")
         : ModelArchitecture.Of(sizes[1] > 1 && schema?.Label.IsClass != false ? ModelSpec.SoftmaxRegression(sizes[0], sizes[1])
             : schema?.Label.IsClass == true ? ModelSpec.LogisticRegression(sizes[0]) : ModelSpec.LinearRegression(sizes[0], sizes[1]));
@@ -66,8 +71,9 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
         }
 
         string? flaw = schema.FeatureCount != Spec.Features ? $"the model takes {Spec.Features} features; its schema has {schema.FeatureCount}"
-            : schema.Label.IsClass != IsClassifier ? $"the model gives {(IsClassifier ? "classes" : "values")}; its schema says that \"{schema.Label.Name}\" is {(IsClassifier ? "a number" : "a class")}"
-            : schema.OutputCount != AnswerCount ? $"the model tells {AnswerCount} classes apart; its schema has {schema.OutputCount}"
+            : schema.Label.IsClass != IsClassifier ? $"the model predicts {(IsClassifier ? "classes" : "values")}; its schema "
+                + $"says that \"{schema.Label.Name}\" is {(IsClassifier ? "a number" : "a class")}"
+            : schema.OutputCount != AnswerCount ? $"the model has {AnswerCount} classes; its schema has {schema.OutputCount}"
             : null;
         return flaw is null ? this : throw new MalformedInputException(source, $"{flaw}. Use the schema that it was trained with.");
     }

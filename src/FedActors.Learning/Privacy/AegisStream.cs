@@ -4,16 +4,20 @@ using X86Aes = System.Runtime.Intrinsics.X86.Aes;
 
 namespace FedActors.Learning.Privacy;
 
-/// <summary>The key stream of AEGIS-128L: eight rounds of AES for each 32 bytes, which processors with an instruction for the round do in a few cycles.</summary>
+/// <summary>
+/// The key stream of AEGIS-128L. It uses eight AES rounds per 32 bytes, which take a few cycles on processors with AES
+/// instructions.
+/// </summary>
 /// <remarks>
-/// F. Denis, S. Lucas, "The AEGIS family of authenticated encryption algorithms", RFC 10032, 2026; the cipher is H. Wu's and B. Preneel's, SAC 2013, from the
-/// final portfolio of CAESAR. Its strength is 128 bits, that of the P-256 keys under the masks.
+/// F. Denis, S. Lucas, "The AEGIS family of authenticated encryption algorithms", RFC 10032, 2026. The cipher is by H. Wu and
+/// B. Preneel, SAC 2013, and is in the final CAESAR portfolio. Its 128-bit strength matches that of the P-256 keys used for
+/// masks.
 /// </remarks>
 internal sealed unsafe class AegisStream : IDisposable
 {
     public const int StepBytes = 32;
 
-    /// <summary>Bytes of key and nonce together.</summary>
+    /// <summary>The combined length of the key and nonce, in bytes.</summary>
     public const int SeedBytes = 32;
 
     private const int Blocks = 8, Warmup = 10;
@@ -24,7 +28,7 @@ internal sealed unsafe class AegisStream : IDisposable
 
     private readonly Vector128<byte>[] _state = GC.AllocateArray<Vector128<byte>>(Blocks, pinned: true);
 
-    /// <param name="seed">The key and, after it, the nonce.</param>
+    /// <param name="seed">The key, followed by the nonce.</param>
     public AegisStream(ReadOnlySpan<byte> seed)
     {
         Vector128<byte> key = Vector128.Create(seed[..16]), nonce = Vector128.Create(seed[16..SeedBytes]);
@@ -38,11 +42,11 @@ internal sealed unsafe class AegisStream : IDisposable
     }
 
     /// <summary>Overwrites memory with the next bytes of the stream.</summary>
-    /// <param name="steps">How many times <see cref="StepBytes"/>.</param>
+    /// <param name="steps">The length to fill, in units of <see cref="StepBytes"/>.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Fill(byte* destination, int steps)
     {
-        // The state stays in registers.
+        // Copy the state to locals, so that it stays in registers.
         Vector128<byte> s0 = _state[0], s1 = _state[1], s2 = _state[2], s3 = _state[3], s4 = _state[4], s5 = _state[5], s6 = _state[6], s7 = _state[7];
         for (; steps > 0; steps--, destination += StepBytes)
         {
@@ -62,10 +66,10 @@ internal sealed unsafe class AegisStream : IDisposable
         (_state[0], _state[1], _state[2], _state[3], _state[4], _state[5], _state[6], _state[7]) = (s0, s1, s2, s3, s4, s5, s6, s7);
     }
 
-    /// <summary>Wipes the state, which all later bytes follow from.</summary>
+    /// <summary>Erases the state, from which all later bytes could be derived.</summary>
     public void Dispose() => CryptographicOperations.ZeroMemory(MemoryMarshal.AsBytes(_state.AsSpan()));
 
-    /// <summary>The state after one step that takes in two blocks.</summary>
+    /// <summary>Advances the state by one step, absorbing two blocks.</summary>
     internal static void Update(Span<Vector128<byte>> state, Vector128<byte> first, Vector128<byte> second)
     {
         Vector128<byte> last = state[^1];
@@ -74,13 +78,13 @@ internal sealed unsafe class AegisStream : IDisposable
             state[i] = AesRound.Run(state[i - 1], state[i]);
         }
 
-        // A round ends with adding its key: what is taken in may as well be added after it.
+        // An AES round ends by XORing its key, so the absorbed blocks can equally be XORed afterwards.
         state[0] = AesRound.Run(last, state[0]) ^ first;
         state[4] ^= second;
     }
 }
 
-/// <summary>One round of AES on one block: the instruction that processors have for it, and the same in a constant time without it.</summary>
+/// <summary>One AES round on one block. It uses the processor's AES instruction, or a constant-time software fallback.</summary>
 /// <remarks>FIPS 197, section 5.1: SubBytes, ShiftRows, MixColumns, AddRoundKey.</remarks>
 internal static class AesRound
 {
@@ -94,7 +98,7 @@ internal static class AesRound
         : ArmAes.IsSupported ? ArmAes.MixColumns(ArmAes.Encrypt(block, Vector128<byte>.Zero)) ^ key
         : WithoutInstruction(block, key);
 
-    /// <summary>The same on any processor. No address and no branch depends on the block.</summary>
+    /// <summary>The software fallback. No memory address or branch depends on the block.</summary>
     internal static Vector128<byte> WithoutInstruction(Vector128<byte> block, Vector128<byte> key)
     {
         Vector128<byte> row = block >>> 4, column = block & Vector128.Create((byte)15), found = default;
@@ -112,7 +116,10 @@ internal static class AesRound
         return doubled ^ b ^ c ^ d ^ key;
     }
 
-    /// <summary>The substitution of bytes, sixteen to a row: the inverse in GF(2^8) and an affine map; 3 and its inverse walk through all of the field.</summary>
+    /// <summary>
+    /// Builds the S-box, sixteen bytes per row: the inverse in GF(2^8) followed by an affine map. The powers of 3 and of its
+    /// inverse enumerate the field.
+    /// </summary>
     private static Vector128<byte>[] MakeSubstitutes()
     {
         var table = new byte[256];

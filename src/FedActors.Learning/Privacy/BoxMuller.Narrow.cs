@@ -4,12 +4,13 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Learning.Privacy;
 
 /// <content>
-/// The same on 256-bit vectors, which have neither a conversion of 64-bit integers nor tables in registers: tables are read from memory, where their
-/// 512 bytes stay in the first-level cache. Which of their lines are read depends on the noise. All radii come first, so that the constants of either half fit the registers.
+/// The 256-bit path. It has no 64-bit integer conversion and cannot keep tables in registers, so it reads them from memory,
+/// where their 512 bytes stay in the L1 cache. Which cache lines are read depends on the noise. All radii are computed first,
+/// so that the constants of each phase fit in the registers.
 /// </content>
 internal sealed unsafe partial class BoxMuller
 {
-    // Bits of 2^52 and 2^84: a number of 32 bits put behind them is that number added to them.
+    // The bit patterns of 2^52 and 2^84. ORing a 32-bit number into the low mantissa bits adds it, in units of the last place.
     private const long Bits52 = 0x4330000000000000, Bits84 = 0x4530000000000000, MantissaMask = (1L << 52) - 1, One = 1023L << 52;
     private const double TwoTo52 = 1L << 52, TwoTo84 = TwoTo52 * (1L << 32);
 
@@ -26,7 +27,7 @@ internal sealed unsafe partial class BoxMuller
             Vector256<double> uniform = ((word >>> 32) | Vector256.Create(Bits84)).AsDouble() - Vector256.Create(TwoTo84 + TwoTo52) + low;
             uniform.Store(radii);
 
-            // The upper 16 bits end with the first four of the mantissa.
+            // The upper 16 bits of a double end with the first four bits of its mantissa.
             ushort* upper = (ushort*)radii + 3;
             (Vector256<double> factor, Vector256<double> log) = Pairs(factors, upper[0], upper[4], upper[8], upper[12]);
             Vector256<long> bits = uniform.AsInt64();
@@ -73,7 +74,7 @@ internal sealed unsafe partial class BoxMuller
         }
     }
 
-    /// <summary>Four noisy values and their four partners.</summary>
+    /// <summary>Computes four pairs of noisy values.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static (Vector256<double> X, Vector256<double> Y) Pair<TResult>(
         double* directions, byte* words, double* radii, int* angles, float* first, float* second)
@@ -93,7 +94,7 @@ internal sealed unsafe partial class BoxMuller
                 Vector256.FusedMultiplyAdd(north, cosine, Vector256.FusedMultiplyAdd(east, sine, Widened(Vector128.Load(second)))));
     }
 
-    /// <summary>The table's pairs at the last four bits of each index, by column.</summary>
+    /// <summary>Looks up the table's pair for the low four bits of each index, and returns the pairs as two columns.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static (Vector256<double> First, Vector256<double> Second) Pairs(double* table, uint a, uint b, uint c, uint d)
     {

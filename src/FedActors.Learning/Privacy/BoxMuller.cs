@@ -4,26 +4,31 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Learning.Privacy;
 
 /// <summary>
-/// Pairs of Gaussians from given bits, added to pairs of values in float64 and rounded to a grid. Sixteen values are a group: eight radii and
-/// eight angles. With and without 512-bit vectors each value goes through the same operations, so that every machine gives the same bits.
+/// Generates pairs of Gaussians from given random bits, adds them to values in float64, and rounds the sums to a grid. A group
+/// of sixteen values uses eight radii and eight angles. The 512-bit and 256-bit paths perform the same operations, so results
+/// are bit-identical on every machine.
 /// </summary>
-/// <remarks>G. Box, M. Muller, "A note on the generation of random normal deviates", 1958. What the bits are worth: see <see cref="LatticeNoise"/>.</remarks>
+/// <remarks>
+/// G. Box, M. Muller, "A note on the generation of random normal deviates", 1958. See <see cref="LatticeNoise"/> for the
+/// accuracy of the samples.
+/// </remarks>
 internal sealed unsafe partial class BoxMuller
 {
-    /// <summary>Bits of a group: 64 bytes of radii and 32 of angles. Those of several groups lie with all radii first.</summary>
+    /// <summary>The random bytes per group: 64 for radii and 32 for angles. For several groups, all radii come first.</summary>
     public const int GroupBytes = (Half * sizeof(long)) + (Half * sizeof(int));
 
     public const int GroupsMax = 64;
 
     private const int Half = 8, TableLength = 16;
 
-    // A uniform's integer: 59 random bits with an 8 behind them. The last four bits of the word choose a direction instead, its sign is not used.
+    // A uniform variate is an integer of 59 random bits followed by binary 1000. The word's low four bits select a direction
+    // instead, and its sign bit is unused.
     private const long UniformMask = long.MaxValue & ~15L, UniformEnd = 8;
 
-    // Series for log(1 + x) / x up to 1/32.
+    // The polynomial for log(1 + x) / x, valid for |x| up to 1/32.
     private const double Log0 = 1, Log1 = -0.4999999502839524, Log2 = 0.3333332907181328, Log3 = -0.2502035996416661, Log4 = 0.20017451871477326;
 
-    // Series for sine and cosine of up to a sixteenth of half a turn, in units of 2^-31 of that.
+    // The polynomials for sine and cosine of angles up to pi/16, with the angle in units of 2^-31 of that range.
     private const double Turn = Math.PI / 16 / (1L << 31), Turn2 = Turn * Turn;
     private const double Sine1 = 0.9999999996449823 * Turn, Sine3 = -0.16666650090822718 * Turn2 * Turn, Sine5 = 0.008321866093350273 * Turn2 * Turn2 * Turn;
     private const double Cosine0 = 0.9999999999995723, Cosine2 = -0.4999999996449966 * Turn2, Cosine4 = 0.04166662062254633 * Turn2 * Turn2;
@@ -31,22 +36,26 @@ internal sealed unsafe partial class BoxMuller
 
     private readonly double _scale, _rounder;
 
-    // Pairs, one after the other: what a mantissa is multiplied with to come close to 1 and that factor's part of the logarithm; cosine and sine.
+    // Tables of interleaved pairs. _factors holds a factor that brings a mantissa close to 1, and its contribution to the
+    // logarithm. _directions holds cosine and sine.
     private readonly double[] _factors = GC.AllocateArray<double>(2 * TableLength, pinned: true);
     private readonly double[] _directions = GC.AllocateArray<double>(2 * TableLength, pinned: true);
 
-    // The same by column, for the tables that 512-bit vectors hold in registers.
+    // The same tables by column, for keeping in 512-bit registers.
     private readonly Vector512<double> _factors0, _factors1, _logs0, _logs1, _cosines0, _cosines1, _sines0, _sines1;
     private readonly double[] _radii = GC.AllocateArray<double>(GroupsMax * Half, pinned: true);
 
-    /// <param name="deviation">Standard deviation of each Gaussian.</param>
-    /// <param name="rounder">A number of 52 bits above the grid: adding it leaves the number of grid steps in the last bits, of which 32 are read.</param>
+    /// <param name="deviation">The standard deviation of each Gaussian.</param>
+    /// <param name="rounder">
+    /// A constant 2^52 times the grid step. Adding it leaves the number of grid steps in the low mantissa bits, of which 32 are
+    /// read.
+    /// </param>
     public BoxMuller(double deviation, double rounder)
     {
         (_scale, _rounder) = (-2 * deviation * deviation, rounder);
         for (int i = 0; i < TableLength; i++)
         {
-            // The uniform's integer is 2^63 times too large, which is taken back here.
+            // The uniform variate is scaled by 2^63, so subtract 63 log 2 from its logarithm.
             double factor = 1 / (1 + ((i + 0.5) / TableLength));
             (_factors[2 * i], _factors[(2 * i) + 1]) = (factor, -_scale * (Math.Log(factor) + (63 * Math.Log(2))));
             (_directions[(2 * i) + 1], _directions[2 * i]) = Math.SinCos(i * 2 * Math.PI / TableLength);
@@ -58,19 +67,22 @@ internal sealed unsafe partial class BoxMuller
         (_sines0, _sines1) = Column(_directions, 1);
     }
 
-    /// <summary>What becomes of a noisy value.</summary>
+    /// <summary>Selects what is done with each noisy value.</summary>
     internal interface IResult
     {
-        /// <summary>Whether it is added to the result, which is a step of descent, and not put in its place.</summary>
+        /// <summary>Whether the value is added to the result as a descent step, instead of replacing it.</summary>
         static abstract bool IsStep { get; }
 
-        /// <summary>Whether nothing is added to the noise, which stays in float64 and off the grid.</summary>
+        /// <summary>Whether the result is the noise alone, in float64 and not rounded to the grid.</summary>
         static abstract bool IsPlain { get; }
     }
 
-    /// <summary>result = scale x grid steps of (values + noise), or added to it, or the noise alone.</summary>
-    /// <param name="places">Where each half of a group begins, two for each.</param>
-    /// <param name="scale">What a step of the grid is worth in the result.</param>
+    /// <summary>
+    /// Computes scale x the grid steps of (values + noise) and stores it in, or adds it to, the results. In plain mode it
+    /// stores only the noise.
+    /// </summary>
+    /// <param name="places">The offset of each half group; two per group.</param>
+    /// <param name="scale">The value of one grid step in the result.</param>
     public void Run<TResult>(byte* bits, float* values, float* results, int* places, int groups, float scale)
         where TResult : struct, IResult
     {
@@ -101,7 +113,8 @@ internal sealed unsafe partial class BoxMuller
         Vector512<double> cosineX6 = Vector512.Create(Cosine6), cosineX4 = Vector512.Create(Cosine4), cosineX2 = Vector512.Create(Cosine2);
         Vector512<double> cosineX0 = Vector512.Create(Cosine0);
 
-        // Each turn of the loop begins the radii of the next, since root and logarithm take longest; what the last one reads is bits of angles.
+        // Each iteration starts the radii of the next one, because the root and logarithm have the longest latency. The last
+        // iteration harmlessly reads angle bits.
         Vector512<long> word = Vector512.Load(radii);
         Vector512<double> radius = WideRadii(word, factors0, factors1, logs0, logs1, log2, logX0, logX1, logX2, logX3, logX4);
         for (; groups > 0; groups--, angles += Half, places += 2)
@@ -140,7 +153,10 @@ internal sealed unsafe partial class BoxMuller
         where TResult : struct, IResult =>
         (TResult.IsStep ? Vector256.FusedMultiplyAdd(steps, scales, Vector256.Load(result)) : steps * scales).Store(result);
 
-    /// <summary>The square roots of -2 x variance x log of a uniform in (0, 1), one for each word. Constants are made once, outside the loop.</summary>
+    /// <summary>
+    /// Computes sqrt(-2 x variance x log u) for a uniform u in (0, 1) from each word. The constants are passed in, so that they
+    /// are created outside the loop.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector512<double> WideRadii(
         Vector512<long> word, Vector512<double> factors0, Vector512<double> factors1, Vector512<double> logs0, Vector512<double> logs1,
@@ -156,7 +172,7 @@ internal sealed unsafe partial class BoxMuller
         series = Vector512.FusedMultiplyAdd(series, x, logX0);
         Vector512<double> rest = Vector512.FusedMultiplyAdd(Avx512F.GetExponent(uniform), log2, Avx512F.PermuteVar8x64x2(logs0, index, logs1));
 
-        // At a uniform of almost 1 rounding may leave less than nothing.
+        // If u is almost 1, rounding can make the argument negative, so clamp it at zero.
         return Vector512.Sqrt(Vector512.MaxNative(Vector512.FusedMultiplyAdd(series, x, rest), Vector512<double>.Zero));
     }
 

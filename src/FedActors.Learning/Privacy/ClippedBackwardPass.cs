@@ -4,12 +4,14 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Learning.Privacy;
 
 /// <summary>
-/// Adds the sum of clipped gradients of single examples to a destination, without ever forming the gradient of one: a dense layer's gradient for one
-/// example is the outer product of its inputs x and the error d of its outputs, so that its squared norm is (|x|^2 + 1) |d|^2, bias included.
+/// Adds the sum of clipped per-example gradients to a destination, without materialising any of them. For one example, a dense
+/// layer's gradient is the outer product of its input x and output error d, so its squared norm is (|x|^2 + 1) |d|^2, including
+/// the bias.
 /// </summary>
 /// <remarks>
-/// I. Goodfellow, "Efficient per-example gradient computations", 2015; with the clipping of Abadi et al. 2016, algorithm 1. Errors of all
-/// layers are kept, scaled example by example, and enter one product of weight gradients: the way back runs once, not twice.
+/// I. Goodfellow, "Efficient per-example gradient computations", 2015, with the clipping of Abadi et al. 2016, algorithm 1. The
+/// errors of all layers are stored, scaled per example, and then used in one weight-gradient product, so only one backward pass
+/// is needed.
 /// </remarks>
 internal sealed unsafe class ClippedBackwardPass
 {
@@ -21,9 +23,9 @@ internal sealed unsafe class ClippedBackwardPass
     private nint _featureStride;
     private int _rows;
 
-    /// <param name="scratch">Where errors live; takes <see cref="ForwardPass.ScratchLength"/>.</param>
-    /// <param name="bound">The norm that no example's gradient exceeds, positive.</param>
-    /// <param name="share">What the clipped gradients are multiplied with, one over the expected batch.</param>
+    /// <param name="scratch">The memory for the errors, of which <see cref="ForwardPass.ScratchLength"/> is used.</param>
+    /// <param name="bound">The clipping norm of each example's gradient; positive.</param>
+    /// <param name="share">The factor applied to the clipped gradients: 1 / expected batch size.</param>
     public ClippedBackwardPass(NetworkPlan plan, Scratch scratch, int rowsMax, double bound, double share)
     {
         _plan = plan;
@@ -35,15 +37,17 @@ internal sealed unsafe class ClippedBackwardPass
         }
     }
 
-    /// <summary>Where the gradient of each example's own loss by the last layer's outputs is put before <see cref="Run"/>.</summary>
+    /// <summary>
+    /// The buffer for each example's loss gradient with respect to the last layer's outputs. Fill it before <see cref="Run"/>.
+    /// </summary>
     public float* OutputGradient => _errors[^1];
 
     /// <summary>
-    /// Carries the errors back and scales each example's to the bound; <see cref="AddTo"/> or <see cref="Tile"/> then gives their sum's share.
-    /// Examples whose gradient is not finite add nothing.
+    /// Backpropagates the errors and clips each example. <see cref="AddTo"/> or <see cref="Tile"/> then gives the scaled sum.
+    /// Examples with a non-finite gradient contribute nothing.
     /// </summary>
-    /// <param name="forward">The forward pass's outputs; those of examples that are left out are cleared.</param>
-    /// <param name="features">float32[rows x features]; likewise.</param>
+    /// <param name="forward">The forward pass. The outputs of excluded examples are cleared.</param>
+    /// <param name="features">The inputs, float32[rows x features]. The rows of excluded examples are cleared.</param>
     public void Run(float* work, ForwardPass forward, float* features, nint featureStride, int rows)
     {
         _forward = forward;
@@ -56,7 +60,10 @@ internal sealed unsafe class ClippedBackwardPass
         }
     }
 
-    /// <summary>destination += share of the sum of the clipped gradients of the last run, in the layout of the working copy.</summary>
+    /// <summary>
+    /// Adds the scaled sum of the last run's clipped gradients to <paramref name="destination"/>, in the layout of the working
+    /// copy.
+    /// </summary>
     public void AddTo(float* destination)
     {
         for (int index = 0; index < _errors.Length; index++)
@@ -67,7 +74,10 @@ internal sealed unsafe class ClippedBackwardPass
         }
     }
 
-    /// <summary>tile = a few rows of one panel of the share of the sum of the clipped gradients of the last run; all zero where it had no example.</summary>
+    /// <summary>
+    /// Writes some rows of one panel of the last run's scaled gradient sum to <paramref name="tile"/>. They are zero if the run
+    /// had no examples.
+    /// </summary>
     public void Tile(int index, int panel, int firstRow, int tileRows, float* tile)
     {
         LayerPlan layer = _plan.Layers[index];
@@ -75,12 +85,13 @@ internal sealed unsafe class ClippedBackwardPass
             layer.Layout, panel, firstRow, tileRows, InputsOf(index), StrideOf(index), _rows, _errors[index], layer.OutputStride, tile);
     }
 
-    /// <summary>As a run without examples: <see cref="Tile"/> gives zeros.</summary>
+    /// <summary>Records a run without examples, so that <see cref="Tile"/> gives zeros.</summary>
     public void RunEmpty() => _rows = 0;
 
     /// <summary>
-    /// The norm of one example's whole gradient, before clipping; the examples of the last run. Sums of squares are of float32, each off by less than
-    /// 1e-4 of itself for layers up to 32,000 wide, which <see cref="LatticeNoise.ClipMargin"/> covers too; a norm above 1e19 counts as not finite.
+    /// Returns the unclipped gradient norm of one example of the last run. The float32 sums of squares have a relative error
+    /// below 1e-4 for layers up to 32,000 wide, which <see cref="LatticeNoise.ClipMargin"/> covers. A norm above 1e19 counts as
+    /// not finite.
     /// </summary>
     internal double NormOf(ForwardPass forward, ReadOnlySpan<float> features, int row)
     {
@@ -94,7 +105,10 @@ internal sealed unsafe class ClippedBackwardPass
         return Math.Sqrt(square);
     }
 
-    /// <summary>In a fixed order, so that every machine gives the same bits; several times as fast as in float64.</summary>
+    /// <summary>
+    /// Sums in a fixed order, so that results are bit-identical on every machine. float32 is several times faster than float64
+    /// here.
+    /// </summary>
     private static double SquareSum(ReadOnlySpan<float> x)
     {
         Vector256<float> sum0 = default, sum1 = default, sum2 = default, sum3 = default;
@@ -145,7 +159,7 @@ internal sealed unsafe class ClippedBackwardPass
         double norm = NormOf(forward, inputs, row);
         bool isFinite = double.IsFinite(norm);
 
-        // Not a number times zero is not a number: what an example that is left out brings to the product has to go altogether.
+        // NaN times zero is NaN, so an excluded example must be cleared from both factors of the product.
         float factor = (float)(_share * (norm > _bound ? _bound / norm : 1));
         for (int index = 0; index < _errors.Length; index++)
         {
@@ -165,7 +179,7 @@ internal sealed unsafe class ClippedBackwardPass
     private Span<float> RowOf(float* rows, int layer, int row) =>
         new(rows + ((nint)row * _plan.Layers[layer].OutputStride), _plan.Layers[layer].Layout.Outputs);
 
-    /// <summary>Kernels read whole lanes: what lies past the last output must add nothing.</summary>
+    /// <summary>Kernels read whole lanes, so the padding after the last output must be zero.</summary>
     private void ClearPadding(int layer, int rows)
     {
         LayerPlan plan = _plan.Layers[layer];

@@ -1,10 +1,13 @@
 namespace FedActors.Learning.Privacy;
 
-/// <summary>What a task with example privacy reveals of each example, for the account.</summary>
+/// <summary>Computes the privacy events of a task with example-level privacy, for the ledger.</summary>
 internal static class ExampleUse
 {
-    /// <summary>All steps that a task may take; those that time does not allow count too, since an account must not depend on what happens after it is written.</summary>
-    /// <param name="examples">Of the site, 1 or more.</param>
+    /// <summary>
+    /// Returns the events for all steps that a task may take. Steps that are cut off by the deadline also count, because the
+    /// ledger is written before training.
+    /// </summary>
+    /// <param name="examples">The site's number of examples, at least 1.</param>
     public static IReadOnlyList<PrivacyEvent> Of(LocalTraining local, long examples)
     {
         ExamplePrivacy privacy = local.ExamplePrivacy ?? throw new ArgumentException("The task has no example privacy to account for.", nameof(local));
@@ -14,8 +17,8 @@ internal static class ExampleUse
             : [new PrivacyEvent.SampledGaussian(privacy.NoiseMultiplier, local.SamplingRateOn(examples), steps)];
     }
 
-    /// <summary>The same of so many equal tasks.</summary>
-    /// <param name="tasks">1 or more.</param>
+    /// <summary>Returns the events for several identical tasks.</summary>
+    /// <param name="tasks">The number of tasks, at least 1.</param>
     public static IReadOnlyList<PrivacyEvent> Of(LocalTraining local, long examples, int tasks) =>
     [
         .. Of(local, examples).Select(use => use switch
@@ -26,7 +29,7 @@ internal static class ExampleUse
         }),
     ];
 
-    /// <summary>Batches come round in the same order: between two steps with the same example lie all others of a pass.</summary>
+    /// <summary>Batches repeat in a fixed order, so two steps with the same example are a whole epoch apart.</summary>
     private static List<PrivacyEvent> Trees(ExamplePrivacy privacy, int steps, int stepsPerPass)
     {
         long most = privacy.RestartEpochs == 0 ? steps : Math.Min(steps, (long)privacy.RestartEpochs * stepsPerPass);

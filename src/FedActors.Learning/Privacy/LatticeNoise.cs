@@ -1,35 +1,36 @@
 namespace FedActors.Learning.Privacy;
 
 /// <summary>
-/// Gaussian noise on a sum of clipped gradients: added once to each coordinate, in float64, and rounded to a grid of 2^-14 to 2^-15 of the noise's
-/// standard deviation before it becomes float32. The grid adds 3e-10 of the noise's variance.
+/// Adds Gaussian noise to a sum of clipped gradients. The noise is added once per coordinate in float64, and the result is
+/// rounded to a grid of 2^-14 to 2^-15 standard deviations before conversion to float32. The grid adds 3e-10 of the noise's
+/// variance.
 /// </summary>
 /// <remarks>
-/// <para>
-/// G. Box, M. Muller, "A note on the generation of random normal deviates", 1958, in float64, without rejections, so that its time says nothing:
-/// radius from 59 uniform bits, angle from 36, and the tail ends at 9.1 standard deviations, which leaves out 1e-18 of the probability.
-/// </para>
-/// <para>
-/// I. Mironov, "On significance of the least significant bits for differential privacy", CCS 2012: the last bits of sum + noise in floating
-/// point tell what the sum was. They are rounded away here, after the addition: a step of the grid holds more than 2^34 values of float64 and,
-/// at each of 2^59 radii, 2^19 angles at one deviation, so that its probability is that of the Gaussian mechanism up to a part far below 2^-30 as long
-/// as logarithm, sine and cosine are right. Those are off by up to 4e-10, smoothly but for jumps of that size at the ends of the tables' intervals.
-/// So this is not an exact sampler, and what it lacks adds up over coordinates and steps; it is far below the bounds that accountants round to.
-/// </para>
-/// <para>
-/// The sum itself is of float32 and rounds on the way, by up to n^2 C / 2^24 for n examples in a batch. <see cref="ClipMargin"/> is taken off the
-/// clip bound for that; it covers batches up to about 90 in the worst case, and far larger ones as rounding goes.
-/// </para>
+/// <para>The sampler is that of G. Box, M. Muller, "A note on the generation of random normal deviates", 1958, in float64. It
+/// uses no rejection, so its timing reveals nothing. The radius comes from 59 uniform bits and the angle from 36. The tail ends
+/// at 9.1 standard deviations, which omits 1e-18 of the probability.</para> <para>The low bits of a floating-point sum plus
+/// noise can reveal the sum (I. Mironov, "On significance of the least significant bits for differential privacy", CCS 2012).
+/// Rounding to the grid after the addition removes them. One grid step covers more than 2^34 float64 values and, for each of
+/// 2^59 radii, 2^19 angles at one standard deviation. With exact logarithm, sine and cosine, a step's probability would match
+/// the Gaussian mechanism to far better than 2^-30. The approximations of those functions have errors of up to 4e-10, which are
+/// smooth except for jumps of that size between table intervals. The sampler is therefore not exact. Its error accumulates over
+/// coordinates and steps, but stays far below the rounding of the accountants' bounds.</para> <para>The float32 sum has a
+/// rounding error of up to n^2 C / 2^24 for a batch of n examples. The clipping norm is reduced by <see cref="ClipMargin"/> to
+/// allow for this, which covers batches of about 90 in the worst case and far larger ones in practice.</para>
 /// </remarks>
 internal sealed unsafe class LatticeNoise
 {
-    /// <summary>The part of the clip bound that examples may not use, so that rounding never makes one count for more than the bound.</summary>
+    /// <summary>
+    /// The fraction of the clipping norm that is held in reserve, so that rounding never lets an example exceed the norm.
+    /// </summary>
     public const double ClipMargin = 1.0 / 1024;
 
-    /// <summary>Values that share one vector of radii and one of angles.</summary>
+    /// <summary>The number of values that share one vector of radii and one of angles.</summary>
     private const int Group = 16;
 
-    /// <summary>Groups per request of bits: six kilobytes, which stay in the first-level cache beside what they are added to.</summary>
+    /// <summary>
+    /// The number of groups per request for random bits. Their 6 KiB fit in the L1 cache together with the values.
+    /// </summary>
     private const int GroupsMax = BoxMuller.GroupsMax;
 
     private const int GroupBytes = BoxMuller.GroupBytes, Half = Group / 2, GridBits = 14;
@@ -40,19 +41,21 @@ internal sealed unsafe class LatticeNoise
     private readonly BoxMuller _pairs;
     private readonly float _grid;
 
-    /// <param name="sumMax">What no coordinate exceeds before noise; widens the grid where 30 bits would not count its steps.</param>
+    /// <param name="sumMax">
+    /// An upper bound on any coordinate before noise. The grid is widened if 30 bits could not count its steps.
+    /// </param>
     public LatticeNoise(SecretBits secrets, double deviation, double sumMax)
     {
         Invariant.Require(GroupsMax * GroupBytes <= SecretBits.TakeMax);
         _secrets = secrets;
 
-        // 32 bits count the steps of the grid; noise stays below 16 deviations.
+        // Grid steps are counted in 32 bits. The noise never exceeds 16 standard deviations.
         int exponent = Math.Max(Math.ILogB(deviation) - GridBits, Math.ILogB(sumMax + (16 * deviation)) + 1 - 30);
         _grid = (float)Math.ScaleB(1, exponent);
         _pairs = new BoxMuller(deviation, Math.ScaleB(1.5, exponent + 52));
     }
 
-    /// <summary>values = values + noise, rounded to the grid.</summary>
+    /// <summary>Adds noise to the values and rounds them to the grid.</summary>
     public void AddTo(float* values, int length)
     {
         Invariant.Require(length % Group == 0);
@@ -65,16 +68,21 @@ internal sealed unsafe class LatticeNoise
         }
     }
 
-    /// <summary>The same for so many halves of a group, of 8 values each.</summary>
-    /// <param name="places">Where each half begins.</param>
+    /// <summary>Adds noise to the given half groups of 8 values each.</summary>
+    /// <param name="places">The offset of each half group.</param>
     public void AddTo(float* values, int* places, int halves) => Run<Sum>(values, values, places, halves, 1);
 
-    /// <summary>weights = weights - rate x (values + noise, rounded to the grid), in one pass; values stay as they are.</summary>
-    /// <param name="places">Where each half of a group begins.</param>
+    /// <summary>
+    /// Computes weights -= rate x (values + noise, rounded to the grid) in one pass, leaving the values unchanged.
+    /// </summary>
+    /// <param name="places">The offset of each half group.</param>
     public void Step(float* values, float* weights, int* places, int halves, float rate) => Run<Descent>(values, weights, places, halves, -rate);
 
-    /// <summary>Overwrites all values with noise in float64, not rounded to any grid: whoever adds it to something has to round the sum.</summary>
-    /// <param name="values">float64[a multiple of 16].</param>
+    /// <summary>
+    /// Overwrites the values with float64 noise that is not rounded to a grid. The caller must round any sum that it is added
+    /// to.
+    /// </summary>
+    /// <param name="values">The destination, whose length must be a multiple of 16.</param>
     public void Fill(Span<double> values)
     {
         Invariant.Require(values.Length % Group == 0);
@@ -89,7 +97,7 @@ internal sealed unsafe class LatticeNoise
         }
     }
 
-    /// <summary>The sum from given bits, which a benchmark times without their making.</summary>
+    /// <summary>Adds noise from given random bits, so that a benchmark can exclude the time to generate them.</summary>
     internal void AddGiven(byte* bits, float* values, int groups)
     {
         fixed (int* places = InOrder)
@@ -110,7 +118,7 @@ internal sealed unsafe class LatticeNoise
 
         if (halves % 2 != 0)
         {
-            // The last half stands alone: what the group's other half takes is thrown away.
+            // An odd last half is processed as a full group, and the noise of the other half is discarded.
             float* pair = stackalloc float[2 * Group];
             int* inOrder = stackalloc int[] { 0, Half };
             new Span<float>(pair, 2 * Group).Clear();
@@ -143,15 +151,18 @@ internal sealed unsafe class LatticeNoise
     }
 }
 
-/// <summary>Where the groups of eight values begin that noise is needed for: those of a panel's columns that a layer has, not of its padding.</summary>
+/// <summary>The offsets of the groups of eight values that need noise: a panel's real columns, excluding its padding.</summary>
 internal sealed class NoisePlaces
 {
-    /// <summary>Values of a gradient that are formed, protected and applied at once; with their bits and inputs they fit the first-level cache.</summary>
+    /// <summary>
+    /// The number of gradient values that are computed, noised and applied together. They fit in the L1 cache with their random
+    /// bits and inputs.
+    /// </summary>
     public const int TileLength = 2048;
 
     private const int Half = 8;
 
-    /// <summary>Rows of a tile come in whole multiples of what the kernel takes at once.</summary>
+    /// <summary>A tile's row count is a multiple of the number of rows that the kernel processes at once.</summary>
     private const int RowsStep = 6;
 
     private readonly Dictionary<(int Width, int Used), int[]> _known = [];
@@ -160,8 +171,8 @@ internal sealed class NoisePlaces
 
     public static int CountOf(int used, int rows) => rows * ((used + Half - 1) / Half);
 
-    /// <summary>The places of a whole tile, row by row.</summary>
-    /// <param name="width">Columns of the panel, with padding.</param>
+    /// <summary>Returns the offsets for a whole tile, row by row.</summary>
+    /// <param name="width">The number of columns in the panel, including padding.</param>
     public int[] Of(int width, int used)
     {
         if (!_known.TryGetValue((width, used), out int[]? places))

@@ -3,14 +3,15 @@ using System.Numerics.Tensors;
 namespace FedActors.Learning.Privacy;
 
 /// <summary>
-/// One client's training in one round with differential privacy of its examples: clipped gradients and noise in every step, on Poisson batches
-/// or, with DP-FTRL, on batches in a fixed order.
+/// One site's training in one round with example-level differential privacy. Every step clips gradients and adds noise, on
+/// Poisson-sampled batches or, with DP-FTRL, on batches in a fixed order.
 /// </summary>
 /// <remarks>
-/// M. Abadi et al., "Deep learning with differential privacy", CCS 2016, algorithm 1. The sum is divided by the expected batch and not by the one
-/// drawn, whose size is not to be seen either; a batch without examples is a step of noise. Every step runs, at any loss: when training
-/// ends depends on settings and time, never on the examples. With <see cref="ExampleMechanism.Ftrl"/> noise is that of <see cref="TreeGradient"/>, and a
-/// task goes on in the order where the one of the round before ended, as far as its steps tell. Momentum, Adam and weight decay work on the noisy gradient.
+/// M. Abadi et al., "Deep learning with differential privacy", CCS 2016, algorithm 1. The sum is divided by the expected batch
+/// size, because the actual size must stay secret; an empty batch gives a step of pure noise. Every step runs regardless of the
+/// loss, so the end of training depends only on settings and time, never on the examples. With
+/// <see cref="ExampleMechanism.Ftrl"/>, the noise comes from <see cref="TreeGradient"/>, and a task continues the batch order
+/// from where the previous round's steps would have ended. Momentum, Adam and weight decay apply to the noisy gradient.
 /// </remarks>
 internal sealed unsafe class PrivateRun : IDisposable
 {
@@ -30,8 +31,8 @@ internal sealed unsafe class PrivateRun : IDisposable
     private double _lossSum;
     private long _seen;
 
-    /// <param name="task">With <see cref="LocalTraining.ExamplePrivacy"/>.</param>
-    /// <param name="releasesMetrics">Whether losses are told, which nothing protects.</param>
+    /// <param name="task">A task with <see cref="LocalTraining.ExamplePrivacy"/> set.</param>
+    /// <param name="releasesMetrics">Whether losses are reported. They have no privacy protection.</param>
     public PrivateRun(NetworkPlan plan, ExampleSet examples, TrainingTask task, ISecretRandomness secrets, bool releasesMetrics)
     {
         _plan = plan;
@@ -41,7 +42,8 @@ internal sealed unsafe class PrivateRun : IDisposable
         _releasesMetrics = releasesMetrics;
         _steps = new PrivateSteps(_local, _examples, task.Round.Value, plan.WorkLength, secrets);
 
-        // Batches vary: twice the mean goes through the layers together, what is beyond in further chunks. No example of a sample is left out.
+        // Batch sizes vary, so a chunk holds about twice the mean. Larger batches use several chunks, so no sampled example is
+        // dropped.
         _chunkRows = (int)Math.Min(_examples, Math.Min(LocalRun.ChunkRows, (2 * _steps.ExpectedBatch) + 8));
         _scratch = new Scratch(
             (2 * Scratch.Rounded(plan.WorkLength)) + NoisePlaces.TileLength
@@ -122,7 +124,8 @@ internal sealed unsafe class PrivateRun : IDisposable
             return;
         }
 
-        // One chunk: its gradient passes through noise and optimiser tile by tile in the first-level cache and is never stored.
+        // With a single chunk, the gradient passes through the noise and the optimiser tile by tile in the L1 cache, and is
+        // never stored.
         cancellation.ThrowIfCancellationRequested();
         Backward(0, drawn);
         _optimiser.Begin();
@@ -160,7 +163,7 @@ internal sealed unsafe class PrivateRun : IDisposable
         }
     }
 
-    /// <summary>Sets the gradient to the noisy sum over the sample, divided by the expected batch.</summary>
+    /// <summary>Sets the gradient to the noisy sum over the sample, divided by the expected batch size.</summary>
     private void Gradient(int drawn, CancellationToken cancellation)
     {
         new Span<float>(_gradient, _plan.WorkLength).Clear();

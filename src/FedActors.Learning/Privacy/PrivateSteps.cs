@@ -1,6 +1,9 @@
 namespace FedActors.Learning.Privacy;
 
-/// <summary>Which examples each step of one task has, and the noise on the sum of their clipped gradients: the same for every trainer, so that one account holds for all.</summary>
+/// <summary>
+/// Selects the examples of each step and adds noise to the sum of their clipped gradients. All trainers share this class, so
+/// that one privacy analysis covers them all.
+/// </summary>
 internal sealed unsafe class PrivateSteps : IDisposable
 {
     private readonly SecretBits _secrets;
@@ -9,8 +12,8 @@ internal sealed unsafe class PrivateSteps : IDisposable
     private readonly int _examples, _batchSize, _length;
     private int _nextBatch;
 
-    /// <param name="local">With <see cref="LocalTraining.ExamplePrivacy"/>.</param>
-    /// <param name="length">Of a gradient, a multiple of 16.</param>
+    /// <param name="local">Training settings with <see cref="LocalTraining.ExamplePrivacy"/> set.</param>
+    /// <param name="length">The length of a gradient, a multiple of 16.</param>
     public PrivateSteps(LocalTraining local, int examples, int round, int length, ISecretRandomness secrets)
     {
         ExamplePrivacy privacy = local.ExamplePrivacy!;
@@ -33,18 +36,20 @@ internal sealed unsafe class PrivateSteps : IDisposable
         }
     }
 
-    /// <summary>What the sum over a step's examples is divided by, whatever their number.</summary>
+    /// <summary>The expected batch size. Each step's sum is divided by it, regardless of the actual size.</summary>
     public double ExpectedBatch { get; }
 
-    /// <summary>No example's gradient may be longer.</summary>
+    /// <summary>The maximum norm of an example's gradient.</summary>
     public double ClipNorm { get; }
 
-    /// <summary>The noise of each step; null where there is none, or that of a tree.</summary>
+    /// <summary>The noise of each step; null if there is no noise or it comes from a tree.</summary>
     public LatticeNoise? Noise { get; }
 
     public bool IsTree => _tree is not null;
 
-    /// <summary>Puts the numbers of the next step's examples to the front of the order and returns how many there are.</summary>
+    /// <summary>
+    /// Writes the indices of the next step's examples to the start of <paramref name="order"/>, and returns their count.
+    /// </summary>
     public int Next(Span<int> order)
     {
         if (_sampler is not null)
@@ -62,7 +67,7 @@ internal sealed unsafe class PrivateSteps : IDisposable
         return rows;
     }
 
-    /// <summary>Adds noise to the sum of clipped gradients, divided by <see cref="ExpectedBatch"/>.</summary>
+    /// <summary>Adds noise to a sum of clipped gradients that has already been divided by <see cref="ExpectedBatch"/>.</summary>
     public void Protect(float* gradient)
     {
         Noise?.AddTo(gradient, _length);
@@ -72,17 +77,22 @@ internal sealed unsafe class PrivateSteps : IDisposable
     public void Dispose() => _secrets.Dispose();
 }
 
-/// <summary>Draws each of n examples independently with the same probability, in time proportional to how many are drawn.</summary>
+/// <summary>
+/// Samples each of n examples independently with the same probability, in time proportional to the sample size.
+/// </summary>
 /// <remarks>
-/// The gaps between drawn examples are geometric: L. Devroye, "Non-uniform random variate generation", 1986, X.2. They come from uniforms of 53
-/// bits, so that a probability is off by at most about 2^-53. What others may not know is who was drawn: the bits are secret.
+/// The gaps between sampled examples are geometric (L. Devroye, "Non-uniform random variate generation", 1986, X.2). They come
+/// from 53-bit uniforms, so each probability is accurate to about 2^-53. The sample must stay secret, so it uses secret random
+/// bits.
 /// </remarks>
 internal sealed class PoissonSampler(SecretBits secrets, double rate)
 {
     private readonly double _logMissed = LogOfMissed(rate);
 
-    /// <summary>Writes the numbers of the drawn examples in ascending order and returns how many there are, from none to all.</summary>
-    /// <param name="order">As long as there are examples; beyond the drawn ones its contents are undefined.</param>
+    /// <summary>
+    /// Writes the indices of the sampled examples in ascending order, and returns their count, which may be zero.
+    /// </summary>
+    /// <param name="order">A buffer with one element per example. Its contents after the sampled indices are undefined.</param>
     public int Draw(Span<int> order)
     {
         Invariant.Require(rate is > 0 and <= 1);
@@ -95,7 +105,9 @@ internal sealed class PoissonSampler(SecretBits secrets, double rate)
         return drawn;
     }
 
-    /// <summary>log(1 - rate), exact for small rates too (W. Kahan's correction of the rounded difference).</summary>
+    /// <summary>
+    /// Computes log(1 - rate) accurately even for small rates, using W. Kahan's correction for the rounded difference.
+    /// </summary>
     private static double LogOfMissed(double rate)
     {
         double missed = 1 - rate;
@@ -109,18 +121,19 @@ internal sealed class PoissonSampler(SecretBits secrets, double rate)
             return 0;
         }
 
-        // The largest gap by 53 bits at the smallest rate that a double can tell from 0 would not fit a long.
+        // At very small rates, the gap could overflow a long, so cap it.
         double gap = Math.Floor(Math.Log(secrets.NextUniform()) / _logMissed);
         return gap < int.MaxValue ? (long)gap : int.MaxValue;
     }
 }
 
-/// <summary>What private training draws its samples and its noise from, and what it tells beside the update.</summary>
+/// <summary>The source of secret randomness for private training, and whether metrics are reported with the update.</summary>
 /// <param name="Of">
-/// The randomness of one task. Real nodes give the system's generator for every task; a simulation gives each task a stream of its own,
-/// so that the order in which threads train changes nothing.
+/// Returns the randomness of one task. Real nodes use the system's generator. A simulation gives each task its own stream, so
+/// that results do not depend on thread scheduling.
 /// </param>
 /// <param name="ReleasesMetrics">
-/// Whether training losses, and the evaluation a task may ask for, leave the trainer. They are measured on the examples and nothing protects them.
+/// Whether the trainer reports training losses and evaluation results. They are computed from the examples and have no privacy
+/// protection.
 /// </param>
 internal sealed record TrainingSecrets(Func<TrainingTask, ISecretRandomness> Of, bool ReleasesMetrics = false);

@@ -1,10 +1,10 @@
 namespace FedActors.Learning.Privacy;
 
 /// <summary>
-/// Expands a fresh secret key to as many bits as noise needs, several times as fast as the system's generator gives them: a step of a model of
-/// 200,000 parameters takes more than a megabyte.
+/// Expands a fresh secret key into random bits for noise, several times faster than the system's generator. One step of a model
+/// with 200,000 parameters needs more than a megabyte.
 /// </summary>
-/// <remarks>The bits are those of <see cref="AegisStream"/>. A key is used for one task and wiped.</remarks>
+/// <remarks>The bits come from <see cref="AegisStream"/>. A key is used for one task and then erased.</remarks>
 internal sealed unsafe class SecretBits : IDisposable
 {
     public const int TakeMax = 1 << 15;
@@ -16,7 +16,7 @@ internal sealed unsafe class SecretBits : IDisposable
     private readonly byte[] _few = GC.AllocateArray<byte>(FewBytes, pinned: true);
     private int _fewUsed = FewBytes;
 
-    /// <param name="source">The system's generator in real runs; gives the key.</param>
+    /// <param name="source">The source of the key, which is the system's generator in real runs.</param>
     public SecretBits(ISecretRandomness source)
     {
         Span<byte> seed = stackalloc byte[AegisStream.SeedBytes];
@@ -25,7 +25,7 @@ internal sealed unsafe class SecretBits : IDisposable
         CryptographicOperations.ZeroMemory(seed);
     }
 
-    /// <summary>Fresh bytes, valid until the next call, in memory that does not move.</summary>
+    /// <summary>Returns fresh random bytes in pinned memory. They are valid until the next call.</summary>
     public byte* Take(int bytes)
     {
         Invariant.Require(bytes is >= 0 and <= TakeMax);
@@ -46,7 +46,7 @@ internal sealed unsafe class SecretBits : IDisposable
         return ((word >> 11) + 1) * (1.0 / (1UL << 53));
     }
 
-    /// <summary>Wipes key and bits: noise that somebody knows is none.</summary>
+    /// <summary>Erases the key and the generated bits, because known noise gives no protection.</summary>
     public void Dispose()
     {
         _stream.Dispose();

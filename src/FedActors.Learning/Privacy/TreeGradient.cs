@@ -3,15 +3,16 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Learning.Privacy;
 
 /// <summary>
-/// Turns the clipped gradient of each step into the difference of two noisy sums over all steps so far: an optimiser that adds the differences up walks
-/// along the noisy sums themselves, whose noise grows with the logarithm of the steps and not with their root.
+/// Converts each step's clipped gradient into the difference of two noisy prefix sums. An optimiser that adds up the
+/// differences then follows the noisy prefix sums, whose noise grows with the logarithm of the step count instead of its square
+/// root.
 /// </summary>
 /// <remarks>
-/// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021, algorithm 1 (DP-FTRL), with the tree of
-/// <see cref="TreeNoise"/> and its more efficient estimate. Sums are rounded to a grid after their noise is added, as in <see cref="LatticeNoise"/>; all that
-/// follows, momentum and Adam included, sees rounded noisy sums only. After a restart sums begin at zero under a new tree, and what was summed before
-/// keeps the noise that it has. Memory: two vectors of float64 and up to two for each level of the tree. Each stretch of the vector has a tree of its own
-/// and goes through all of a step at once, in the second-level cache.
+/// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021, algorithm 1 (DP-FTRL),
+/// using <see cref="TreeNoise"/> with its efficient estimator. As in <see cref="LatticeNoise"/>, sums are rounded to a grid
+/// after the noise is added, so momentum and Adam see only rounded noisy sums. A restart begins a new tree at zero, and earlier
+/// sums keep their noise. Memory use is two float64 vectors, plus up to two per tree level. Each segment of the vector has its
+/// own tree and completes a step while it is in the L2 cache.
 /// </remarks>
 internal sealed class TreeGradient
 {
@@ -22,8 +23,8 @@ internal sealed class TreeGradient
     private readonly double[] _sum, _before, _noise = new double[StretchLength];
     private readonly double _rounder;
 
-    /// <param name="deviation">Standard deviation of each node's noise, positive.</param>
-    /// <param name="sumMax">What no coordinate of a sum exceeds before noise.</param>
+    /// <param name="deviation">The standard deviation of each tree node's noise; positive.</param>
+    /// <param name="sumMax">An upper bound on any coordinate of a sum before noise.</param>
     public TreeGradient(SecretBits secrets, int length, double deviation, double sumMax, long restartSteps)
     {
         var noise = new LatticeNoise(secrets, deviation, sumMax);
@@ -35,8 +36,8 @@ internal sealed class TreeGradient
         _rounder = Math.ScaleB(1.5, Math.Max(Math.ILogB(deviation) - GridBits, Math.ILogB(sumMax + (64 * deviation)) + 1 - DoubleBits) + 52);
     }
 
-    /// <summary>gradient = noisy sum after this step - noisy sum before it.</summary>
-    /// <param name="gradient">float32[length]; the share of the sum of one step's clipped gradients.</param>
+    /// <summary>Replaces the gradient with the noisy sum after this step minus the noisy sum before it.</summary>
+    /// <param name="gradient">The scaled sum of one step's clipped gradients, float32[length].</param>
     public void Protect(Span<float> gradient)
     {
         if (_restartSteps > 0 && _trees[0].Steps == _restartSteps)

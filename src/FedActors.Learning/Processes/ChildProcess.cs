@@ -3,7 +3,7 @@ using System.IO.Pipes;
 
 namespace FedActors.Learning.Processes;
 
-/// <summary>The operating system's side of a trainer process that this process has started.</summary>
+/// <summary>The operating-system handle and streams of a trainer process that this process started.</summary>
 internal class ChildProcess(Process process, Stream input, Stream output, StreamReader errors) : IDisposable
 {
     public ChildProcess(Process started)
@@ -21,14 +21,16 @@ internal class ChildProcess(Process process, Stream input, Stream output, Stream
 
     public virtual bool HasExited => process.HasExited;
 
-    /// <summary>128 and the signal's number if a signal ended it.</summary>
+    /// <summary>The exit code; 128 plus the signal number if a signal ended the process.</summary>
     public virtual int ExitCode => process.ExitCode;
 
     public virtual bool WaitForExit(TimeSpan timeout) => process.WaitForExit(timeout);
 
     public void Kill() => process.Kill(entireProcessTree: true);
 
-    /// <summary>Resident bytes. On Linux .NET would read a file for each thread of the process.</summary>
+    /// <summary>
+    /// Returns the resident bytes. On Linux it reads statm directly, because .NET would read one file per thread.
+    /// </summary>
     public long MemoryHeld()
     {
         if (OperatingSystem.IsLinux())
@@ -40,7 +42,7 @@ internal class ChildProcess(Process process, Stream input, Stream output, Stream
         return process.WorkingSet64;
     }
 
-    /// <summary>Resident bytes that no other process shares; 0 if it has ended.</summary>
+    /// <summary>Returns the resident bytes that no other process shares, or 0 if the process has ended.</summary>
     public long MemoryOwned()
     {
         try
@@ -58,21 +60,23 @@ internal class ChildProcess(Process process, Stream input, Stream output, Stream
     public virtual void Dispose() => process.Dispose();
 }
 
-/// <summary>A trainer process that another trainer has forked, on Linux. Its parent does not reap it before it is released.</summary>
+/// <summary>A trainer process forked by another trainer, on Linux. Its parent does not reap it until it is released.</summary>
 internal sealed class ForkedProcess(Process process, Stream input, Stream output, StreamReader errors, Action<int> released)
     : ChildProcess(process, input, output, errors)
 {
-    // Fields of /proc/PID/stat after the name (proc(5)).
+    // WaitStatus is the index of the exit status among the fields after the name in /proc/PID/stat; see proc(5).
     private const int WaitStatus = 49, Killed = 9;
 
     public override bool HasExited => Status() is null or ["Z" or "X", ..];
 
-    // If it has vanished, its parent has ended, and that kills it.
+    // If the process has vanished, its parent has ended and it was killed as a result.
     public override int ExitCode => (Status() is { Length: > WaitStatus } fields ? int.Parse(fields[WaitStatus]) : Killed) is var status
         && (status & 0x7f) != 0 ? 128 + (status & 0x7f) : status >> 8;
 
-    /// <param name="fork">Has a trainer fork with these files as standard input, output and error, and returns the new process's id.</param>
-    /// <param name="released">Told the id when nobody will ask for the exit code any more.</param>
+    /// <param name="fork">
+    /// Makes a trainer fork with the given files as standard input, output and error, and returns the new process id.
+    /// </param>
+    /// <param name="released">Called with the process id when its exit code is no longer needed.</param>
     public static ForkedProcess Start(Func<string[], int> fork, Action<int> released)
     {
         AnonymousPipeServerStream[] pipes = [new(PipeDirection.Out), new(PipeDirection.In), new(PipeDirection.In)];

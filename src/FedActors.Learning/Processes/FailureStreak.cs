@@ -1,7 +1,8 @@
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// A script with a mistake fails at every task, and for each a process has to start. When that has gone alike ten times in a row before anything was trained, tasks fail at once for a while.
+/// A circuit breaker for broken scripts, which would otherwise start a new process for every task. After ten identical
+/// consecutive failures before any successful training, tasks fail immediately for a while.
 /// </summary>
 internal sealed class FailureStreak(TimeProvider time)
 {
@@ -14,10 +15,10 @@ internal sealed class FailureStreak(TimeProvider time)
     private int _count;
     private bool _isOver;
 
-    /// <summary>Something has been trained: from now on each failure is one of its own.</summary>
+    /// <summary>Disables the circuit breaker permanently, after a successful training.</summary>
     public void End() => Volatile.Write(ref _isOver, true);
 
-    /// <summary>A process has ended at its task.</summary>
+    /// <summary>Records that a process ended during its task.</summary>
     public void Add(TrainerException error)
     {
         lock (_gate)
@@ -29,8 +30,8 @@ internal sealed class FailureStreak(TimeProvider time)
         }
     }
 
-    /// <summary>To be asked before a process is started.</summary>
-    /// <exception cref="TrainerException">It would fail like those before it.</exception>
+    /// <summary>Call this before starting a process.</summary>
+    /// <exception cref="TrainerException">The circuit breaker is open. The exception is that of the last failure.</exception>
     public void Check()
     {
         lock (_gate)
@@ -43,18 +44,18 @@ internal sealed class FailureStreak(TimeProvider time)
     }
 }
 
-/// <summary>A trainer process gives no answer.</summary>
-/// <param name="message">Why, for people at this site: it may quote what the process has printed.</param>
-/// <param name="isOver">Whether the process is of no use any more.</param>
-/// <param name="told">What of it may leave the site, because it has nothing of the data; null for nothing.</param>
+/// <summary>A trainer process failed to answer a request.</summary>
+/// <param name="message">The reason, for this site only. It may quote the process's output.</param>
+/// <param name="isOver">Whether the process is no longer usable.</param>
+/// <param name="told">A version of the reason that contains no data and may leave the site; null for none.</param>
 internal sealed class TrainerException(string message, bool isOver, string? told = null) : Exception(message)
 {
-    /// <summary>Whether the process is of no use any more; the next task needs another one.</summary>
+    /// <summary>Whether the process is no longer usable, so that the next task needs a new one.</summary>
     public bool IsOver { get; } = isOver;
 
-    /// <summary>What of it may leave the site; null for nothing.</summary>
+    /// <summary>A version of the reason that may leave the site; null for none.</summary>
     public string? Told { get; } = told;
 
-    /// <summary>Whether a script has failed at a trial start after it asked for settings or arguments.</summary>
+    /// <summary>Whether a script failed during a trial start after it had read its settings or arguments.</summary>
     public bool NeedsSettings { get; init; }
 }

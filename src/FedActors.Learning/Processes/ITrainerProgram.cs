@@ -1,44 +1,50 @@
 namespace FedActors.Learning.Processes;
 
-/// <summary>What a trainer process written in .NET does; <see cref="TrainerLoop"/> speaks the protocol for it. Called by one thread. What it throws is told as the reason why there is no result.</summary>
+/// <summary>
+/// A trainer process written in .NET. <see cref="TrainerLoop"/> implements the protocol and calls it from a single thread. An
+/// exception's message is reported as the reason for the failure.
+/// </summary>
 public interface ITrainerProgram
 {
-    /// <summary>Makes the model.</summary>
-    /// <param name="start">The seed, and what examples are like.</param>
-    /// <returns>Its tensors, and the first weights.</returns>
+    /// <summary>Creates the model.</summary>
+    /// <param name="start">The random seed and the shape of the examples.</param>
+    /// <returns>The model's tensors and initial weights.</returns>
     (TrainerMessage.Ready Ready, float[] First) Start(TrainerMessage.Start start);
 
-    /// <summary>Keeps examples for the tasks that name their number.</summary>
-    /// <param name="about">How many there are of what.</param>
+    /// <summary>Stores a set of examples for the tasks that refer to its number.</summary>
+    /// <param name="about">The set's number and dimensions.</param>
     /// <param name="features">float32[rows x features].</param>
-    /// <param name="answers">A class for each row, or values.</param>
+    /// <param name="answers">One class per row, or the target values.</param>
     void Take(TrainerMessage.Examples about, float[] features, float[] answers);
 
-    /// <summary>Trains only some tensors from now on; vectors have no others. Whoever does not know how refuses.</summary>
-    /// <param name="trained">Their names, in their order.</param>
-    /// <param name="first">The whole model, whose other tensors keep these values.</param>
-    /// <returns>Why example privacy is not known of them; null where it is.</returns>
-    string? TrainOnly(IReadOnlyList<string> trained, float[] first) => throw new NotSupportedException("it trains whole models only. Remove training.parameters");
+    /// <summary>
+    /// Restricts training to some tensors, so that later vectors contain only those. The default implementation throws.
+    /// </summary>
+    /// <param name="trained">The names of the trained tensors, in vector order.</param>
+    /// <param name="first">The complete model. The other tensors keep these values.</param>
+    /// <returns>Why example-level privacy is not supported for these tensors; null if it is.</returns>
+    string? TrainOnly(IReadOnlyList<string> trained, float[] first) => throw new NotSupportedException(
+        "this trainer can train only whole models. Remove training.parameters");
 
-    /// <summary>Trains.</summary>
-    /// <param name="task">How.</param>
+    /// <summary>Trains the model for one task.</summary>
+    /// <param name="task">The training settings.</param>
     /// <param name="model">The model to start from, float32[d].</param>
-    /// <param name="anchor">What the proximal term holds the weights to, float32[d].</param>
-    /// <param name="correction">Added to every gradient, float32[d]; null for nothing.</param>
-    /// <param name="result">float32[d], receives the trained model, or the mean gradient.</param>
-    /// <param name="turn">Asked after every step whether there is to be another.</param>
+    /// <param name="anchor">The anchor of the proximal term, float32[d].</param>
+    /// <param name="correction">A vector to add to every gradient, float32[d]; null for none.</param>
+    /// <param name="result">Receives the trained model or the mean gradient, float32[d].</param>
+    /// <param name="turn">Call it after every step to report progress and learn whether to continue.</param>
     TrainerMessage.Trained Train(TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn);
 
-    /// <summary>Measures a model.</summary>
-    /// <param name="asked">On which examples.</param>
+    /// <summary>Evaluates a model.</summary>
+    /// <param name="asked">Which examples to evaluate on.</param>
     /// <param name="model">float32[d].</param>
-    /// <returns>How good it is, and the answers to all examples where they are asked for.</returns>
+    /// <returns>The metrics, and the predictions for all examples if they were requested.</returns>
     (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, float[] model);
 }
 
-/// <summary>One task as its trainer sees it: it says how far it is, and hears whether it is to go on.</summary>
-/// <param name="pipe">Where progress is told.</param>
-/// <param name="stepsMax">The most steps; 0 sets no bound.</param>
+/// <summary>A trainer's handle on one task. It reports progress and indicates whether to continue.</summary>
+/// <param name="pipe">The pipe on which progress is reported.</param>
+/// <param name="stepsMax">The maximum number of steps; 0 sets no limit.</param>
 /// <param name="time">The clock.</param>
 public sealed class TrainerTurn(TrainerPipe pipe, int stepsMax, TimeProvider time)
 {
@@ -47,12 +53,12 @@ public sealed class TrainerTurn(TrainerPipe pipe, int stepsMax, TimeProvider tim
     private long _told = time.GetTimestamp();
     private volatile TrainerMessage.Stop? _stop;
 
-    /// <summary>Steps taken.</summary>
+    /// <summary>The number of steps taken.</summary>
     public int Steps { get; private set; }
 
-    /// <summary>A step has been taken.</summary>
-    /// <returns>Whether there is to be another one.</returns>
-    /// <exception cref="OperationCanceledException">Nobody wants the result any more.</exception>
+    /// <summary>Records a completed step.</summary>
+    /// <returns>Whether to take another step.</returns>
+    /// <exception cref="OperationCanceledException">The task was cancelled.</exception>
     public bool GoesOn()
     {
         Steps++;
@@ -69,6 +75,6 @@ public sealed class TrainerTurn(TrainerPipe pipe, int stepsMax, TimeProvider tim
     internal void Stop(TrainerMessage.Stop stop) => _stop = stop;
 }
 
-/// <summary>Why a trainer gives no result, in words that have nothing of the data: they may leave the site.</summary>
-/// <param name="message">A sentence without its end.</param>
+/// <summary>A trainer failure whose message contains no data and may therefore leave the site.</summary>
+/// <param name="message">A sentence without a final full stop.</param>
 public sealed class ShareableException(string message) : Exception(message);

@@ -2,10 +2,10 @@ namespace FedActors.Learning.Processes;
 
 internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, ExampleSet? examples, bool isTraining = false) : IEvaluator
 {
-    /// <summary>Stands for a trainer's own examples, whose values are in nobody's units.</summary>
+    /// <summary>A placeholder for a trainer's own examples, whose targets are not scaled.</summary>
     internal static readonly ExampleSet Plain = ExampleSet.Regression([], 1, [], 1);
 
-    /// <remarks>If the process fails, the result has a problem and no loss, so that rounds go on.</remarks>
+    /// <remarks>If the process fails, the result has a problem text and no loss, so that rounds can continue.</remarks>
     public Evaluation Evaluate(ReadOnlyMemory<float> model) => Pooled(model, wantsAnswers: false).Measured;
 
     public ScoreCounts? Score(ReadOnlyMemory<float> model) => EvaluateAndScore(model).Scores;
@@ -13,7 +13,7 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
     public (Evaluation Measured, ScoreCounts? Scores) EvaluateAndScore(ReadOnlyMemory<float> model) => Pooled(model, wantsAnswers: true);
 
     /// <summary>Evaluates the received model on the training examples, for a task that needs its loss.</summary>
-    /// <exception cref="TrainerException">There is no loss.</exception>
+    /// <exception cref="TrainerException">The trainer reports no loss.</exception>
     internal static Evaluation Measure(TrainerLease lease, int centre, bool isTraining, ExampleSet? examples, ReadOnlySpan<float> model)
     {
         const string NoLoss = "the run needs the loss of the received model (training.evaluate-first, or its strategy). Return \"loss\" from evaluate";
@@ -40,7 +40,7 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
 
     private static TrainerMessage.Evaluate Question(TrainerLease lease, int centre, bool isTraining) => new() { Set = lease.Set, Centre = centre, IsTraining = isTraining };
 
-    /// <summary>For all centres (-1), asks each one that has test data of its own and adds up what they find.</summary>
+    /// <summary>For all sites (-1), evaluates at each site that has its own test data and pools the results.</summary>
     private (Evaluation Measured, ScoreCounts? Scores) Pooled(ReadOnlyMemory<float> model, bool wantsAnswers)
     {
         if (centre >= 0 || examples is not null || !processes.Ready.TestsPerSite)
@@ -97,7 +97,7 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
             processes.Failed(error);
             measured = new Evaluation(Math.Max(1, examples?.Count ?? 1), double.NaN, null)
             {
-                Metrics = [], Problem = $"A model could not be measured: {error.Message.TrimEnd('.')}.",
+                Metrics = [], Problem = $"A model could not be evaluated: {error.Message.TrimEnd('.')}.",
             };
         }
 
@@ -105,7 +105,9 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
         return (measured, scores);
     }
 
-    /// <summary>Null where the answers are no probabilities or values: then only loss and accuracy are known.</summary>
+    /// <summary>
+    /// Returns null if the predictions are not valid probabilities or values. Only loss and accuracy are known then.
+    /// </summary>
     private static ScoreCounts? CountsOf(TrainerMessage.Evaluated found, float[] answers, ExampleSet examples)
     {
         int classes = found.Classes;

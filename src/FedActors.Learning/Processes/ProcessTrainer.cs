@@ -1,6 +1,6 @@
 namespace FedActors.Learning.Processes;
 
-/// <summary>Has a trainer process train on the examples of one centre.</summary>
+/// <summary>Trains on one site's examples in a trainer process.</summary>
 internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, ExampleSet? examples, TrainingSecrets secrets) : ITrainer
 {
     public long Examples => processes.ExamplesMax ?? examples?.Count ?? processes.Ready.Examples[centre];
@@ -47,10 +47,10 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         processes.WarnOnce(problem, toOutput: true);
         return trained.Loss is { } loss && !double.IsFinite(loss) ? Diverged($"the loss is {loss}")
             : processes.Tensors.MakeUpdate(task, trained, model, update) is { } tensor ? Diverged($"{tensor} has values that are not finite")
-            : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} has used no example. Look at the batches of the script.")
+            : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} used no examples. Check the script's batches.")
             : trained.Examples > Examples && processes.Ready.HasState ? new TrainingOutcome.Failed(
-                $"{what} has used more examples than the site announced, so the round's sum has no room for its weight. "
-                + "Set trainer.examples-max to the most that a task can use.")
+                $"{what} used more examples than the site announced, so its weight does not fit in the round's sum. Set "
+                + "trainer.examples-max to the maximum that a task can use.")
             : Evaluations.InUnitsOf(examples ?? ProcessEvaluator.Plain, new TrainingOutcome.Trained(trained.Examples, local.GradientOnly ? 0 : trained.Steps, trained.Loss, received)
             {
                 Metrics = metrics?.Select(metric => metric with { IsOfTraining = true }).OrNull(), HasMetricProblem = problem is not null,
@@ -59,14 +59,18 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         TrainingOutcome.Failed Diverged(string found) => new($"{what} diverged: {found}. Lower the learning rate ({local.LearningRate} now) or check that the features and the model are finite.");
     }
 
-    /// <summary>What a process cannot do, as a sentence without its end.</summary>
-    private string? FlawOf(TrainingTask task) => task.Local is var local && local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } unknown ? $"it asks for example privacy (training.example-privacy), and of this model the gradients of single examples are not known: {unknown}. Use privacy.mechanism, or another model"
-        : local.ExamplePrivacy is not null && task.Objective is not null ? "its strategy adds a term to the loss, which training with example privacy does not know"
+    /// <summary>Returns why the process cannot perform the task, without a final full stop, or null if it can.</summary>
+    private string? FlawOf(TrainingTask task) => task.Local is var local && local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } unknown ?
+        "it requires example privacy (training.example-privacy), but per-example gradients are not available for this model: "
+        + $"{unknown}. Use privacy.mechanism, or another model"
+        : local.ExamplePrivacy is not null && task.Objective is not null ? "its strategy adds a term to the loss, which "
+            + "training with example privacy does not support"
         : local.Strategy?.Name == "perfedavg" && processes.ExamplesMax is not null
             ? "perfedavg takes its number of steps from the size of the data, which this script counts only while it trains. Use another strategy"
         : local.ClassWeights is not { } weights ? null
         : examples is not null ? ClassWeighting.FlawOf(weights, examples, local)
-        : weights.IsBalanced ? "training.class-weights = balanced needs to know the classes, and the script has its own examples. Name a weight for each class" : null;
+        : weights.IsBalanced ? "training.class-weights = balanced needs the class counts, but the script loads its own "
+            + "examples. Give a weight for each class" : null;
 
     private byte[] SecretFor(TrainingTask task)
     {

@@ -1,11 +1,11 @@
 namespace FedActors.Learning.Processes;
 
-/// <summary>Admits the named metrics in a trainer's answer.</summary>
+/// <summary>Validates the named metrics in a trainer's response.</summary>
 internal static class ScriptMetrics
 {
-    /// <summary>The metrics that are valid, and a sentence if the trainer or this check has left any out.</summary>
+    /// <summary>Returns the valid metrics, and a message if the trainer or this check dropped any.</summary>
     public static (IReadOnlyList<NamedMetric>? Metrics, string? Problem) Admit(IReadOnlyList<NamedMetric>? metrics, string? problem) =>
-        (NamedMetrics.Validate(metrics) ?? (metrics.Trained().Any() ? "is_of_training is not for trainers to set" : null)) is { } flaw
-            ? (null, $"The trainer's metrics are left out: {flaw}.")
+        (NamedMetrics.Validate(metrics) ?? (metrics.Trained().Any() ? "trainers must not set is_of_training" : null)) is { } flaw
+            ? (null, $"The trainer's metrics are ignored: {flaw}.")
             : (metrics.OrNull(), string.IsNullOrEmpty(problem) ? null : $"{char.ToUpperInvariant(problem[0])}{problem[1..].TrimEnd('.')}.");
 }

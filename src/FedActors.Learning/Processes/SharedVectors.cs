@@ -2,7 +2,9 @@ using System.IO.MemoryMappedFiles;
 
 namespace FedActors.Learning.Processes;
 
-/// <summary>Memory that a trainer and its parent both see, on Linux: a pipe copies a vector twice, and the system finds pages for it each time.</summary>
+/// <summary>
+/// Memory shared between a trainer and its parent, on Linux. A pipe would copy each vector twice and allocate pages every time.
+/// </summary>
 internal sealed unsafe class SharedVectors : IDisposable
 {
     private readonly MemoryMappedFile _memory;
@@ -22,10 +24,12 @@ internal sealed unsafe class SharedVectors : IDisposable
 
     public Span<float> Values => new(_values, (int)Math.Min(Array.MaxLength, (long)_view.ByteLength / sizeof(float)));
 
-    /// <summary>Makes it, without a name in any directory; null where the system does not let it.</summary>
+    /// <summary>Creates anonymous shared memory. Returns null if the system does not allow it.</summary>
     public static SharedVectors? Make(long floats) => Try(() => MemoryMappedFile.CreateNew(null, sizeof(float) * floats));
 
-    /// <summary>Opens that of another process of this user; null where the system does not let it.</summary>
+    /// <summary>
+    /// Opens the shared memory of another process of the same user. Returns null if the system does not allow it.
+    /// </summary>
     public static SharedVectors? Of(int process, int file) => Try(() => MemoryMappedFile.CreateFromFile(
         System.IO.File.OpenHandle($"/proc/{process}/fd/{file}", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite), null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false));
 

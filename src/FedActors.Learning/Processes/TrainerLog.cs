@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Learning.Processes;
 
-/// <summary>What a trainer process prints: each line is passed on, and the last ones are kept to say why it ended.</summary>
+/// <summary>Forwards each line that a trainer process prints, and keeps the last lines to explain why it ended.</summary>
 internal sealed partial class TrainerLog
 {
-    // A script may print a gigabyte without a line break.
+    // Line length is limited, because a script may print a gigabyte without a line break.
     private const int LineMax = 400, LinesMax = 12;
 
     private readonly Queue<string> _last = new();
@@ -13,8 +13,8 @@ internal sealed partial class TrainerLog
     private readonly string? _directory;
     private string _place = "";
 
-    /// <param name="printed">Told each line; null where nobody wants it.</param>
-    /// <param name="directory">Where the script lies; null where there is none.</param>
+    /// <param name="printed">Receives each line; may be null.</param>
+    /// <param name="directory">The script's directory; null if there is no script.</param>
     public TrainerLog(StreamReader source, Action<string>? printed, string? directory)
     {
         _directory = directory;
@@ -22,14 +22,17 @@ internal sealed partial class TrainerLog
         _reader.Start();
     }
 
-    /// <summary>The last lines of a process that has ended, in one; empty where it has said nothing.</summary>
+    /// <summary>
+    /// Returns the last line that the ended process printed, with its location in the script if known; empty if it printed
+    /// nothing.
+    /// </summary>
     public string Last()
     {
-        // What it said last is still on its way, but others may hold its streams open.
+        // Wait for the remaining output, but not indefinitely, because child processes may keep the streams open.
         _reader.Join(TimeSpan.FromSeconds(2));
         lock (_last)
         {
-            // Python's tracebacks end with what matters, and have named the place before that.
+            // A Python traceback ends with the error, and gives its location in earlier lines.
             return _last.LastOrDefault(line => !string.IsNullOrWhiteSpace(line)) is { } line ? $"{line.Trim().TrimEnd('.')}{_place}" : "";
         }
     }
@@ -57,7 +60,7 @@ internal sealed partial class TrainerLog
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
-            // The process is gone, and so is what it wanted to say.
+            // The process has gone, so there is nothing more to read.
         }
 
         source.Dispose();
@@ -97,7 +100,7 @@ internal sealed partial class TrainerLog
     private static partial Regex PlaceIn();
 }
 
-/// <summary>How <see cref="TrainerMessage"/> becomes JSON, at either end.</summary>
+/// <summary>The JSON serialisation of <see cref="TrainerMessage"/>, used by both sides.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true, Converters = [typeof(OptimizerConverter), typeof(MechanismConverter)])]
 [JsonSerializable(typeof(TrainerMessage.Start))]
 [JsonSerializable(typeof(TrainerMessage.Ready))]
@@ -115,9 +118,9 @@ internal sealed partial class TrainerLog
 [JsonSerializable(typeof(TrainerMessage.Failed))]
 internal sealed partial class TrainerJson : JsonSerializerContext
 {
-    /// <summary>sgd, adam.</summary>
+    /// <summary>Serialises the optimiser as sgd or adam.</summary>
     internal sealed class OptimizerConverter() : JsonStringEnumConverter<LocalOptimizer>(JsonNamingPolicy.SnakeCaseLower, allowIntegerValues: false);
 
-    /// <summary>sgd, ftrl.</summary>
+    /// <summary>Serialises the mechanism as sgd or ftrl.</summary>
     internal sealed class MechanismConverter() : JsonStringEnumConverter<ExampleMechanism>(JsonNamingPolicy.SnakeCaseLower, allowIntegerValues: false);
 }

@@ -1,33 +1,38 @@
 namespace FedActors.Learning.Processes;
 
-/// <summary>The main loop of a trainer process written in .NET: <c>TrainerLoop.Run(new MyTrainer())</c> is its whole Main.</summary>
+/// <summary>
+/// The main loop of a trainer process written in .NET. Its <c>Main</c> needs only <c>TrainerLoop.Run(new MyTrainer())</c>.
+/// </summary>
 public static partial class TrainerLoop
 {
     private const int DieWithParent = 1, Kill = 9, SetPipeSize = 1031, PipeBytes = 1 << 20;
 
-    /// <summary>Serves the process that has started this one, until that ends or closes the pipe: then this process is gone at once, in the middle of a batch too.</summary>
+    /// <summary>
+    /// Serves the parent process. When the parent ends or closes the pipe, this process exits immediately, even in the middle
+    /// of a batch.
+    /// </summary>
     public static void Run(ITrainerProgram program)
     {
         if (OperatingSystem.IsLinux())
         {
             _ = Control(DieWithParent, Kill);
 
-            // Models then come in a few pieces and not in a hundred, for each of which both processes would have to wake up.
+            // Larger pipes transfer a model in fewer pieces, each of which wakes both processes.
             _ = ControlFile(0, SetPipeSize, PipeBytes);
             _ = ControlFile(1, SetPipeSize, PipeBytes);
         }
 
         var pipe = new TrainerPipe(Console.OpenStandardInput(), Console.OpenStandardOutput());
 
-        // What anybody prints would land between the frames.
+        // Redirect standard output, because printed text would corrupt the frames.
         Console.SetOut(Console.Error);
         Serve(program, pipe, Leave, TimeProvider.System);
     }
 
-    /// <summary>Serves whoever is at the other end of a pipe.</summary>
-    /// <param name="program">Trains.</param>
+    /// <summary>Serves requests from a pipe.</summary>
+    /// <param name="program">The trainer.</param>
     /// <param name="pipe">The pipe.</param>
-    /// <param name="gone">Called by another thread when the other end is gone.</param>
+    /// <param name="gone">Called on another thread when the other end of the pipe closes.</param>
     /// <param name="time">The clock.</param>
     public static void Serve(ITrainerProgram program, TrainerPipe pipe, Action gone, TimeProvider time)
     {
@@ -68,7 +73,7 @@ public static partial class TrainerLoop
         TrainerTurn? turn = null;
         while (pipe.Read() is { } frame)
         {
-            // A set of pictures may be most of what the machine has: it is not held twice.
+            // Read features and labels into separate arrays, so that a large image set is never held twice.
             int split = frame.Kind == FrameKind.Examples && JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Examples) is { } about ? about.Rows * about.Features : frame.Floats;
             float[] numbers = frame.Kind == FrameKind.Train ? vectors.Take(split) : new float[split];
             pipe.ReadFloats(numbers);
@@ -76,7 +81,7 @@ public static partial class TrainerLoop
             pipe.ReadFloats(answers);
             if (frame.Kind == FrameKind.Stop)
             {
-                // It may come when the task has just ended: then the turn is over, and nobody asks it.
+                // A stop may arrive just after the task has ended, in which case it has no effect.
                 turn?.Stop(JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Stop)!);
                 continue;
             }
@@ -124,11 +129,13 @@ public static partial class TrainerLoop
                 pipe.Write(FrameKind.Evaluated, JsonSerializer.SerializeToUtf8Bytes(found, TrainerJson.Default.Evaluated), answers);
                 break;
             default:
-                throw new InvalidOperationException($"{frame.Kind} is nothing that a trainer is asked.");
+                throw new InvalidOperationException($"{frame.Kind} is not a valid request to a trainer.");
         }
     }
 
-    /// <summary>An orderly exit would wait for, or tear down, a native library in the middle of its work.</summary>
+    /// <summary>
+    /// Exit immediately, because an orderly exit would wait for, or tear down, a native library that is still working.
+    /// </summary>
     private static void Leave()
     {
         if (OperatingSystem.IsWindows())
@@ -148,12 +155,12 @@ public static partial class TrainerLoop
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int ControlFile(int file, int command, int argument);
 
-    /// <summary>Vectors of the last task, for the next one: fresh memory costs more than what is copied into it.</summary>
+    /// <summary>Reuses the last task's vectors, because allocating fresh memory costs more than filling it.</summary>
     private sealed class VectorCache
     {
         private readonly ConcurrentBag<float[]> _free = [];
 
-        /// <summary>A vector of that length with any contents.</summary>
+        /// <summary>Returns a vector of the given length with undefined contents.</summary>
         public float[] Take(int length)
         {
             while (_free.TryTake(out float[]? vector))

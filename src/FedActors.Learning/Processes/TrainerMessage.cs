@@ -1,6 +1,8 @@
 namespace FedActors.Learning.Processes;
 
-/// <summary>The texts of frames, named as in <see cref="FrameKind"/>. Names in JSON have underscores: learning_rate.</summary>
+/// <summary>
+/// The JSON payloads of frames, named as in <see cref="FrameKind"/>. JSON property names use snake case, such as learning_rate.
+/// </summary>
 public static class TrainerMessage
 {
     /// <summary>The version of the protocol.</summary>
@@ -8,28 +10,32 @@ public static class TrainerMessage
 
     private const string WholeBatches = "it gives the gradients of whole batches, not of single examples";
 
-    /// <summary>What a trainer learns first.</summary>
+    /// <summary>The first message that a trainer receives.</summary>
     public sealed record Start
     {
         /// <summary>The version of the protocol.</summary>
         public int Protocol { get; init; } = TrainerMessage.Protocol;
 
-        /// <summary>What the first model is drawn from.</summary>
+        /// <summary>The random seed of the initial model.</summary>
         public required uint Seed { get; init; }
 
-        /// <summary>How many centres this process trains for: 1 at a node, all of them where a run is in one process.</summary>
+        /// <summary>
+        /// The number of sites that this process trains for: 1 on a node, or all of them in a single-process run.
+        /// </summary>
         public required int Centres { get; init; }
 
-        /// <summary>Features of each example that is sent; 0 where the trainer has its own.</summary>
+        /// <summary>The number of features of each example that is sent; 0 if the trainer loads its own data.</summary>
         public int Features { get; init; }
 
-        /// <summary>Where examples are pictures: channels, height and width, whose product is <see cref="Features"/>; null for rows of a table.</summary>
+        /// <summary>
+        /// The channels, height and width of images, whose product is <see cref="Features"/>; null for table rows.
+        /// </summary>
         public IReadOnlyList<int>? Picture { get; init; }
 
-        /// <summary>Classes of these examples; 0 where they have values, or there are none.</summary>
+        /// <summary>The number of classes; 0 for regression, or if no examples are sent.</summary>
         public int Classes { get; init; }
 
-        /// <summary>Values of each example; 0 where they have classes, or there are none.</summary>
+        /// <summary>The number of targets per example; 0 for classification, or if no examples are sent.</summary>
         public int Targets { get; init; }
 
         /// <summary>The script's own settings, as an object; null for none.</summary>
@@ -38,13 +44,13 @@ public static class TrainerMessage
         /// <summary>The script's command line.</summary>
         public IReadOnlyList<string>? Arguments { get; init; }
 
-        /// <summary>The centre that the process is started for.</summary>
+        /// <summary>The index of the site that the process is started for.</summary>
         public int Centre { get; init; }
 
-        /// <summary>The name of that centre's site.</summary>
+        /// <summary>The name of that site.</summary>
         public string? Site { get; init; }
 
-        /// <summary>Whether it is a node's process, which serves only that centre.</summary>
+        /// <summary>Whether the process belongs to a node and serves only that site.</summary>
         public bool IsAlone { get; init; }
 
         /// <summary>Whether no run is known yet, so that settings and arguments may be missing.</summary>
@@ -54,65 +60,86 @@ public static class TrainerMessage
         public int Parent { get; init; }
     }
 
-    /// <summary>What a trainer trains.</summary>
+    /// <summary>The trainer's description of its model.</summary>
     public sealed record Ready
     {
         /// <summary>The version of the protocol.</summary>
         public required int Protocol { get; init; }
 
-        /// <summary>What trains, for people: framework and version.</summary>
+        /// <summary>The framework and its version, for display.</summary>
         public string Software { get; init; } = "";
 
-        /// <summary>The tensors as they lie in the vector: in the order of their names, which model files have, too.</summary>
+        /// <summary>The tensors in vector order, which is sorted by name as in model files.</summary>
         public required IReadOnlyList<Tensor> Parameters { get; init; }
 
-        /// <summary>The tensors that are not in the vector. A trainer that lists them, or none, holds them itself; see <see cref="Part"/>.</summary>
+        /// <summary>
+        /// The tensors that are not in the vector. If this list is present, even empty, the trainer holds those tensors itself;
+        /// see <see cref="Part"/>.
+        /// </summary>
         public IReadOnlyList<Tensor>? Others { get; init; }
 
         /// <summary>The text of peft's adapter_config.json; null if the model has no adapter.</summary>
         public string? Adapter { get; init; }
 
-        /// <summary>How many examples of its own a trainer has for each centre; empty where it trains on what is sent.</summary>
+        /// <summary>
+        /// The number of the trainer's own examples for each site; empty if it trains on examples that are sent.
+        /// </summary>
         public IReadOnlyList<long> Examples { get; init; } = [];
 
-        /// <summary>Why it cannot train with example privacy, as a sentence without its end; null where it can.</summary>
+        /// <summary>Why the trainer does not support example-level privacy, without a final full stop; null if it does.</summary>
         public string? ExamplePrivacyFlaw { get; init; } = WholeBatches;
 
-        /// <summary>Whether it has examples of its own to measure models on.</summary>
+        /// <summary>Whether the trainer has its own test examples.</summary>
         public bool HasTests { get; init; }
 
-        /// <summary>Whether those differ between centres, so that each centre is asked and the results are pooled.</summary>
+        /// <summary>
+        /// Whether the test examples differ between sites, so that each site is evaluated and the results are pooled.
+        /// </summary>
         public bool TestsPerSite { get; init; }
 
-        /// <summary>The number of an open file that is memory for vectors, if FedActors maps it, too; null where they go through the pipe.</summary>
+        /// <summary>
+        /// The file descriptor of shared memory for vectors, which is used if FedActors maps it too; null if vectors go through
+        /// the pipe.
+        /// </summary>
         public int? SharedFile { get; init; }
 
-        /// <summary>Whether it knows its examples only after training. <see cref="Examples"/> are estimates then.</summary>
+        /// <summary>
+        /// Whether the trainer knows its number of examples only after training. <see cref="Examples"/> are then estimates.
+        /// </summary>
         public bool CountsLater { get; init; }
 
-        /// <summary>Whether a task can leave state in the process, which no other site may then use.</summary>
+        /// <summary>Whether a task can leave state in the process, which must then not serve another site.</summary>
         public bool HasState { get; init; }
 
-        /// <summary>Whether it answers <see cref="FrameKind.Fork"/>.</summary>
+        /// <summary>Whether the trainer supports <see cref="FrameKind.Fork"/>.</summary>
         public bool Forks { get; init; }
 
-        /// <summary>Whether it has used <see cref="Start.Site"/> or <see cref="Start.Centre"/>, and so serves no other site.</summary>
+        /// <summary>
+        /// Whether the trainer has used <see cref="Start.Site"/> or <see cref="Start.Centre"/>, and so cannot serve another
+        /// site.
+        /// </summary>
         public bool IsOfSite { get; init; }
     }
 
     /// <summary>One tensor.</summary>
     public sealed record Tensor(string Name, IReadOnlyList<int> Shape)
     {
-        /// <summary>A buffer is averaged and never stepped. Frozen and kept tensors do not travel; only a frozen one can be trained.</summary>
+        /// <summary>
+        /// The roles of tensors. A buffer is averaged but never updated by an optimiser. Frozen and kept tensors are not
+        /// exchanged, and only frozen ones can be selected for training.
+        /// </summary>
         public const string Buffer = "buffer", Frozen = "frozen", Kept = "kept";
 
-        /// <summary>One of the three above; null for a parameter. For a buffer, the answer to a gradient task has its values.</summary>
+        /// <summary>
+        /// <see cref="Buffer"/>, <see cref="Frozen"/> or <see cref="Kept"/>; null for a parameter. The response to a gradient
+        /// task contains a buffer's values, not a gradient.
+        /// </summary>
         public string? Role { get; init; }
 
         /// <summary>The other names of a tied tensor.</summary>
         public IReadOnlyList<string>? Aliases { get; init; }
 
-        /// <summary>Its name in a peft adapter file.</summary>
+        /// <summary>The tensor's name in a peft adapter file.</summary>
         public string? AdapterName { get; init; }
 
         internal IEnumerable<string> Names => [Name, .. Aliases ?? [], .. AdapterName is null ? [] : (string[])[AdapterName]];
@@ -120,118 +147,128 @@ public static class TrainerMessage
         internal long Values => Shape.Aggregate(1L, (count, size) => count * size);
     }
 
-    /// <summary>Examples that are kept under a number. Features follow, row by row, then a class or values for each row.</summary>
+    /// <summary>
+    /// A numbered set of examples for the trainer to store. The features follow row by row, and then the class or targets of
+    /// each row.
+    /// </summary>
     public sealed record Examples(int Set, int Rows, int Features, int Classes, int Targets);
 
-    /// <summary>The examples of that number are there, or the part of the model is known.</summary>
+    /// <summary>Acknowledges a set of examples or a <see cref="Part"/> message.</summary>
     public sealed record Taken(int Set)
     {
-        /// <summary>As <see cref="Ready.ExamplePrivacyFlaw"/>, for the part: the head of a network may have gradients of single examples where the whole has not.</summary>
+        /// <summary>
+        /// Like <see cref="Ready.ExamplePrivacyFlaw"/>, for the trained part. A network's head may support per-example
+        /// gradients even if the whole network does not.
+        /// </summary>
         public string? ExamplePrivacyFlaw { get; init; } = WholeBatches;
 
-        /// <summary>SHA-256 of the safetensors file of the floating-point tensors that do not travel, as float32; null if there are none.</summary>
+        /// <summary>
+        /// The SHA-256 digest of a safetensors file of the frozen floating-point tensors, as float32; null if there are none.
+        /// </summary>
         public string? FrozenDigest { get; init; }
 
-        /// <summary>The same of the kept tensors.</summary>
+        /// <summary>The corresponding digest of the kept tensors.</summary>
         public string? KeptDigest { get; init; }
     }
 
     /// <summary>
-    /// The tensors of the vector from now on. The whole model follows, unless the trainer has listed <see cref="Ready.Others"/>:
-    /// then nothing follows, and the trainer answers with its values of the vector.
+    /// Selects the tensors of all later vectors. The whole model follows, unless the trainer has listed
+    /// <see cref="Ready.Others"/>. In that case nothing follows, and the trainer responds with its values of the vector.
     /// </summary>
-    /// <param name="Trained">Names of tensors, in their order.</param>
+    /// <param name="Trained">The names of the tensors, in vector order.</param>
     public sealed record Part(IReadOnlyList<string> Trained)
     {
-        /// <summary>A safetensors file that has values for tensors outside the vector; null for none.</summary>
+        /// <summary>A safetensors file with the values of tensors outside the vector; null for none.</summary>
         public string? File { get; init; }
 
-        /// <summary>Whether exactly the named tensors are trained, whatever the model says.</summary>
+        /// <summary>Whether exactly the named tensors are trained, even if the model has frozen them.</summary>
         public bool Unfreezes { get; init; }
 
-        /// <summary>If set, the vector stays as it is, and the trainer writes the named tensors to this safetensors file.</summary>
+        /// <summary>If set, the vector is unchanged, and the trainer writes the named tensors to this safetensors file.</summary>
         public string? SaveTo { get; init; }
     }
 
-    /// <summary>A task. The model follows, then the anchor and the correction where there are any.</summary>
+    /// <summary>A training task. The model follows, and then the anchor and the correction if they are present.</summary>
     public sealed record Train
     {
-        /// <summary>Which examples, as <see cref="Examples.Set"/> numbers them; 0 for the trainer's own.</summary>
+        /// <summary>The <see cref="Examples.Set"/> number of the examples; 0 for the trainer's own.</summary>
         public required int Set { get; init; }
 
-        /// <summary>Whose examples, from 0.</summary>
+        /// <summary>The zero-based index of the site.</summary>
         public required int Centre { get; init; }
 
         /// <summary>The round.</summary>
         public required int Round { get; init; }
 
-        /// <summary>How many rounds the run has; null if its seeds do not say it.</summary>
+        /// <summary>The run's total number of rounds; null if the seed nodes do not report it.</summary>
         public int? Rounds { get; init; }
 
-        /// <summary>The name of the centre's site.</summary>
+        /// <summary>The name of the site.</summary>
         public string? Site { get; init; }
 
-        /// <summary>The name of the strategy, if it does more at the site than train.</summary>
+        /// <summary>The name of the strategy, if it changes local training.</summary>
         public string? Strategy { get; init; }
 
         /// <summary>Which of learning_rate, epochs and batch_size the run has set.</summary>
         public IReadOnlyList<string>? Stated { get; init; }
 
-        /// <summary>What batches and everything else are drawn from: another one for each round, centre and draw.</summary>
+        /// <summary>The random seed for batches and all other randomness. It differs for each round, site and draw.</summary>
         public required uint Seed { get; init; }
 
-        /// <summary>Passes over the examples.</summary>
+        /// <summary>The number of passes over the examples.</summary>
         public required int Epochs { get; init; }
 
-        /// <summary>Examples of a batch; 0 for all.</summary>
+        /// <summary>The number of examples per batch; 0 for all.</summary>
         public required int BatchSize { get; init; }
 
-        /// <summary>The step size.</summary>
+        /// <summary>The learning rate.</summary>
         public required double LearningRate { get; init; }
 
-        /// <summary>Momentum of SGD.</summary>
+        /// <summary>The momentum of SGD.</summary>
         public double Momentum { get; init; }
 
-        /// <summary>L2 penalty.</summary>
+        /// <summary>The L2 penalty.</summary>
         public double WeightDecay { get; init; }
 
-        /// <summary>sgd or adam.</summary>
+        /// <summary>The optimiser: sgd or adam.</summary>
         public required LocalOptimizer Optimizer { get; init; }
 
-        /// <summary>Adam's decay of the first moment.</summary>
+        /// <summary>The decay rate of Adam's first moment.</summary>
         public double Beta1 { get; init; }
 
-        /// <summary>Adam's decay of the second moment.</summary>
+        /// <summary>The decay rate of Adam's second moment.</summary>
         public double Beta2 { get; init; }
 
-        /// <summary>Adam's denominator offset.</summary>
+        /// <summary>The constant added to Adam's denominator.</summary>
         public double Epsilon { get; init; }
 
-        /// <summary>At most so many steps; 0 sets no bound.</summary>
+        /// <summary>The maximum number of steps; 0 sets no limit.</summary>
         public int StepsMax { get; init; }
 
-        /// <summary>Take no step and answer with the mean gradient in the place of a model.</summary>
+        /// <summary>Whether to take no step and respond with the mean gradient instead of a model.</summary>
         public bool GradientOnly { get; init; }
 
-        /// <summary>What an example of each class weighs in the loss; null where all weigh the same.</summary>
+        /// <summary>The weight of each class in the loss; null for equal weights.</summary>
         public IReadOnlyList<float>? ClassWeights { get; init; }
 
-        /// <summary>mu of the term mu/2 |w - anchor|^2 beside the loss.</summary>
+        /// <summary>The coefficient mu of the proximal term mu/2 |w - anchor|^2 that is added to the loss.</summary>
         public double Proximal { get; init; }
 
-        /// <summary>Whether an anchor follows the model; else the model is the anchor.</summary>
+        /// <summary>Whether an anchor follows the model. Otherwise the model is the anchor.</summary>
         public bool HasAnchor { get; init; }
 
         /// <summary>Whether a vector follows that is added to every gradient.</summary>
         public bool HasCorrection { get; init; }
 
-        /// <summary>How each example is protected; null where none is.</summary>
+        /// <summary>The settings of example-level privacy; null if it is not used.</summary>
         public ExamplePrivacy? ExamplePrivacy { get; init; }
 
-        /// <summary>With <see cref="ExamplePrivacy"/>, 32 bytes that samples and noise follow from; for this task only.</summary>
+        /// <summary>
+        /// With <see cref="ExamplePrivacy"/>, 32 secret bytes from which this task's samples and noise are derived.
+        /// </summary>
         public byte[]? Secret { get; init; }
 
-        /// <summary>The same as dense models have it.</summary>
+        /// <summary>The training settings in the form that dense models use.</summary>
         [JsonIgnore]
         public LocalTraining Local => new()
         {
@@ -240,101 +277,101 @@ public static class TrainerMessage
         };
     }
 
-    /// <summary>How far a task is.</summary>
+    /// <summary>The progress of a task.</summary>
     public sealed record Progress(int Steps);
 
-    /// <summary>How a task went; the trained model follows, or the gradient.</summary>
-    /// <param name="Examples">How many examples it trained on.</param>
-    /// <param name="Steps">Steps taken.</param>
-    /// <param name="Loss">Mean loss over them; null where the trainer does not know it.</param>
+    /// <summary>The result of a task. The trained model or the gradient follows.</summary>
+    /// <param name="Examples">The number of examples that were trained on.</param>
+    /// <param name="Steps">The number of steps taken.</param>
+    /// <param name="Loss">The mean training loss; null if the trainer does not know it.</param>
     public sealed record Trained(long Examples, int Steps, double? Loss)
     {
         /// <summary>Named metrics of the training; null for none.</summary>
         public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
-        /// <summary>Why a metric is left out; null if none is.</summary>
+        /// <summary>Why a metric was dropped; null if none was.</summary>
         public string? Problem { get; init; }
 
         /// <summary>Whether the process holds nothing that the site's next task needs.</summary>
         public bool IsStateless { get; init; }
 
-        /// <summary>Whether a stop frame has cut training short; null if the trainer does not say.</summary>
+        /// <summary>Whether a stop frame cut training short; null if the trainer does not report this.</summary>
         public bool? Stopped { get; init; }
 
-        /// <summary>After a stop, how long the rest would have taken; null if that is unknown.</summary>
+        /// <summary>After a stop, the estimated seconds that the remaining work would have taken; null if unknown.</summary>
         public double? SecondsLeft { get; init; }
 
         /// <summary>The tensors that the trainer holds in 16 bits, each with BF16 or F16; null for none.</summary>
         public IReadOnlyDictionary<string, string>? Rounded { get; init; }
     }
 
-    /// <summary>A model to be measured; it follows.</summary>
+    /// <summary>A request to evaluate the model that follows.</summary>
     public sealed record Evaluate
     {
-        /// <summary>Which examples, as <see cref="Examples.Set"/> numbers them; 0 for the trainer's own.</summary>
+        /// <summary>The <see cref="Examples.Set"/> number of the examples; 0 for the trainer's own.</summary>
         public required int Set { get; init; }
 
-        /// <summary>Whose examples, from 0; -1 for those of all.</summary>
+        /// <summary>The zero-based index of the site; -1 for all sites.</summary>
         public required int Centre { get; init; }
 
         /// <summary>The name of that site; null if it is not given.</summary>
         public string? Site { get; init; }
 
-        /// <summary>Of the trainer's own: those that it trains on, or those that it keeps for testing.</summary>
+        /// <summary>Whether to use the trainer's own training examples instead of its test examples.</summary>
         public bool IsTraining { get; init; }
 
-        /// <summary>Whether the answers to all examples are wanted, too.</summary>
+        /// <summary>Whether to also return the predictions for all examples.</summary>
         public bool WantsAnswers { get; init; }
     }
 
     /// <summary>
-    /// How good a model is. Where answers were asked for they follow, a row for each example: its class and the probability of each class, or its values and what the
-    /// model gives for them.
+    /// The result of an evaluation. If predictions were requested, one row per example follows: its class and the probability
+    /// of each class, or its targets and the predicted values.
     /// </summary>
     public sealed record Evaluated
     {
-        /// <summary>How many examples there are.</summary>
+        /// <summary>The number of examples.</summary>
         public required long Examples { get; init; }
 
-        /// <summary>Mean loss; null where it is no number.</summary>
+        /// <summary>The mean loss; null if it is not finite.</summary>
         public double? Loss { get; init; }
 
-        /// <summary>Share of right answers; null where there are no classes.</summary>
+        /// <summary>The fraction of correct predictions; null for regression.</summary>
         public double? Accuracy { get; init; }
 
-        /// <summary>Classes that answers are told of; 0 where they are values.</summary>
+        /// <summary>The number of classes in the predictions; 0 for regression.</summary>
         public int Classes { get; init; }
 
-        /// <summary>Named metrics, with loss and accuracy among them if they are known; null from trainers that have none.</summary>
+        /// <summary>The named metrics, including loss and accuracy if they are known; null if the trainer has none.</summary>
         public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
-        /// <summary>Why a metric is left out; null if none is.</summary>
+        /// <summary>Why a metric was dropped; null if none was.</summary>
         public string? Problem { get; init; }
 
-        /// <summary>Whether the script's own function has measured, so that the loss need not be a squared error.</summary>
+        /// <summary>Whether the script's own function did the evaluation, so that the loss may not be a squared error.</summary>
         public bool IsCustom { get; init; }
     }
 
-    /// <summary>Asks for a copy of the process.</summary>
-    /// <param name="Files">Its standard input, output and error.</param>
-    /// <param name="Released">Earlier copies that may be reaped.</param>
+    /// <summary>Asks the trainer to fork.</summary>
+    /// <param name="Files">The new process's standard input, output and error.</param>
+    /// <param name="Released">The ids of earlier forks that may be reaped.</param>
     public sealed record Fork(IReadOnlyList<string> Files, IReadOnlyList<int> Released);
 
-    /// <summary>The copy's process id.</summary>
+    /// <summary>The process id of the new fork.</summary>
     public sealed record Forked(int Id);
 
     /// <summary>Ends a task early.</summary>
-    /// <param name="Keep">true: what is done is the task's result. false: nobody wants it any more.</param>
+    /// <param name="Keep">True to return the work done so far as the result; false to discard it.</param>
     public sealed record Stop(bool Keep);
 
-    /// <summary>Why there is no answer.</summary>
+    /// <summary>The reason why a request failed.</summary>
     public sealed record Failed(string Reason)
     {
-        /// <summary>Whether the reason has nothing of the data, so that it may leave the site.</summary>
+        /// <summary>Whether the reason contains no data, so that it may leave the site.</summary>
         [JsonPropertyName("is_tellable")]
         public bool IsShareable { get; init; }
 
-        /// <summary>At a trial start: whether the script had asked for settings or arguments before it failed.</summary>
+        /// <summary>In a trial start, whether the script had read its settings or arguments before it failed.</summary>
         public bool NeedsSettings { get; init; }
     }
 }

@@ -1,6 +1,9 @@
 namespace FedActors.Learning.Processes;
 
-/// <summary>What the processes of a run print. The first speaks before anybody listens; and until something is trained, no process repeats what another has said, because a script with a mistake fails at every task.</summary>
+/// <summary>
+/// Collects the output of a run's trainer processes. Lines are buffered until there is a listener. Until a task succeeds, lines
+/// that another process has already printed are dropped, because a broken script fails identically at every task.
+/// </summary>
 internal sealed class TrainerOutput
 {
     private const int LinesMax = 1000;
@@ -10,7 +13,7 @@ internal sealed class TrainerOutput
     private readonly Queue<string> _unheard = new();
     private bool _mayRepeat;
 
-    /// <summary>Told each line; those from before it was set come at once.</summary>
+    /// <summary>Receives each line. Buffered lines are delivered as soon as it is set.</summary>
     public Action<string>? Heard
     {
         get;
@@ -40,7 +43,7 @@ internal sealed class TrainerOutput
     {
         lock (_gate)
         {
-            // Every simulated site's process gives the package's warnings, once each.
+            // Always deduplicate the package's warnings, because every simulated site's process prints them.
             bool isWarning = line.StartsWith("fedactors: ", StringComparison.Ordinal);
             Dictionary<string, int> said = isWarning ? _warned : _said;
             if ((isWarning || !_mayRepeat) && said.Count < LinesMax && !said.TryAdd(line, process) && said[line] != process)

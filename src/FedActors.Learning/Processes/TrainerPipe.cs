@@ -3,15 +3,16 @@ using System.Buffers.Binary;
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// Frames over two streams, at either end: 16 bytes (kind u32, length of the text u32, bytes of the numbers u64), a JSON object, raw float32 values. All little-endian.
+/// Sends and receives frames over two streams. A frame is a 16-byte header (kind u32, text length u32, value bytes u64), a JSON
+/// object, and raw float32 values, all little-endian.
 /// </summary>
-/// <param name="input">What the other side says.</param>
-/// <param name="output">Where it is answered.</param>
+/// <param name="input">The stream of incoming frames.</param>
+/// <param name="output">The stream of outgoing frames.</param>
 public sealed class TrainerPipe(Stream input, Stream output)
 {
     private const int HeadBytes = 16, TextMax = 1 << 24;
 
-    // Marks the length of numbers that lie in shared memory.
+    // The flag in the length field that marks values in shared memory.
     private const ulong IsShared = 1UL << 63;
 
     private readonly Lock _writing = new();
@@ -19,16 +20,21 @@ public sealed class TrainerPipe(Stream input, Stream output)
     private bool _sharesToo;
     private int _sharedAt = -1;
 
-    /// <summary>From now on vectors may lie in shared memory, as far as they have room there.</summary>
-    /// <param name="memory">It; the other side has it, too.</param>
-    /// <param name="begins">Whether this side uses it from now on; the other one does after that.</param>
+    /// <summary>Allows later vectors to be passed in shared memory, if they fit.</summary>
+    /// <param name="memory">The memory, which the other side has also mapped.</param>
+    /// <param name="begins">
+    /// Whether this side starts using it immediately. The other side starts after it receives the first shared frame.
+    /// </param>
     internal void Share(SharedVectors? memory, bool begins) => (_shared, _sharesToo) = (memory, begins && memory is not null);
 
-    /// <summary>Where a vector can be made that is written next, so that it need not be copied; empty where there is no room.</summary>
+    /// <summary>
+    /// Returns shared memory in which the next outgoing vector can be built without a copy, or an empty span if it does not
+    /// fit.
+    /// </summary>
     internal Span<float> Room(int floats) => _sharesToo && floats <= _shared!.Values.Length ? _shared.Values[..floats] : default;
 
     /// <summary>Writes a frame with up to three vectors, one after the other.</summary>
-    /// <exception cref="IOException">Nobody reads any more.</exception>
+    /// <exception cref="IOException">The other side has closed the stream.</exception>
     public void Write(FrameKind kind, byte[] text, ReadOnlySpan<float> first = default, ReadOnlySpan<float> second = default, ReadOnlySpan<float> third = default)
     {
         lock (_writing)
@@ -56,7 +62,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         }
     }
 
-    /// <summary>Writes a short frame unless another is being written, which may never end.</summary>
+    /// <summary>Writes a short frame, unless another write is in progress, which might block indefinitely.</summary>
     /// <returns>Whether it was written.</returns>
     public bool TryWrite(FrameKind kind, byte[] text)
     {
@@ -72,7 +78,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         }
         catch (IOException)
         {
-            // Whoever waits for an answer finds that out, too.
+            // The thread that waits for the response also detects the broken pipe.
             return false;
         }
         finally
@@ -81,8 +87,8 @@ public sealed class TrainerPipe(Stream input, Stream output)
         }
     }
 
-    /// <summary>Reads the next frame but for its numbers; null at the end of the stream.</summary>
-    /// <exception cref="IOException">The stream ends within a frame, or has something else in it.</exception>
+    /// <summary>Reads the header and text of the next frame, but not its values. Returns null at the end of the stream.</summary>
+    /// <exception cref="IOException">The stream ends within a frame, or does not contain a valid frame.</exception>
     public TrainerFrame? Read()
     {
         Span<byte> head = stackalloc byte[HeadBytes];
@@ -98,7 +104,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         bytes &= ~IsShared;
         if (got < HeadBytes || (isShared && bytes / sizeof(float) > (ulong)(_shared?.Values.Length ?? 0)) || !Enum.IsDefined((FrameKind)kind) || length > TextMax || bytes % sizeof(float) != 0)
         {
-            throw new IOException("what came is no frame of this protocol (docs/TRAINERS.md)");
+            throw new IOException("the received data is not a frame of this protocol (docs/TRAINERS.md)");
         }
 
         if (bytes / sizeof(float) > ModelShape.DimensionMax)
@@ -114,7 +120,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         return new TrainerFrame((FrameKind)kind, text, (int)(bytes / sizeof(float)));
     }
 
-    /// <summary>Reads the numbers of the last frame, or some of them.</summary>
+    /// <summary>Reads some or all of the last frame's values.</summary>
     /// <exception cref="IOException">The stream ends first.</exception>
     public void ReadFloats(Span<float> into)
     {
@@ -128,7 +134,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         _sharedAt += into.Length;
     }
 
-    /// <summary>Discards numbers of the last frame.</summary>
+    /// <summary>Skips values of the last frame.</summary>
     internal void SkipFloats(int count)
     {
         var piece = new float[Math.Min(count, LargeVectors.PieceValues)];
@@ -139,54 +145,63 @@ public sealed class TrainerPipe(Stream input, Stream output)
     }
 }
 
-/// <summary>A frame of which the text has been read; its numbers come next in the stream.</summary>
-/// <param name="Kind">What it says.</param>
+/// <summary>A frame whose text has been read. Its values are next in the stream.</summary>
+/// <param name="Kind">The kind of frame.</param>
 /// <param name="Text">One JSON object in UTF-8.</param>
-/// <param name="Floats">How many float32 values follow.</param>
+/// <param name="Floats">The number of float32 values that follow.</param>
 public readonly record struct TrainerFrame(FrameKind Kind, byte[] Text, int Floats);
 
-/// <summary>What a frame between FedActors and a trainer process says; docs/TRAINERS.md has the protocol.</summary>
+/// <summary>The kind of a frame between FedActors and a trainer process. See docs/TRAINERS.md for the protocol.</summary>
 public enum FrameKind : uint
 {
-    /// <summary>To the trainer, first: the run's seed and what examples are like.</summary>
+    /// <summary>To the trainer, first: the run's random seed and the shape of the examples.</summary>
     Start = 1,
 
-    /// <summary>From the trainer: its parameters' names and shapes, and the first model.</summary>
+    /// <summary>From the trainer: its parameters' names and shapes, and the initial model.</summary>
     Ready = 2,
 
-    /// <summary>To the trainer: examples, which it keeps.</summary>
+    /// <summary>To the trainer: a set of examples to store.</summary>
     Examples = 3,
 
-    /// <summary>From the trainer: it has them.</summary>
+    /// <summary>From the trainer: acknowledges <see cref="Examples"/> or <see cref="Part"/>.</summary>
     Taken = 4,
 
-    /// <summary>To the trainer: how to train, and the model to start from.</summary>
+    /// <summary>To the trainer: the training settings and the model to start from.</summary>
     Train = 5,
 
-    /// <summary>From the trainer, while it works: how many steps it has taken.</summary>
+    /// <summary>From the trainer, during training: the number of steps taken.</summary>
     Progress = 6,
 
-    /// <summary>From the trainer: how training went, and the trained model.</summary>
+    /// <summary>From the trainer: the training result and the trained model.</summary>
     Trained = 7,
 
-    /// <summary>To the trainer: which examples to measure a model on, and the model.</summary>
+    /// <summary>To the trainer: a model and the examples to evaluate it on.</summary>
     Evaluate = 8,
 
-    /// <summary>From the trainer: how good the model is.</summary>
+    /// <summary>From the trainer: the evaluation result.</summary>
     Evaluated = 9,
 
-    /// <summary>To the trainer, while it trains: end it, and keep or drop what is done. Without work in hand it means nothing.</summary>
+    /// <summary>
+    /// To the trainer, during training: stop, and keep or discard the work so far. It is ignored if no task is running.
+    /// </summary>
     Stop = 10,
 
-    /// <summary>From the trainer, in the place of an answer: why there is none. It is ready for the next task.</summary>
+    /// <summary>
+    /// From the trainer, instead of a response: the reason for the failure. The trainer is then ready for the next task.
+    /// </summary>
     Failed = 11,
 
-    /// <summary>To the trainer, before any task: which tensors are trained, and the whole first model. From then on vectors have only these. <see cref="Taken"/> answers it.</summary>
+    /// <summary>
+    /// To the trainer, before any task: the trained tensors and the complete initial model. Later vectors contain only those
+    /// tensors. The response is <see cref="Taken"/>.
+    /// </summary>
     Part = 12,
 
     /// <summary>A site's state, as opaque bytes: to the trainer before <see cref="Train"/>, from it before <see cref="Trained"/>.</summary>
     State = 20,
 
-    /// <summary>To a trainer that forks: make a process for one site. From it: that process's id.</summary>
+    /// <summary>
+    /// To a trainer that supports forking: create a process for one site. From the trainer: the new process's id.
+    /// </summary>
     Fork = 21,
 }

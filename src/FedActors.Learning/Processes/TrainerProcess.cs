@@ -4,10 +4,10 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace FedActors.Learning.Processes;
 
-/// <summary>One process that trains, from its start to its end; for one thread at a time.</summary>
+/// <summary>One trainer process over its whole lifetime. It is not thread-safe.</summary>
 internal sealed class TrainerProcess : IDisposable
 {
-    // A framework may take a minute to load from a cold disk, whatever a step takes.
+    // Startup has a longer timeout than a step, because a framework may take a minute to load from a cold disk.
     private static readonly TimeSpan StartMin = TimeSpan.FromMinutes(2), EndMax = TimeSpan.FromSeconds(1), ExitMax = TimeSpan.FromSeconds(10), TellAgain = TimeSpan.FromSeconds(10);
 
     private readonly TimeProvider _time;
@@ -17,16 +17,16 @@ internal sealed class TrainerProcess : IDisposable
     private readonly TrainerLog _words;
     private readonly SharedVectors? _shared;
 
-    // What it has of the data, those that were needed last at the end, and the numbers that it knows them by.
+    // The example sets that the process holds, with their set numbers, from least to most recently used.
     private readonly List<(ExampleSet Examples, int Set)> _held = [];
     private readonly Stack<int> _free = new();
     private readonly ConcurrentQueue<int> _released = new();
     private TrainerState? _state;
 
-    /// <summary>Starts it and has it describe its model.</summary>
-    /// <param name="origin">The process that it is forked from; null starts the command.</param>
-    /// <param name="keepsFirst">Whether its first model is wanted.</param>
-    /// <exception cref="TrainerException">It does not start, or has nothing to train.</exception>
+    /// <summary>Starts the process and waits for its model description.</summary>
+    /// <param name="origin">The process to fork from; null to run the command.</param>
+    /// <param name="keepsFirst">Whether to keep the process's initial model.</param>
+    /// <exception cref="TrainerException">The process does not start, or has nothing to train.</exception>
     public TrainerProcess(
         TrainerCommand command, TrainerMessage.Start start, Action<string>? printed, TimeProvider time, bool keepsFirst = true,
         TrainerProcess? origin = null)
@@ -53,18 +53,23 @@ internal sealed class TrainerProcess : IDisposable
 
     public TrainerMessage.Ready Ready { get; }
 
-    /// <summary>Its first model, until its owner empties this to release the memory.</summary>
+    /// <summary>The process's initial model, until the owner clears it to release the memory.</summary>
     public float[] First { get; set; }
 
-    /// <summary>Whether it was left in the middle of something, so that it is of no use any more.</summary>
+    /// <summary>Whether a request is unfinished. A process that is left in this state cannot be used again.</summary>
     public bool IsBusy { get; private set; }
 
     public long MemoryOwned => _process.MemoryOwned();
 
     public bool Has(ExampleSet examples) => _held.Exists(held => ReferenceEquals(held.Examples, examples));
 
-    /// <summary>The number by which it knows examples. It gets them where it lacks them, in the place of those that it has not needed for longest.</summary>
-    /// <param name="bytesMax">It holds no more than this, or these examples alone.</param>
+    /// <summary>
+    /// Returns the set number of the examples in the process. If the process does not hold them, sends them and evicts the
+    /// least recently used sets as needed.
+    /// </summary>
+    /// <param name="bytesMax">
+    /// The maximum bytes of examples that the process holds, unless these examples alone exceed it.
+    /// </param>
     public int SetOf(ExampleSet examples, long bytesMax)
     {
         int at = _held.FindIndex(held => ReferenceEquals(held.Examples, examples)), set;
@@ -77,7 +82,7 @@ internal sealed class TrainerProcess : IDisposable
         {
             while (_held.Count > 0 && _held.Sum(held => BytesOf(held.Examples)) + BytesOf(examples) > bytesMax)
             {
-                // The protocol has no word for it, but examples of the same number take the place of others, and one is next to nothing.
+                // The protocol has no message to delete a set, so replace it with a single example.
                 Take(_held[0].Set, examples.Subset([0]));
                 _free.Push(_held[0].Set);
                 _held.RemoveAt(0);
@@ -91,7 +96,7 @@ internal sealed class TrainerProcess : IDisposable
         return set;
     }
 
-    /// <summary>Gives it examples, which it keeps until others come by the same number.</summary>
+    /// <summary>Sends a set of examples, which the process keeps until another set with the same number replaces it.</summary>
     public void Take(int set, ExampleSet examples)
     {
         using TrainerWatch watch = Watch();
@@ -112,11 +117,11 @@ internal sealed class TrainerProcess : IDisposable
     public (TrainerMessage.Taken Text, float[] Numbers) Arrange(TrainerMessage.Part part, ReadOnlySpan<float> whole = default) =>
         Ask(FrameKind.Part, JsonSerializer.SerializeToUtf8Bytes(part, TrainerJson.Default.Part), FrameKind.Taken, TrainerJson.Default.Taken, whole);
 
-    /// <summary>Trains; the trained model, or the gradient, is written to <paramref name="result"/>.</summary>
-    /// <param name="anchor">What the proximal term holds the weights to; null for the model.</param>
-    /// <param name="correction">Added to every gradient; null for nothing.</param>
-    /// <param name="progressed">Told now and then how many steps have been taken.</param>
-    /// <param name="cancellation">Nobody wants the result any more.</param>
+    /// <summary>Runs a training task, and writes the trained model or the gradient to <paramref name="result"/>.</summary>
+    /// <param name="anchor">The anchor of the proximal term; null to use the model.</param>
+    /// <param name="correction">A vector to add to every gradient; null for none.</param>
+    /// <param name="progressed">Called periodically with the number of steps taken.</param>
+    /// <param name="cancellation">Cancels the task and discards its result.</param>
     public TrainerMessage.Trained Train(
         TrainerMessage.Train task, ReadOnlySpan<float> model, float[]? anchor, float[]? correction, Span<float> result, Action<int> progressed, CancellationToken cancellation, CancellationToken enough,
         TrainerState? state = null)
@@ -150,7 +155,7 @@ internal sealed class TrainerProcess : IDisposable
     public (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, ReadOnlySpan<float> model) =>
         Ask(FrameKind.Evaluate, JsonSerializer.SerializeToUtf8Bytes(asked, TrainerJson.Default.Evaluate), FrameKind.Evaluated, TrainerJson.Default.Evaluated, model);
 
-    /// <summary>Ends it: the end of its input tells it to go, and who does not go is ended.</summary>
+    /// <summary>Closes the process's input, which asks it to exit, and kills it if it does not.</summary>
     public void Dispose()
     {
         try
@@ -163,7 +168,7 @@ internal sealed class TrainerProcess : IDisposable
         }
         catch (Exception error) when (error is IOException or InvalidOperationException or Win32Exception)
         {
-            // It is gone already.
+            // The process has already exited.
         }
 
         _process.Dispose();
@@ -257,7 +262,7 @@ internal sealed class TrainerProcess : IDisposable
 
             if (frame.Kind != FrameKind.Progress)
             {
-                throw new IOException($"it said {frame.Kind} where {wanted} was wanted");
+                throw new IOException($"it sent {frame.Kind} instead of {wanted}");
             }
 
             if (progressed is not null && _time.GetElapsedTime(told) > TellAgain)
@@ -270,22 +275,27 @@ internal sealed class TrainerProcess : IDisposable
         throw new EndOfStreamException();
     }
 
-    /// <summary>Why the process is of no use any more. Whatever it still does, its answers would be those to other questions.</summary>
+    /// <summary>
+    /// Terminates the process if necessary, and describes why it is unusable. After a protocol error, its responses could no
+    /// longer be matched to requests.
+    /// </summary>
     private TrainerException Ended(TrainerWatch watch, Exception error)
     {
         watch.Dispose();
-        string? reason = watch.Reason is { } ended ? $"was ended: {ended}" : null;
+        string? reason = watch.Reason is { } ended ? $"was terminated: {ended}" : null;
         if (reason is null && !_process.WaitForExit(error is EndOfStreamException ? ExitMax : EndMax))
         {
             _process.Kill();
-            reason = $"was ended: {(error is EndOfStreamException ? "it closed its output" : error.Message)}";
+            reason = $"was terminated: {(error is EndOfStreamException ? "it closed its output" : error.Message)}";
         }
 
-        // .NET gives 128 and the signal's number.
-        reason ??= _process.ExitCode > 128 ? $"was ended by signal {_process.ExitCode - 128}{(_process.ExitCode == 137 ? ", as the system does when memory runs out" : "")}"
-            : _process.ExitCode == 0 ? "ended before its task did: its script must go on asking for tasks, by \"for task in fedactors.tasks(model):\""
+        // .NET reports 128 plus the signal number.
+        reason ??= _process.ExitCode > 128 ? "was terminated by signal "
+            + $"{_process.ExitCode - 128}{(_process.ExitCode == 137 ? ", which the system sends when memory runs out" : "")}"
+            : _process.ExitCode == 0 ? "exited before its task was finished: the script must keep requesting tasks, with \"for "
+                + "task in fedactors.tasks(model):\""
             : $"ended with exit code {_process.ExitCode}";
         string last = _words.Last(), told = $"the trainer process {reason}";
-        return new TrainerException($"{told}{(last.Length > 0 ? $"; it said last: {last}" : "")}", isOver: true, told);
+        return new TrainerException($"{told}{(last.Length > 0 ? $"; its last output was: {last}" : "")}", isOver: true, told);
     }
 }

@@ -1,13 +1,13 @@
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// The trainer processes of one run. Each is used from task to task; one that breaks costs its task, and the next task gets another.
-/// Examples are sent to a process when it first needs them, so that no second copy of a site's data lies in a file. A script can keep
-/// state in its variables, so a process in which a simulated site has left any serves no other site.
+/// The pool of trainer processes of one run. Processes are reused across tasks. If one fails, its task fails and the next task
+/// gets a new process. Examples are sent to a process when it first needs them, so that a site's data is never copied to a
+/// file. A script can keep state in its variables, so a process with state from one simulated site never serves another.
 /// </summary>
 internal sealed class TrainerProcesses : IDisposable
 {
-    // The next examples of this number take the place of the last.
+    // The set number for temporary examples. Each such set replaces the previous one.
     private const int Passing = int.MaxValue;
 
     private readonly TrainerCommand _command;
@@ -29,14 +29,15 @@ internal sealed class TrainerProcesses : IDisposable
     private int _started;
     private bool _isOver;
 
-    /// <summary>Starts the first process and learns from it what is trained.</summary>
+    /// <summary>Starts the first process and reads its model description.</summary>
     /// <exception cref="MalformedInputException">The process does not start, or has nothing to train.</exception>
     public TrainerProcesses(TrainerCommand command, TrainerMessage.Start start, int processesMax, TimeProvider time)
     {
         (_command, _start, _time, _failures) = (command, start with { Parent = Environment.ProcessId }, time, new FailureStreak(time));
         _places = new SemaphoreSlim(processesMax, processesMax);
 
-        // All processes together may come to hold every centre's, so that this bound has to be far below that of a single one.
+        // Every process may end up holding every site's examples, so the limit per process is only a fraction of the memory
+        // limit.
         _examplesBytesMax = command.MemoryBytesMax / 4 / processesMax;
         try
         {
@@ -61,7 +62,8 @@ internal sealed class TrainerProcesses : IDisposable
         catch (TrainerException error)
         {
             Dispose();
-            string advice = error.Message.Contains("No module named", StringComparison.Ordinal) ? " Install it there, or name the Python that has it in trainer.python." : "";
+            string advice = error.Message.Contains("No module named", StringComparison.Ordinal) ?
+                " Install the module, or set trainer.python to a Python that has it." : "";
             throw new MalformedInputException($"{command}", $"{error.Message}.{advice}") { Data = { [typeof(TrainerProcesses)] = error } };
         }
 
@@ -76,41 +78,42 @@ internal sealed class TrainerProcesses : IDisposable
 
     public TrainerTensors Tensors { get; }
 
-    /// <summary>The latest answer to a task, for a caller that runs one task at a time.</summary>
+    /// <summary>The latest training result, for a caller that runs one task at a time.</summary>
     public TrainerMessage.Trained? LastTrained { get; set; }
 
     public ModelShape Shape => Tensors.Shape;
 
     public int Centres => _start.Centres;
 
-    /// <summary>The most examples that a task may count, if that is not the size of the site's data; else null.</summary>
+    /// <summary>The maximum number of examples that a task may report; null if it is the size of the site's data.</summary>
     public long? ExamplesMax { get => field ?? (Ready.CountsLater ? Core.Protocol.UpdateNote.ExamplesOpen : null); init; }
 
-    /// <summary>How many rounds the run has; null if that is not known.</summary>
+    /// <summary>Returns the run's total number of rounds, or null if it is not known.</summary>
     public Func<int?> Rounds { get; set; } = () => null;
 
     /// <inheritdoc cref="TrainerMessage.Train.Stated"/>
     public IReadOnlyList<string> Stated { get; init; } = [];
 
-    /// <summary>The process that was started first, before any work is given out.</summary>
+    /// <summary>The first process. It is valid only before any work has been assigned.</summary>
     private TrainerProcess First => _origin ?? _resting.LastOrDefault() ?? _own[_start.Centre].Process;
 
     private bool SeparatesSites => Ready.HasState && _start is { IsAlone: false, Centres: > 1 };
 
     public TrainerOutput Output { get; } = new();
 
-    /// <summary>Told now and then how far a long task is.</summary>
+    /// <summary>Receives periodic progress messages of long tasks.</summary>
     public Action<string>? Progressed { get; set; }
 
     /// <summary>
-    /// Told why a task has no result. A process may quote the site's data where it fails: of its own words nothing goes to the seeds then. Where nobody is told, the result says it all.
+    /// Receives the full reason for a task's failure. If it is set, the process's own error text stays at the site, because it
+    /// may quote data. If it is null, the task's result contains the full reason.
     /// </summary>
     public Action<string>? Troubled { get; set; }
 
-    /// <summary>Hands over the first model, once. It is not kept here, because it may take gigabytes.</summary>
+    /// <summary>Transfers ownership of the initial model, once. It is not kept here, because it may take gigabytes.</summary>
     public float[] TakeFirst() => Interlocked.Exchange(ref _first, []);
 
-    /// <summary>Chooses the vector; before anything else is asked of the processes.</summary>
+    /// <summary>Selects the tensors of the run's vector. Call it before any other request.</summary>
     /// <inheritdoc cref="TrainerTensors.Arrange"/>
     public float[] Arrange(ModelShape shape, TrainerMessage.Part part, ModelVector? whole = null)
     {
@@ -126,8 +129,8 @@ internal sealed class TrainerProcesses : IDisposable
         }
     }
 
-    /// <summary>Has any process write tensors that do not travel to a file.</summary>
-    /// <exception cref="MalformedInputException">It fails at it.</exception>
+    /// <summary>Asks a process to write tensors that are not exchanged to a file.</summary>
+    /// <exception cref="MalformedInputException">The process fails.</exception>
     public void Save(TrainerMessage.Part part)
     {
         try
@@ -143,8 +146,10 @@ internal sealed class TrainerProcesses : IDisposable
 
     public string NameOf(int centre) => (_start.IsAlone ? _start.Site : null) ?? $"{new ClientId(centre)}";
 
-    /// <summary>Logs a problem with metrics at this site, once for each text.</summary>
-    /// <param name="toOutput">Whether it goes with the trainer's output if no node takes it, because no result will carry it.</param>
+    /// <summary>Logs a problem with metrics at this site, once per distinct text.</summary>
+    /// <param name="toOutput">
+    /// Whether to write it to the trainer's output if there is no node to log it, because no result will include it.
+    /// </param>
     internal void WarnOnce(string? problem, bool toOutput = false)
     {
         const int WarningsMax = 100;
@@ -165,7 +170,7 @@ internal sealed class TrainerProcesses : IDisposable
         }
     }
 
-    /// <summary>What is said of a task without a result beyond this site.</summary>
+    /// <summary>Logs a task's failure and returns the message that may leave the site.</summary>
     internal string Tell(string what, TrainerException error)
     {
         Failed(error);
@@ -178,12 +183,12 @@ internal sealed class TrainerProcesses : IDisposable
         return $"{what}: {error.Told?.TrimEnd('.') ?? "the node's own log says why"}.";
     }
 
-    /// <summary>A process for one piece of work, which has the examples.</summary>
-    /// <param name="examples">What it needs; null where it has its own.</param>
-    /// <param name="cancellation">Ends the waiting for a process that is free.</param>
-    /// <param name="centre">Whose work it is; negative for nobody's.</param>
+    /// <summary>Leases a process that holds the given examples, for one request.</summary>
+    /// <param name="examples">The examples that the process needs; null if it loads its own.</param>
+    /// <param name="cancellation">Cancels the wait for a free process.</param>
+    /// <param name="centre">The index of the site that the work is for; negative for no particular site.</param>
     /// <param name="trains">Whether the work may leave state in the process.</param>
-    /// <exception cref="TrainerException">None can be started.</exception>
+    /// <exception cref="TrainerException">No process can be started.</exception>
     internal TrainerLease Take(ExampleSet? examples, CancellationToken cancellation, int centre = -1, bool trains = false)
     {
         int? site = !SeparatesSites ? null : centre >= 0 ? centre : Ready.IsOfSite ? _start.Centre : null;
@@ -204,7 +209,7 @@ internal sealed class TrainerProcesses : IDisposable
                 }
                 else if (site is null || !(Ready.IsOfSite || (trains && Ready.Forks)))
                 {
-                    // Who has the examples already need not get them again, and the others need not hold them.
+                    // Prefer a process that already holds the examples, to avoid sending and storing them again.
                     process = _resting.Find(each => examples is null || each.Has(examples)) ?? _resting.LastOrDefault();
                     _resting.Remove(process!);
                 }
@@ -231,8 +236,11 @@ internal sealed class TrainerProcesses : IDisposable
         }
     }
 
-    /// <summary>What a model answers to examples that are asked about once, and then forgotten: a row for each, as <see cref="TrainerMessage.Evaluated"/> says.</summary>
-    /// <exception cref="MalformedInputException">A process fails at it.</exception>
+    /// <summary>
+    /// Returns a model's predictions for temporary examples, one row each, in the format of
+    /// <see cref="TrainerMessage.Evaluated"/>.
+    /// </summary>
+    /// <exception cref="MalformedInputException">The process fails.</exception>
     public float[] Answer(ExampleSet examples, ReadOnlySpan<float> model)
     {
         try
@@ -258,7 +266,7 @@ internal sealed class TrainerProcesses : IDisposable
         TrainerProcess process = lease.Process;
         bool hasTrained = lease is { Site: not null, Trains: true }, isKept = lease.IsOwn || (hasTrained && !lease.IsStateless);
 
-        // A new fork costs little, and cannot have state that the trainer has overlooked.
+        // Discard a fork after training: a new one is cheap, and cannot hold state that the trainer failed to report.
         bool isOver = process.IsBusy || (hasTrained && !isKept && Ready.Forks);
         long bytes = isKept && !isOver ? process.MemoryOwned : 0;
         lock (_resting)
@@ -283,7 +291,7 @@ internal sealed class TrainerProcesses : IDisposable
         _ = lease.Site is { } site ? _turns[site].Release() : 0;
     }
 
-    /// <summary>Ends all processes that rest, and the others after what they have in hand.</summary>
+    /// <summary>Ends all idle processes now, and busy ones when their current work finishes.</summary>
     public void Dispose()
     {
         TrainerProcess[] resting;
@@ -307,16 +315,19 @@ internal sealed class TrainerProcesses : IDisposable
         }
     }
 
-    /// <summary>Ending a site's process to make room would lose its state, and results would depend on the machine.</summary>
+    /// <summary>
+    /// Fail instead of evicting a site's process, which would lose its state and make results depend on the machine's memory.
+    /// </summary>
     private void RequireRoom()
     {
         lock (_resting)
         {
             if (_own.Values.Sum(own => own.Bytes) is var held && held > _command.MemoryBytesMax)
             {
-                string flaw = $"the processes of {_own.Count} simulated sites hold {held >> 20} MB, more than trainer.memory-max. A site keeps "
-                    + "its process if the script changes something that it made before its loop, such as an optimizer. Make that inside "
-                    + "the loop, or keep it in task.state";
+                string flaw =
+                    $"the processes of {_own.Count} simulated sites hold {held >> 20} MB, more than trainer.memory-max. A site "
+                    + "keeps its process if the script modifies an object that it created before its loop, such as an "
+                    + "optimizer. Create that object inside the loop, or keep it in task.state";
                 throw new TrainerException(flaw, isOver: false, told: flaw);
             }
         }
@@ -347,7 +358,9 @@ internal sealed class TrainerProcesses : IDisposable
         {
             if (_whole is { } known && ModelDescription.ShapeOf(process.Ready) is var found && !found.Equals(known))
             {
-                string flaw = $"the trainer process has other parameters than when the run began: {found} in the place of {known}";
+                string flaw =
+                    $"the trainer process has different parameters from those at the start of the run: {found} instead of "
+                    + $"{known}";
                 throw new TrainerException(flaw, isOver: true, told: flaw);
             }
 
@@ -366,24 +379,24 @@ internal sealed class TrainerProcesses : IDisposable
     }
 }
 
-/// <summary>A process while it works for one task.</summary>
-/// <param name="set">The number of the examples that were asked for; 0 for its own.</param>
+/// <summary>The lease of a process for one request.</summary>
+/// <param name="set">The set number of the requested examples; 0 for the process's own.</param>
 internal sealed class TrainerLease(TrainerProcesses owner, TrainerProcess process, int set) : IDisposable
 {
     public TrainerProcess Process => process;
 
-    /// <summary>The number of the examples that were asked for; 0 for its own.</summary>
+    /// <summary>The set number of the requested examples; 0 for the process's own.</summary>
     public int Set => set;
 
-    /// <summary>The site that it works for; null if sites need not be separated.</summary>
+    /// <summary>The site that the process works for; null if sites need not be separated.</summary>
     public int? Site { get; init; }
 
-    /// <summary>Whether the process belonged to that site before.</summary>
+    /// <summary>Whether the process already belonged to that site.</summary>
     public bool IsOwn { get; init; }
 
     public bool Trains { get; init; }
 
-    /// <summary>Whether the trainer has said that the task left nothing in the process.</summary>
+    /// <summary>Whether the trainer reported that the task left no state in the process.</summary>
     public bool IsStateless { get; set; }
 
     public void Dispose() => owner.Return(this);

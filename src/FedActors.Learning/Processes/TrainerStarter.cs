@@ -3,15 +3,15 @@ using System.Diagnostics;
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// Starts all trainer processes from one thread, which lives as long as this process. A trainer has Linux end it with its parent, even where it would not notice; and to Linux
-/// the parent is the thread that has started it, not the process.
+/// Starts all trainer processes from one long-lived thread. A trainer asks Linux to kill it when its parent ends, and Linux
+/// treats the starting thread, not the process, as the parent.
 /// </summary>
 internal static class TrainerStarter
 {
     private static readonly BlockingCollection<Action> Waiting = Begin();
 
     /// <summary>Starts a process.</summary>
-    /// <exception cref="System.ComponentModel.Win32Exception">There is no such program, or no right to start it.</exception>
+    /// <exception cref="System.ComponentModel.Win32Exception">The program does not exist, or may not be executed.</exception>
     public static Process Start(ProcessStartInfo start)
     {
         var started = new TaskCompletionSource<Process>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -53,12 +53,12 @@ internal sealed record TrainerCommand
 
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>A process that says nothing for so long, while something is asked of it, is ended.</summary>
+    /// <summary>A process that sends nothing for this long during a request is terminated.</summary>
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>A process that holds more memory than this is ended.</summary>
+    /// <summary>A process that uses more memory than this is terminated.</summary>
     public long MemoryBytesMax { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4 * 3;
 
-    /// <summary>As people would type it, for messages.</summary>
+    /// <summary>Returns the command line, for messages.</summary>
     public override string ToString() => string.Join(' ', [Program, .. Arguments]);
 }

@@ -3,13 +3,13 @@ using TensorPrimitives = System.Numerics.Tensors.TensorPrimitives;
 
 namespace FedActors.Learning.Processes;
 
-/// <summary>The tensors of a trainer's model with their roles, and those of them that are in the run's vector.</summary>
+/// <summary>The tensors of a trainer's model, their roles, and the subset that forms the run's vector.</summary>
 internal sealed class TrainerTensors
 {
     private readonly Dictionary<string, Tensor> _named = new(StringComparer.Ordinal);
     private Func<TrainerProcess, (Taken Text, float[] Numbers)>? _arrange;
 
-    /// <exception cref="TrainerException">There is no such model.</exception>
+    /// <exception cref="TrainerException">The tensors do not form a valid model.</exception>
     public TrainerTensors(Ready ready)
     {
         (All, Shape, HoldsRest) =
@@ -25,28 +25,28 @@ internal sealed class TrainerTensors
 
     public IReadOnlyList<Tensor> All { get; }
 
-    /// <summary>The run's vector.</summary>
+    /// <summary>The shape of the run's vector.</summary>
     public ModelShape Shape { get; private set; }
 
     /// <summary>
-    /// Whether the trainer itself holds the tensors that do not travel, and can put any of its tensors in the vector.
+    /// Whether the trainer itself holds the tensors that are not exchanged, and can therefore put any tensor in the vector.
     /// </summary>
     public bool HoldsRest { get; }
 
     /// <summary>
-    /// What the first process answered when the vector was chosen; null if it is the one that the trainer proposed.
+    /// The first process's response when the vector was selected; null if the trainer's proposed vector is used.
     /// </summary>
     public Taken? Arranged { get; private set; }
 
-    /// <summary>The tensors that do not travel.</summary>
+    /// <summary>The tensors that are not exchanged.</summary>
     public IEnumerable<Tensor> Rest => All.Except(Shape.Tensors.Select(tensor => _named[tensor.Name]));
 
-    /// <summary>The tensor with that name, whichever of its names it is.</summary>
+    /// <summary>Returns the tensor with the given name or alias, or null.</summary>
     public Tensor? Find(string name) => _named.GetValueOrDefault(name);
 
-    /// <summary>Chooses the vector, for the first process and for all later ones.</summary>
-    /// <param name="whole">The whole first model, for a trainer that does not hold the rest itself.</param>
-    /// <returns>The trainer's values of the vector; empty if it does not hold the rest.</returns>
+    /// <summary>Selects the vector, for the first process and all later ones.</summary>
+    /// <param name="whole">The complete initial model, for a trainer that does not hold the other tensors itself.</param>
+    /// <returns>The trainer's values of the vector; empty if it does not hold the other tensors.</returns>
     public float[] Arrange(TrainerProcess first, ModelShape shape, Part part, ModelVector? whole = null)
     {
         (Shape, _arrange) = (shape, process => process.Arrange(part, whole is null ? default : whole.Values));
@@ -55,7 +55,7 @@ internal sealed class TrainerTensors
     }
 
     /// <summary>Makes a later process train the same model as the first one.</summary>
-    /// <exception cref="TrainerException">It has another base.</exception>
+    /// <exception cref="TrainerException">The process has a different frozen base.</exception>
     public void Prepare(TrainerProcess process)
     {
         if (_arrange?.Invoke(process).Text is { } taken
@@ -63,8 +63,8 @@ internal sealed class TrainerTensors
         {
             bool isFrozen = taken.FrozenDigest != Arranged.FrozenDigest;
             string flaw =
-                $"{Describe(isFrozen)} differ between two starts of the script, so the sites would train different models. "
-                + "Load them from one file, or draw them with a fixed random seed";
+                $"{Describe(isFrozen)} differ between two starts of the script, so the sites would train different models. Load "
+                + "them from one file, or initialise them with a fixed random seed";
             throw new TrainerException(flaw, isOver: true, told: flaw);
         }
     }
@@ -78,10 +78,12 @@ internal sealed class TrainerTensors
     }
 
     /// <summary>
-    /// Turns a trainer's answer into an update: the change of each tensor, or the gradient with its weight decay.
+    /// Converts a trainer's result into an update: the change of each tensor, or the gradient including weight decay.
     /// </summary>
-    /// <param name="answer">The trained model. For a gradient, the gradients of parameters and the values of buffers.</param>
-    /// <returns>The first tensor whose update is not finite; null if all are.</returns>
+    /// <param name="answer">
+    /// The trained model or, for a gradient task, the gradients of parameters and the values of buffers.
+    /// </param>
+    /// <returns>The name of the first tensor whose update is not finite; null if all are finite.</returns>
     public string? MakeUpdate(TrainingTask task, Trained trained, ReadOnlySpan<float> model, Span<float> answer)
     {
         HashSet<string> averaged = [.. task.Buffers?.Select(buffer => buffer.Name) ?? []];
@@ -92,7 +94,7 @@ internal sealed class TrainerTensors
             ReadOnlySpan<float> before = model.Slice(place.Offset, place.Length);
             if (tensor.Role == Tensor.Kept || (task.Local.GradientOnly && place.IsBuffer != averaged.Contains(place.Name)))
             {
-                // A seed that does not know a buffer would take its change for a gradient.
+                // A seed node that does not know that a tensor is a buffer would treat its change as a gradient.
                 values.Clear();
             }
             else if (!task.Local.GradientOnly || place.IsBuffer)
@@ -114,7 +116,8 @@ internal sealed class TrainerTensors
     }
 
     /// <summary>
-    /// A trainer that holds a tensor in 16 bits began at the rounded model. The rounding is no part of its update.
+    /// A trainer that holds a tensor in 16 bits started from the rounded model, so subtract that to keep the rounding out of
+    /// the update.
     /// </summary>
     private static void Subtract(Span<float> values, ReadOnlySpan<float> model, string? type)
     {

@@ -1,12 +1,12 @@
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// Looks after a process while somebody waits for its answer: passes on that the task is cancelled or has gone on long enough, and ends the process when it does not
-/// listen, says nothing, or eats memory. Then the answer's stream ends, which wakes whoever waits.
+/// Monitors a process during a request. It forwards cancellation and stop requests, and kills the process if it ignores a
+/// cancellation, stays silent or uses too much memory. Killing it closes the response stream, which unblocks the caller.
 /// </summary>
 internal sealed class TrainerWatch : IDisposable
 {
-    // Cancelled training has ended within a second: after this the process is ended and not asked any more.
+    // Cancelled training must end within a second, so a process that is still running after the grace period is killed.
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100), Grace = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _gate = new();
@@ -29,7 +29,7 @@ internal sealed class TrainerWatch : IDisposable
         (_isCancelled, _isEnough) = (cancellation.Register(Tick), enough.Register(Tick));
     }
 
-    /// <summary>Why the process was ended; null where it was not.</summary>
+    /// <summary>Why the process was killed; null if it was not.</summary>
     public string? Reason { get; private set; }
 
     public void Heard() => Volatile.Write(ref _heard, _time.GetTimestamp());
@@ -67,7 +67,7 @@ internal sealed class TrainerWatch : IDisposable
         }
         catch (Exception error) when (error is InvalidOperationException or IOException or System.ComponentModel.Win32Exception)
         {
-            // It has ended at this very moment.
+            // The process has just exited.
         }
         finally
         {
@@ -86,7 +86,7 @@ internal sealed class TrainerWatch : IDisposable
             }
             else if (_time.GetElapsedTime(since) > Grace)
             {
-                return "it went on although its task was cancelled";
+                return "it kept running after its task was cancelled";
             }
         }
         else if (_enough.IsCancellationRequested && !_hasEnough)
@@ -97,11 +97,12 @@ internal sealed class TrainerWatch : IDisposable
 
         if (_time.GetElapsedTime(Volatile.Read(ref _heard)) > _command.SilenceMax)
         {
-            return $"it said nothing for {_command.SilenceMax.TotalSeconds:0.#} s (trainer.silence-max)";
+            return $"it sent nothing for {_command.SilenceMax.TotalSeconds:0.#} s (trainer.silence-max)";
         }
 
         long held = _process.MemoryHeld();
-        return held > _command.MemoryBytesMax ? $"it held {held >> 20} MB of memory; {_command.MemoryBytesMax >> 20} MB are allowed (trainer.memory-max)" : null;
+        return held > _command.MemoryBytesMax ? $"it used {held >> 20} MB of memory; the limit is "
+            + $"{_command.MemoryBytesMax >> 20} MB (trainer.memory-max)" : null;
     }
 
     private void Tell(bool keep) => _pipe.TryWrite(FrameKind.Stop, JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Stop(keep), TrainerJson.Default.Stop));

@@ -1,14 +1,14 @@
 namespace FedActors.Learning.Trainers;
 
 /// <summary>
-/// Trains dense models with SGD or Adam on the calling thread, in float32. The same task, model and examples give the same bits;
-/// several threads may train on one instance at the same time.
+/// Trains dense models with SGD or Adam on the calling thread, in float32. The same task, model and examples give bit-identical
+/// results. Instances are thread-safe.
 /// </summary>
 /// <remarks>
-/// The client half of B. McMahan et al., "Communication-efficient learning of deep networks from decentralized data", AISTATS 2017,
-/// algorithm 1 (ClientUpdate) and, where only a gradient is asked for, its FedSGD. The examples are shuffled anew before every epoch
-/// and the last, smaller batch of an epoch is used; its gradient is the mean over the examples it has. With
-/// <see cref="LocalTraining.ExamplePrivacy"/> it is DP-SGD instead: see there, and <see cref="TrainingSecrets"/>.
+/// Implements ClientUpdate from algorithm 1 of B. McMahan et al., "Communication-efficient learning of deep networks from
+/// decentralized data", AISTATS 2017, and FedSGD if only a gradient is requested. The examples are reshuffled before every
+/// epoch. The last, smaller batch of an epoch is used, with the mean gradient over its own examples. With
+/// <see cref="LocalTraining.ExamplePrivacy"/>, it uses DP-SGD instead; see <see cref="TrainingSecrets"/>.
 /// </remarks>
 internal sealed class ManagedTrainer : ITrainer
 {
@@ -18,8 +18,8 @@ internal sealed class ManagedTrainer : ITrainer
     private readonly bool _isLinearInNumbers;
     private StepOfBatch? _step;
 
-    /// <param name="secrets">What tasks with example privacy draw from; where it is null they are refused.</param>
-    /// <exception cref="ArgumentException">Examples and model do not fit together.</exception>
+    /// <param name="secrets">The randomness for tasks with example-level privacy. If null, such tasks are refused.</param>
+    /// <exception cref="ArgumentException">The examples do not fit the model.</exception>
     public ManagedTrainer(ModelSpec spec, ExampleSet examples, TrainingSecrets? secrets = null)
         : this(spec, examples, secrets, null)
     {
@@ -34,7 +34,9 @@ internal sealed class ManagedTrainer : ITrainer
         _examples = examples;
     }
 
-    /// <summary>Why tasks like that cannot be done on these examples, as a sentence without its end; null where they can.</summary>
+    /// <summary>
+    /// Returns why the training settings cannot be applied to the examples, without a final full stop, or null if they can.
+    /// </summary>
     public static string? FlawOf(LocalTraining local, ExampleSet examples) => local.ClassWeights is { } weights ? ClassWeighting.FlawOf(weights, examples, local) : null;
 
     public long Examples => _examples.Count;
@@ -43,7 +45,9 @@ internal sealed class ManagedTrainer : ITrainer
         _isLinearInNumbers && _examples.Count > 0 && local is { Optimizer: LocalOptimizer.Sgd, GradientOnly: false, ExamplePrivacy: null }
             ? StepFor(local.BatchSize == 0 ? _examples.Count : Math.Min(local.BatchSize, _examples.Count)) : double.PositiveInfinity;
 
-    /// <exception cref="ArgumentException">The vectors are not as long as the model, or a hyper-parameter is out of its range.</exception>
+    /// <exception cref="ArgumentException">
+    /// A vector's length differs from the model's, or a hyperparameter is out of range.
+    /// </exception>
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
     {
         ThrowIfLengthDiffers(model.Length, nameof(model));
@@ -52,7 +56,8 @@ internal sealed class ManagedTrainer : ITrainer
         if (_examples.Count == 0)
         {
             return new TrainingOutcome.Failed(
-                $"Training of {task.Client} in round {task.Round} cannot start: it has no examples. Give it data or leave it out of the cohort.");
+                $"Training of {task.Client} in round {task.Round} cannot start: it has no examples. Give it data or exclude it "
+                + "from the cohort.");
         }
 
         if (FlawOf(task.Local, _examples) is { } flaw)
@@ -74,7 +79,10 @@ internal sealed class ManagedTrainer : ITrainer
         return Evaluations.InUnitsOf(_examples, run.Run(model, update, cancellation));
     }
 
-    /// <summary>A run asks for one size of batches all the time; threads that find it out twice find the same.</summary>
+    /// <summary>
+    /// A run uses one batch size, so cache one result. The race between threads is harmless, because they compute the same
+    /// value.
+    /// </summary>
     private double StepFor(int batch)
     {
         StepOfBatch? known = _step;
@@ -91,13 +99,15 @@ internal sealed class ManagedTrainer : ITrainer
         if (_secrets is not { } secrets)
         {
             return new TrainingOutcome.Failed(
-                $"Training of {task.Client} in round {task.Round} cannot start: it asks for example privacy, and this trainer was given no secret randomness.");
+                $"Training of {task.Client} in round {task.Round} cannot start: it requires example privacy, but this trainer "
+                + "has no source of secret randomness.");
         }
 
         if (task.Objective is not null)
         {
             return new TrainingOutcome.Failed(
-                $"Training of {task.Client} in round {task.Round} cannot start: its strategy adds a term to the loss, which training with example privacy does not know.");
+                $"Training of {task.Client} in round {task.Round} cannot start: its strategy adds a term to the loss, which "
+                + "training with example privacy does not support.");
         }
 
         using var run = new PrivateRun(_plan, _examples, task, secrets.Of(task), secrets.ReleasesMetrics);
@@ -135,7 +145,7 @@ internal sealed class ManagedTrainer : ITrainer
         ThrowIfLengthDiffers(objective.Correction?.Length ?? _plan.Spec.Shape.Dimension, nameof(objective.Correction));
         if (local.GradientOnly)
         {
-            throw new ArgumentException("A gradient was asked for, and a term beside the loss; only training has one.", nameof(objective));
+            throw new ArgumentException("A gradient-only task cannot have an additional loss term.", nameof(objective));
         }
     }
 

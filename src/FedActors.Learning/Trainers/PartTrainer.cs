@@ -1,6 +1,8 @@
 namespace FedActors.Learning.Trainers;
 
-/// <summary>Trains some tensors of a dense model; the others stay as they are, and are in no vector that comes or goes.</summary>
+/// <summary>
+/// Trains a subset of a dense model's tensors. The others keep their values and are not in the input or output vectors.
+/// </summary>
 internal sealed class PartTrainer(ModelSpec spec, ModelPart part, ExampleSet examples, TrainingSecrets? secrets = null) : ITrainer
 {
     private readonly ManagedTrainer _whole = new(spec, examples, secrets, part);
@@ -35,7 +37,7 @@ internal sealed class PartTrainer(ModelSpec spec, ModelPart part, ExampleSet exa
     }
 }
 
-/// <summary>Measures a model of which only the trained part comes.</summary>
+/// <summary>Evaluates a model from only its trained part.</summary>
 internal sealed class PartEvaluator(IEvaluator whole, ModelPart part) : IEvaluator
 {
     public Evaluation Evaluate(ReadOnlyMemory<float> model) => whole.Evaluate(part.Join(model.Span).Memory);

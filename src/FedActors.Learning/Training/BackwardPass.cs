@@ -1,12 +1,14 @@
 namespace FedActors.Learning.Training;
 
-/// <summary>Carries the loss's gradient back through the layers and adds each layer's weight gradient to a destination.</summary>
+/// <summary>
+/// Backpropagates the loss gradient through the layers, and adds each layer's weight gradient to a destination.
+/// </summary>
 internal sealed unsafe class BackwardPass
 {
     private readonly NetworkPlan _plan;
     private readonly float* _first, _second;
 
-    /// <param name="scratch">Where gradients of outputs live; takes <see cref="ScratchLength"/>.</param>
+    /// <param name="scratch">The memory for output gradients, of which <see cref="ScratchLength"/> is used.</param>
     public BackwardPass(NetworkPlan plan, Scratch scratch, int rowsMax)
     {
         _plan = plan;
@@ -14,14 +16,19 @@ internal sealed unsafe class BackwardPass
         _second = scratch.Take((long)rowsMax * plan.OutputStrideMax);
     }
 
-    /// <summary>Where the loss's gradient by the last layer's outputs is put before <see cref="Run"/>.</summary>
+    /// <summary>
+    /// The buffer for the loss gradient with respect to the last layer's outputs. Fill it before <see cref="Run"/>.
+    /// </summary>
     public float* OutputGradient => _first;
 
     public static long ScratchLength(NetworkPlan plan, int rowsMax) => 2 * Scratch.Rounded((long)rowsMax * plan.OutputStrideMax);
 
-    /// <summary>destination = scale x destination + weight gradient, layer by layer from the last.</summary>
-    /// <param name="work">The weights the forward pass used; may be the destination, since a layer's are read before they change.</param>
-    /// <param name="destination">In the layout of the working copy.</param>
+    /// <summary>Computes destination = scale x destination + weight gradient, from the last layer to the first.</summary>
+    /// <param name="work">
+    /// The weights that the forward pass used. They may be the destination, because each layer's weights are read before they
+    /// change.
+    /// </param>
+    /// <param name="destination">The destination, in the layout of the working copy.</param>
     public void Run(
         float* work, ForwardPass forward, float* features, nint featureStride, int rows, float* destination, float scale)
     {
@@ -55,7 +62,7 @@ internal sealed unsafe class BackwardPass
         }
     }
 
-    /// <summary>Kernels read whole lanes: what lies past the last output must add nothing.</summary>
+    /// <summary>Kernels read whole lanes, so the padding after the last output must be zero.</summary>
     private static void ClearPadding(float* rowsOf, int rows, in LayerPlan layer)
     {
         int outputs = layer.Layout.Outputs, padding = layer.Layout.PaddedOutputs - outputs;

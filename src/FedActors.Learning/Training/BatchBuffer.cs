@@ -1,6 +1,6 @@
 namespace FedActors.Learning.Training;
 
-/// <summary>The order of a centre's examples within an epoch, and a copy of those in the batch at hand.</summary>
+/// <summary>The order of a site's examples within an epoch, and a copy of the current batch.</summary>
 internal sealed unsafe class BatchBuffer
 {
     private readonly ExampleSet _examples;
@@ -12,7 +12,7 @@ internal sealed unsafe class BatchBuffer
     public BatchBuffer(ExampleSet examples, TrainingTask task, Scratch scratch, int rowsMax)
     {
         _examples = examples;
-        // Draw 0 is the order that plain training has always had.
+        // Draw 0 leaves the random seed unchanged, so that plain training keeps its batch order.
         _random = new SeededRandom(task.RunSeed + ((ulong)task.Draw << 32), task.Round.Value, task.Client.Value, RandomPurpose.BatchOrder);
         FeatureStride = PanelLayout.RowStride(examples.FeatureCount);
         _features = scratch.Take((long)rowsMax * FeatureStride);
@@ -44,13 +44,13 @@ internal sealed unsafe class BatchBuffer
         + Scratch.Rounded((long)rowsMax * examples.TargetCount)
         + Scratch.Rounded(examples.ClassCount);
 
-    /// <summary>Draws the order of the next epoch.</summary>
+    /// <summary>Shuffles the examples for the next epoch.</summary>
     public void Shuffle() => _random.Shuffle(Order);
 
-    /// <summary>The numbers of all examples in the order in which they are loaded; a sampler writes its sample to the front.</summary>
+    /// <summary>The indices of all examples in loading order. A sampler writes its sample to the start.</summary>
     public Span<int> Order => new(_order, _examples.Count);
 
-    /// <summary>Copies the examples at these places of the order.</summary>
+    /// <summary>Copies the examples at the given positions of the order into the batch.</summary>
     public void Load(int start, int rows)
     {
         int features = _examples.FeatureCount, targets = _examples.TargetCount;

@@ -2,23 +2,31 @@ namespace FedActors.Learning.Training;
 
 internal static class ClassWeighting
 {
-    /// <summary>Why these examples cannot be weighed so, as a sentence without its end; null where they can.</summary>
+    /// <summary>
+    /// Returns why the weights cannot be applied to the examples, without a final full stop, or null if they can.
+    /// </summary>
     public static string? FlawOf(ClassWeights weights, ExampleSet examples, LocalTraining local) =>
         weights.Flaw() is { } flaw ? $"training.class-weights: {flaw}"
-        : !examples.IsClassification ? "training.class-weights is set, and this centre's examples have values and no classes. Remove it"
+        : !examples.IsClassification ? "training.class-weights is set, but this site's examples have regression targets, not "
+            + "classes. Remove it"
         : weights.IsBalanced && local.ExamplePrivacy is not null
-            ? "training.class-weights = balanced follows from how many examples of each class there are, which example privacy hides. Name a weight for each class, or remove it"
+            ? "training.class-weights = balanced depends on the class counts, which example privacy hides. Give a weight for "
+                + "each class, or remove it"
         : !weights.IsBalanced && weights.Numbers.Count != examples.ClassCount
-            ? $"training.class-weights has {weights.Numbers.Count} weights, and there are {examples.ClassCount} classes. Name one for each"
+            ? $"training.class-weights has {weights.Numbers.Count} weights, but there are {examples.ClassCount} classes. Give "
+                + "one weight per class"
         : null;
 
-    /// <summary>The weights by class; those of balanced classes are 1 on average over the examples, unless that would let one example weigh more than its batch.</summary>
+    /// <summary>
+    /// Returns the weight of each class. Balanced weights average 1 over the examples, unless that would let one example
+    /// outweigh its whole batch.
+    /// </summary>
     public static float[] Of(ClassWeights weights, ExampleSet examples, LocalTraining local)
     {
         double[] numbers = weights.IsBalanced ? Balanced(examples) : [.. weights.Numbers];
 
-        // A step of an example that weighs as much as a thousand others would undo what the others taught. With example privacy gradients are clipped one
-        // by one: above 1 a weight would do nothing but clip more.
+        // Cap the weights, because one step on a very heavy example could undo all other training. With example-level privacy
+        // the cap is 1, because a larger weight would only cause more clipping.
         double most = local.ExamplePrivacy is not null ? 1 : weights.IsBalanced && local.BatchSize > 0 ? local.BatchSize : double.MaxValue;
         double factor = Math.Min(1, most / numbers.Max());
         return [.. numbers.Select(weight => (float)(weight * factor))];

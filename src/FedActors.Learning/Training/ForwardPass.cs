@@ -1,12 +1,12 @@
 namespace FedActors.Learning.Training;
 
-/// <summary>Runs examples through all layers, keeping every layer's outputs for the way back.</summary>
+/// <summary>Runs examples through all layers, keeping every layer's outputs for the backward pass.</summary>
 internal sealed unsafe class ForwardPass
 {
     private readonly NetworkPlan _plan;
     private readonly float*[] _outputs;
 
-    /// <param name="scratch">Where the outputs live; takes <see cref="ScratchLength"/>.</param>
+    /// <param name="scratch">The memory for the outputs, of which <see cref="ScratchLength"/> is used.</param>
     public ForwardPass(NetworkPlan plan, Scratch scratch, int rowsMax)
     {
         _plan = plan;
@@ -33,10 +33,10 @@ internal sealed unsafe class ForwardPass
     /// <summary>The outputs of a layer in the last run, after its activation.</summary>
     public float* OutputsOf(int layer) => _outputs[layer];
 
-    /// <summary>What comes between layers and activations, with what its way back needs.</summary>
+    /// <summary>The normalisation between layers and activations, with the state that its backward pass needs.</summary>
     public NormalisationPass Normalisation { get; }
 
-    /// <param name="isTraining">Whether the examples are a batch that is trained on, which matters to batch normalisation.</param>
+    /// <param name="isTraining">Whether the examples are a training batch, which affects batch normalisation.</param>
     public void Run(float* work, float* features, nint featureStride, int rows, bool isTraining = false)
     {
         float* x = features;
@@ -61,14 +61,17 @@ internal sealed unsafe class ForwardPass
         }
     }
 
-    /// <summary>Counts the answers of the last run; false where one is not finite.</summary>
+    /// <summary>Adds the last run's predictions to the counts. Returns false if one is not finite.</summary>
     public bool Score(ExampleSet examples, int rows, OutputTargets targets, ScoreCounts counts)
     {
         LayerPlan last = _plan.Layers[^1];
         return Scores.Add(examples, counts, _plan.Spec.Loss, _outputs[^1], last.OutputStride, rows, last.Layout.Outputs, targets);
     }
 
-    /// <summary>Losses of the last run and, where <paramref name="gradient"/> is not null, their gradient (see <see cref="LossKernel"/>).</summary>
+    /// <summary>
+    /// Computes the last run's losses and, if <paramref name="gradient"/> is not null, their gradient (see
+    /// <see cref="LossKernel"/>).
+    /// </summary>
     public LossTally Measure(int rows, OutputTargets targets, float* gradient, float scale)
     {
         LayerPlan last = _plan.Layers[^1];

@@ -2,10 +2,14 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Learning.Training;
 
-/// <summary>One client's training in one round: the working copy of the model, the buffers, and the loop over epochs and batches.</summary>
+/// <summary>
+/// One site's training in one round: the working copy of the model, the buffers, and the loop over epochs and batches.
+/// </summary>
 internal sealed unsafe class LocalRun : IDisposable
 {
-    /// <summary>Examples that go through the layers together; larger batches add up the gradients of several such chunks.</summary>
+    /// <summary>
+    /// The number of examples that pass through the layers together. Larger batches accumulate the gradients of several chunks.
+    /// </summary>
     internal const int ChunkRows = 256;
 
     private readonly NetworkPlan _plan;
@@ -26,7 +30,7 @@ internal sealed unsafe class LocalRun : IDisposable
         _task = task;
         _local = task.Local;
         _examples = examples.Count;
-        // The gradient is that of all examples, unless one step's is asked for.
+        // A gradient task uses all examples, unless it requests the gradient of a single step.
         bool takesAll = _local.BatchSize == 0 || (_local.GradientOnly && _local.StepsMax != 1);
         _batchSize = takesAll ? _examples : Math.Min(_local.BatchSize, _examples);
         _chunkRows = Math.Min(_batchSize, ChunkRows);
@@ -102,7 +106,7 @@ internal sealed unsafe class LocalRun : IDisposable
         return double.IsFinite(lossSum) && TensorPrimitives.IsFiniteAll<float>(update)
             ? new TrainingOutcome.Trained(_examples, 0, lossSum / _batchSize, received)
             : Failed(
-                $"cannot give a gradient: the loss is {lossSum / _batchSize} at the received model",
+                $"cannot compute a gradient: the loss is {lossSum / _batchSize} at the received model",
                 "Check that the features and the model are finite.");
     }
 

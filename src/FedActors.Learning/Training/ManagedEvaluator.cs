@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Training;
 
 /// <summary>
-/// Measures a dense model on examples in memory. Losses are summed in float64 within blocks of 256 examples and the blocks' sums in
-/// block order, so the result has the same bits at any number of threads.
+/// Evaluates a dense model on examples in memory. Losses are summed in float64 within blocks of 256 examples, and the blocks
+/// are summed in order, so the result does not depend on the number of threads.
 /// </summary>
 internal sealed unsafe class ManagedEvaluator : IEvaluator
 {
@@ -12,15 +12,15 @@ internal sealed unsafe class ManagedEvaluator : IEvaluator
     private readonly ExampleSet _examples;
     private readonly int _threadsMax;
 
-    /// <param name="threadsMax">The most threads to use, the caller's among them; 0 takes one per processor.</param>
-    /// <exception cref="ArgumentException">Examples and model do not fit together, or there is no example.</exception>
+    /// <param name="threadsMax">The maximum number of threads, including the caller's; 0 uses one per processor.</param>
+    /// <exception cref="ArgumentException">The examples do not fit the model, or there are none.</exception>
     public ManagedEvaluator(ModelSpec spec, ExampleSet examples, int threadsMax = 0)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(threadsMax);
         spec.ThrowIfDoesNotFit(examples);
         if (examples.Count == 0)
         {
-            throw new ArgumentException("There is no example to evaluate on; give one or more.", nameof(examples));
+            throw new ArgumentException("At least one example is needed for evaluation.", nameof(examples));
         }
 
         _plan = new NetworkPlan(spec);
@@ -28,7 +28,7 @@ internal sealed unsafe class ManagedEvaluator : IEvaluator
         _threadsMax = threadsMax == 0 ? Environment.ProcessorCount : threadsMax;
     }
 
-    /// <exception cref="ArgumentException">The vector is not as long as the model.</exception>
+    /// <exception cref="ArgumentException">The vector's length differs from the model's.</exception>
     public Evaluation Evaluate(ReadOnlyMemory<float> model)
     {
         var tallies = new LossTally[BlockCount];
@@ -42,10 +42,10 @@ internal sealed unsafe class ManagedEvaluator : IEvaluator
         return Evaluations.InUnitsOf(_examples, Evaluations.Of(_plan.Spec.Loss, _examples.Count, total));
     }
 
-    /// <exception cref="ArgumentException">The vector is not as long as the model.</exception>
+    /// <exception cref="ArgumentException">The vector's length differs from the model's.</exception>
     public ScoreCounts? Score(ReadOnlyMemory<float> model)
     {
-        // Counts are exact: who counts what makes no difference, and there need be no more of them than threads.
+        // Counts are exact, so the split between threads does not matter and one set of counts per thread is enough.
         var parts = new ScoreCounts?[Math.Min(_threadsMax, BlockCount)];
         Run(model, parts.Length, (work, part) =>
         {
@@ -110,13 +110,13 @@ internal sealed unsafe class ManagedEvaluator : IEvaluator
     private delegate void PackedWork(float* work, int index);
 }
 
-/// <summary>Turns sums over examples into a measured result.</summary>
+/// <summary>Converts sums over examples into an evaluation result.</summary>
 internal static class Evaluations
 {
     public static Evaluation Of(Loss loss, long examples, LossTally tally) =>
         new(examples, tally.LossSum / examples, loss == Loss.MeanSquaredError ? null : (double)tally.Correct / examples);
 
-    /// <summary>The same in the units of the targets as people know them: a squared error grows with the square of their scale.</summary>
+    /// <summary>Converts the loss to the targets' original units. A squared error scales with the square of the unit.</summary>
     public static Evaluation InUnitsOf(ExampleSet examples, Evaluation measured) => measured with { Loss = measured.Loss * UnitOf(examples) };
 
     /// <inheritdoc cref="InUnitsOf(ExampleSet, Evaluation)"/>

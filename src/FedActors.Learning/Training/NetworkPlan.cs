@@ -2,12 +2,14 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Learning.Training;
 
-/// <summary>A model's layers as the kernels see them, and the way between the flat vector and the working copy.</summary>
+/// <summary>
+/// The memory layout of a model's layers for the kernels, and the conversion between the flat vector and the working copy.
+/// </summary>
 internal sealed unsafe class NetworkPlan
 {
     private readonly LayerPlan[] _layers;
 
-    // Where only a part is trained: 1 in its places and 0 elsewhere, and the values of the rest. Both as in a working copy.
+    // For partial training: a mask that is 1 for trained values, and the frozen values. Both use the working copy's layout.
     private readonly float[]? _trained, _rest;
 
     public NetworkPlan(ModelSpec spec, ModelPart? part = null)
@@ -29,7 +31,7 @@ internal sealed unsafe class NetworkPlan
             OutputStrideMax = Math.Max(OutputStrideMax, stride);
         }
 
-        // Statistics are not trained: they lie behind everything that an optimiser's step goes over.
+        // Running statistics are not trained, so place them after everything that the optimiser updates.
         foreach (ref LayerPlan layer in _layers.AsSpan())
         {
             layer = layer.Norm.IsOfBatch ? layer with { Norm = layer.Norm with { StatisticsOffset = offset + layer.Norm.StatisticsOffset } } : layer;
@@ -50,10 +52,12 @@ internal sealed unsafe class NetworkPlan
 
     public ReadOnlySpan<LayerPlan> Layers => _layers;
 
-    /// <summary>float32 elements of what is trained of the working copy; padding is part of it and always zero.</summary>
+    /// <summary>The number of trained float32 elements in the working copy, including padding, which is always zero.</summary>
     public int WorkLength { get; }
 
-    /// <summary>float32 elements of a working copy with the running statistics that lie behind what is trained.</summary>
+    /// <summary>
+    /// The number of float32 elements in a working copy, including the running statistics after the trained elements.
+    /// </summary>
     public int CopyLength { get; }
 
     public int OutputStrideMax { get; }
@@ -105,7 +109,7 @@ internal sealed unsafe class NetworkPlan
         }
     }
 
-    /// <summary>Takes back what a step has changed outside the part that is trained.</summary>
+    /// <summary>Restores the frozen values after a step.</summary>
     /// <param name="length"><see cref="WorkLength"/> or <see cref="CopyLength"/>.</param>
     public void KeepRest(float* work, int length)
     {
@@ -116,7 +120,7 @@ internal sealed unsafe class NetworkPlan
         }
     }
 
-    /// <summary>Sets a working copy's padding to zero again, after something was added to all of it.</summary>
+    /// <summary>Resets a working copy's padding to zero, after an operation that wrote to all of it.</summary>
     public void ClearPadding(float* work)
     {
         foreach (ref readonly LayerPlan layer in Layers)
@@ -126,16 +130,22 @@ internal sealed unsafe class NetworkPlan
     }
 }
 
-/// <summary>Where one layer lies: its panels in the working copy, and its tensors in the flat model.</summary>
-/// <param name="WorkOffset">Index of the layer in the working copy, a multiple of a cache line.</param>
-/// <param name="OutputStride">Distance of the rows of the layer's outputs and of their gradients.</param>
+/// <summary>The offsets of one layer: its panels in the working copy, and its tensors in the flat model.</summary>
+/// <param name="WorkOffset">The layer's offset in the working copy, aligned to a cache line.</param>
+/// <param name="OutputStride">The row stride of the layer's outputs and of their gradients.</param>
 internal readonly record struct LayerPlan(PanelLayout Layout, int WorkOffset, int WeightOffset, int BiasOffset, int OutputStride, NormPlan Norm);
 
-/// <summary>Where a normalisation lies, in the working copy and in the flat model. Vectors are as long as the layer's outputs.</summary>
-/// <param name="WorkOffset">Index of scale and then shift in the working copy, each padded to whole lanes; -1 where the layer has none.</param>
-/// <param name="StatisticsOffset">Index of running mean and then variance there, behind everything that is trained; -1 where there are none.</param>
-/// <param name="ModelOffset">Index of scale, shift and then the statistics in the flat model.</param>
-/// <param name="Groups">Into how many groups the units fall that are normalised over one example.</param>
+/// <summary>
+/// The offsets of a normalisation layer in the working copy and the flat model. Each vector has one element per output.
+/// </summary>
+/// <param name="WorkOffset">
+/// The offset of scale and shift in the working copy, each padded to whole lanes; -1 if the layer is not normalised.
+/// </param>
+/// <param name="StatisticsOffset">
+/// The offset of the running mean and variance in the working copy, after all trained values; -1 if there are none.
+/// </param>
+/// <param name="ModelOffset">The offset of scale, shift and the running statistics in the flat model.</param>
+/// <param name="Groups">The number of groups of units that are normalised separately within each example.</param>
 internal readonly record struct NormPlan(int WorkOffset, int StatisticsOffset, int ModelOffset, int Groups)
 {
     /// <summary>A layer without normalisation.</summary>

@@ -2,10 +2,12 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Learning.Training;
 
-/// <summary>Normalises the outputs of hidden layers on the way forward and carries gradients back through it, in the working copy's layout.</summary>
+/// <summary>The forward and backward passes of hidden-layer normalisation, in the working copy's layout.</summary>
 /// <remarks>
-/// S. Ioffe, C. Szegedy, "Batch normalization", ICML 2015, Algorithms 1 and 2, with running statistics of momentum 0.1 and unbiased variances as in PyTorch;
-/// J. L. Ba, J. R. Kiros, G. E. Hinton, "Layer normalization", 2016; Y. Wu, K. He, "Group normalization", ECCV 2018, of which the former is the case of one group. Batches beyond 256 examples are normalised 256 at a time.
+/// S. Ioffe, C. Szegedy, "Batch normalization", ICML 2015, algorithms 1 and 2, with running statistics of momentum 0.1 and
+/// unbiased variances as in PyTorch; J. L. Ba, J. R. Kiros, G. E. Hinton, "Layer normalization", 2016; Y. Wu, K. He, "Group
+/// normalization", ECCV 2018. Layer normalisation is the special case of one group. Batches of more than 256 examples are
+/// normalised 256 at a time.
 /// </remarks>
 internal sealed unsafe class NormalisationPass
 {
@@ -42,11 +44,11 @@ internal sealed unsafe class NormalisationPass
         return length;
     }
 
-    /// <summary>One for each unit of a batch, or for each group of each example.</summary>
+    /// <summary>One inverse standard deviation per unit (batch normalisation), or per group of each example.</summary>
     private static long InverseLength(in LayerPlan layer, int rowsMax) => Math.Max((long)rowsMax * layer.Norm.Groups, layer.OutputStride);
 
     /// <summary>y = scale (x - mean) / deviation + shift, in place.</summary>
-    /// <param name="work">The working copy; running statistics change while training.</param>
+    /// <param name="work">The working copy. Its running statistics are updated during training.</param>
     public void Forward(int index, float* work, float* y, int rows, bool isTraining)
     {
         LayerPlan layer = _plan.Layers[index];
@@ -78,10 +80,11 @@ internal sealed unsafe class NormalisationPass
     }
 
     /// <summary>
-    /// Turns the loss's gradient by y into that by x, in place, and adds the gradients of scale and shift: destination = share x destination + gradient.
+    /// Converts the loss gradient with respect to y into that with respect to x, in place. Also accumulates the gradients of
+    /// scale and shift: destination = share x destination + gradient.
     /// </summary>
-    /// <param name="work">The working copy the way forward used; may be the destination.</param>
-    /// <param name="destination">In the layout of the working copy.</param>
+    /// <param name="work">The working copy that the forward pass used. It may be the destination.</param>
+    /// <param name="destination">The destination, in the layout of the working copy.</param>
     public void Backward(int index, float* work, float* gradient, int rows, float* destination, float share)
     {
         LayerPlan layer = _plan.Layers[index];

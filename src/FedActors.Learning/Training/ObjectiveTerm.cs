@@ -2,16 +2,18 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Learning.Training;
 
-/// <summary>What a strategy adds to the loss, in the layout of the working copy: its gradient is mu w + (correction - mu anchor).</summary>
-/// <param name="scratch">Where the part that does not change lives: one working copy.</param>
+/// <summary>
+/// A strategy's additional loss term, in the layout of the working copy. Its gradient is mu w + (correction - mu anchor).
+/// </summary>
+/// <param name="scratch">The memory for the constant part, which has the size of one working copy.</param>
 internal sealed unsafe class ObjectiveTerm(LocalObjective objective, NetworkPlan plan, Scratch scratch)
 {
     private readonly float* _constant = scratch.Take(plan.CopyLength);
 
-    /// <summary>mu: acts like weight decay.</summary>
+    /// <summary>The proximal coefficient mu, which acts like weight decay.</summary>
     public double Proximal => objective.Proximal;
 
-    /// <summary>Computes the part that does not change while one training lasts.</summary>
+    /// <summary>Computes the part of the gradient that is constant during one training.</summary>
     /// <param name="start">The model that training starts from, float32[d].</param>
     public void Begin(float* start)
     {
@@ -29,7 +31,9 @@ internal sealed unsafe class ObjectiveTerm(LocalObjective objective, NetworkPlan
         }
     }
 
-    /// <summary>The step by this term's gradient where the weights have been multiplied by 1 - rate x mu already.</summary>
+    /// <summary>
+    /// Applies the constant part of this term's step. The weights must already have been multiplied by 1 - rate x mu.
+    /// </summary>
     public void StepAfterDecay(float* weights, double rate)
     {
         var w = new Span<float>(weights, plan.WorkLength);

@@ -2,14 +2,16 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Learning.Training;
 
-/// <summary>What an optimiser remembers between steps, and the step itself, where the gradient has to be stored first.</summary>
+/// <summary>An optimiser's state and step, for optimisers that need a stored gradient.</summary>
 /// <remarks>
 /// SGD with momentum as in PyTorch: v = momentum x v + g, w -= rate x v. Adam: D. Kingma, J. Ba, "Adam: a method for stochastic
 /// optimization", ICLR 2015, algorithm 1. Weight decay is added to the gradient in both, biases included.
 /// </remarks>
 internal sealed unsafe class OptimiserState
 {
-    /// <summary>Elements per pass: a step makes several passes, and five pieces of this length stay in the first-level cache.</summary>
+    /// <summary>
+    /// The number of elements per piece. A step makes several passes, and five pieces of this length fit in the L1 cache.
+    /// </summary>
     private const int Piece = 2048;
 
     private readonly LocalTraining _local;
@@ -35,7 +37,7 @@ internal sealed unsafe class OptimiserState
         }
     }
 
-    /// <summary>Whether a step is nothing but weights minus rate times gradient, which others may then do in a pass of their own.</summary>
+    /// <summary>Whether a step is simply weights -= rate x gradient, so that a caller can fuse it into its own pass.</summary>
     public bool IsPlainDescent => _local.Optimizer == LocalOptimizer.Sgd && _local.Momentum == 0 && _local.WeightDecay == 0;
 
     public static long ScratchLength(LocalTraining local, int length)
@@ -51,11 +53,11 @@ internal sealed unsafe class OptimiserState
         Step(weights, gradient, 0, _length);
     }
 
-    /// <summary>Begins a step that changes the weights part by part.</summary>
+    /// <summary>Begins a step that updates the weights in parts.</summary>
     public void Begin() => _steps++;
 
-    /// <summary>Changes one part of the weights by the present step. Its gradient is overwritten.</summary>
-    /// <param name="start">Where the part begins in the weights.</param>
+    /// <summary>Applies the current step to one part of the weights. The gradient is overwritten.</summary>
+    /// <param name="start">The offset of the part in the weights.</param>
     public void Step(float* weights, float* gradient, int start, int length)
     {
         for (int done = 0; done < length; done += Piece)

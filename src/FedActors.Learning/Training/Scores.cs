@@ -1,17 +1,17 @@
 namespace FedActors.Learning.Training;
 
-/// <summary>Counts what a model answers to examples, from the last layer's outputs.</summary>
+/// <summary>Accumulates prediction counts from the last layer's outputs.</summary>
 internal static unsafe class Scores
 {
-    /// <summary>Counts of zero for these examples; null where there are more classes than are counted.</summary>
+    /// <summary>Creates empty counts for the examples. Returns null if they have too many classes to count.</summary>
     public static ScoreCounts? Begin(ExampleSet examples) =>
         !examples.IsClassification ? ScoreCounts.ForValues(examples.TargetCount)
         : examples.ClassCount is >= 2 and <= ScoreCounts.ClassesMax ? ScoreCounts.ForClasses(examples.ClassCount)
         : null;
 
-    /// <param name="examples">The set that they are of; values are counted in the units that its targets had before they were scaled.</param>
+    /// <param name="examples">The example set. Regression values are counted in the targets' original units.</param>
     /// <param name="outputs">float32[rows x count], before softmax or sigmoid.</param>
-    /// <returns>Whether all outputs were finite; a model that has diverged has no answers to count.</returns>
+    /// <returns>Whether all outputs were finite. A diverged model has no predictions to count.</returns>
     public static bool Add(ExampleSet examples, ScoreCounts counts, Loss loss, float* outputs, nint stride, int rows, int count, OutputTargets targets)
     {
         Span<double> probabilities = counts.Classes <= 64 ? stackalloc double[counts.Classes] : new double[counts.Classes];

@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Training;
 
 /// <summary>
-/// One rented block of float32 from which a training or evaluation takes all its buffers, each at the start of a cache line. Renting
-/// keeps a simulation of thousands of clients from allocating megabytes for each.
+/// One pooled block of float32 from which a training or evaluation takes all its buffers, each aligned to a cache line. Pooling
+/// avoids allocating megabytes for each of thousands of simulated sites.
 /// </summary>
 internal sealed unsafe class Scratch : IDisposable
 {
@@ -13,7 +13,9 @@ internal sealed unsafe class Scratch : IDisposable
     private readonly float* _end;
     private float* _next;
 
-    /// <param name="length">float32 elements of all buffers, each rounded up by <see cref="Rounded"/>.</param>
+    /// <param name="length">
+    /// The total number of float32 elements of all buffers, each rounded up with <see cref="Rounded"/>.
+    /// </param>
     public Scratch(long length)
     {
         if (length > Array.MaxLength - Line)
@@ -32,7 +34,7 @@ internal sealed unsafe class Scratch : IDisposable
 
     public static long Rounded(long length) => (length + Line - 1) / Line * Line;
 
-    /// <summary>Takes a buffer; its contents are whatever the last user left.</summary>
+    /// <summary>Takes a buffer with undefined contents.</summary>
     public float* Take(long length)
     {
         float* taken = _next;
@@ -41,7 +43,7 @@ internal sealed unsafe class Scratch : IDisposable
         return taken;
     }
 
-    /// <summary>Gives the block back; its buffers must not be used any more.</summary>
+    /// <summary>Returns the block to the pool. Its buffers must not be used afterwards.</summary>
     public void Dispose()
     {
         _pin.Free();

@@ -1,10 +1,13 @@
 namespace FedActors.Learning.Training;
 
 /// <summary>
-/// The longest step at which SGD settles on a linear model of a number. The squared error has no bound: where columns say the same, as height in centimetres
-/// and in inches do, a step that is good for one of them is too long for all together, and the model runs away.
+/// Computes the largest learning rate at which SGD converges on a linear regression. With correlated columns, such as height in
+/// centimetres and in inches, a rate that suits one column is too large for all together, and training diverges.
 /// </summary>
-/// <remarks>Half of what S. Ma, R. Bassily and M. Belkin, "The power of interpolation", ICML 2018, find for batches: from the largest eigenvalue of the columns' second moments and the longest row.</remarks>
+/// <remarks>
+/// The result is half of the mini-batch rate in S. Ma, R. Bassily and M. Belkin, "The power of interpolation", ICML 2018. It
+/// depends on the largest eigenvalue of the features' second-moment matrix and the largest row norm.
+/// </remarks>
 internal static class StableStep
 {
     private const int RowsMax = 4096;
@@ -12,7 +15,8 @@ internal static class StableStep
 
     public static double Of(ExampleSet examples, int batch)
     {
-        // Some thousand rows tell it well. Plain doubles in one order give the same bits on every processor.
+        // A few thousand rows give a good estimate. Summing plain doubles in a fixed order gives the same bits on every
+        // processor.
         int apart = 1 + ((examples.Count - 1) / RowsMax);
         int rows = 1 + ((examples.Count - 1) / apart), width = examples.FeatureCount;
         double longest = 0;
@@ -28,7 +32,7 @@ internal static class StableStep
             (longest, longestRow) = square > longest ? (square, row) : (longest, longestRow);
         }
 
-        // The last element stands for the constant that every linear model adds.
+        // The last element is the constant feature of the intercept.
         var direction = new double[width + 1];
         direction[width] = 1;
         Add(RowOf(examples, longestRow * apart), 1, direction);

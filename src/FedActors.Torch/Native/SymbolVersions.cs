@@ -1,16 +1,19 @@
 namespace FedActors.Torch.Native;
 
 /// <summary>
-/// Changes which versions of symbols a shared library insists on. TorchSharp's is built with GCC 13 and names versions that the libstdc++ of Debian 12, Ubuntu 22.04 and RHEL 9 does not have,
-/// for symbols that nothing calls.
+/// Relaxes the symbol versions that a shared library requires. TorchSharp's library is built with GCC 13 and requires versions
+/// that the libstdc++ of Debian 12, Ubuntu 22.04 and RHEL 9 lacks, for symbols that are never called.
 /// </summary>
-/// <remarks>The sections .gnu.version_r (which versions are needed) and .gnu.version (which symbol has which) as the Linux Standard Base describes them; 64 bits, little-endian.</remarks>
+/// <remarks>
+/// It edits the sections .gnu.version_r (required versions) and .gnu.version (the version of each symbol), as described in the
+/// Linux Standard Base, for 64-bit little-endian files.
+/// </remarks>
 internal static class SymbolVersions
 {
     private const uint NeededVersions = 0x6ffffffe, VersionOfSymbols = 0x6fffffff;
     private const ushort Weak = 2, Unversioned = 1;
 
-    /// <summary>Lets a library load where these versions are not there.</summary>
+    /// <summary>Makes the given versions optional, so that the library loads without them.</summary>
     /// <param name="library">The file's bytes, changed in place.</param>
     public static void Forgive(Span<byte> library, ReadOnlySpan<string> versions)
     {

@@ -1,12 +1,15 @@
 namespace FedActors.Torch.Native;
 
-/// <summary>Loads libtorch before TorchSharp looks for it: where TorchSharp does not find it, it copies half a gigabyte and blames a missing package.</summary>
+/// <summary>
+/// Loads libtorch before TorchSharp looks for it. If TorchSharp does not find it, it copies half a gigabyte and then reports a
+/// missing package.
+/// </summary>
 internal static class TorchLibrary
 {
     private const string Wrapper = "libLibTorchSharp.so";
 
-    /// <summary>Loads it; what is loaded is found again by its name.</summary>
-    /// <returns>Why it cannot be loaded; null where it is.</returns>
+    /// <summary>Loads the libraries. TorchSharp later finds them by name among the loaded ones.</summary>
+    /// <returns>Why libtorch cannot be loaded; null on success.</returns>
     public static string? Load()
     {
         string directory = Path.Combine(AppContext.BaseDirectory, "runtimes", "linux-x64", "native");
@@ -26,7 +29,10 @@ internal static class TorchLibrary
         }
     }
 
-    /// <summary>The copy that an older libstdc++ can load; it is made once and put in its place whole, because several processes start at the same time.</summary>
+    /// <summary>
+    /// Returns a patched copy that an older libstdc++ can load. It is created once and moved into place atomically, because
+    /// several processes may start at the same time.
+    /// </summary>
     private static string ForOlderSystems(string original)
     {
         string copy = Path.Combine(AppContext.BaseDirectory, "older-systems", Wrapper);

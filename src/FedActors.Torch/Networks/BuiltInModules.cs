@@ -4,10 +4,10 @@ using Step = TorchSharp.torch.nn.Module<TorchSharp.torch.Tensor, TorchSharp.torc
 
 namespace FedActors.Torch.Networks;
 
-/// <summary>The networks of <see cref="BuiltInNetwork"/> as modules: what their tensors do.</summary>
+/// <summary>Builds the TorchSharp modules for the <see cref="BuiltInNetwork"/> types.</summary>
 internal static class BuiltInModules
 {
-    /// <summary>The module, with its first weights.</summary>
+    /// <summary>Creates the module with its initial weights.</summary>
     public static Network Create(BuiltInNetwork network, uint seed)
     {
         (Step module, PictureShape? picture) = network switch
@@ -15,7 +15,7 @@ internal static class BuiltInModules
             ConvolutionalNetwork layered => (Of(layered), layered.Picture),
             ResidualNetwork residual => (Of(residual), residual.Picture),
             CharacterNetwork characters => (new CharacterReader(characters), null),
-            _ => throw new ArgumentException($"{network} is no module here", nameof(network)),
+            _ => throw new ArgumentException($"{network} has no TorchSharp module", nameof(network)),
         };
         new NetworkTensors(module).Load(network.Initialise(seed).Values);
         return picture is null ? Network.Of(module) : Network.Of(module).Seeing(picture);
@@ -30,7 +30,7 @@ internal static class BuiltInModules
         {
             if (layer is NetworkLayer.Pool(var by))
             {
-                // Before ReLU it gives the same, and leaves less to do.
+                // Pooling before ReLU gives the same result with less work.
                 steps.Insert(steps is [.., (_, TorchSharp.Modules.ReLU)] ? steps.Count - 1 : steps.Count, ($"pool{index}", new Pooling(by)));
                 continue;
             }

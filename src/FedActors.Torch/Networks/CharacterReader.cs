@@ -3,7 +3,7 @@ using static TorchSharp.torch;
 
 namespace FedActors.Torch.Networks;
 
-/// <summary><see cref="CharacterNetwork"/> as a module: what its tensors do.</summary>
+/// <summary>The TorchSharp module of <see cref="CharacterNetwork"/>.</summary>
 internal sealed class CharacterReader : nn.Module<Tensor, Tensor>
 {
     private readonly Embedding embedding;

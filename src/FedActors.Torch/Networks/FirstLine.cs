@@ -1,8 +1,8 @@
 namespace FedActors.Torch.Networks;
 
-/// <summary>What an error of libtorch says to people: the lines after the first are addresses in its machine code.</summary>
+/// <summary>Extracts the readable part of a libtorch error. The lines after the first are a native stack trace.</summary>
 internal static class FirstLine
 {
-    /// <summary>It, without a full stop.</summary>
+    /// <summary>Returns the first line of the message, without a final full stop.</summary>
     public static string Of(Exception error) => error.Message.Split('\n')[0].Trim().TrimEnd('.');
 }

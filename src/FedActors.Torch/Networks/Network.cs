@@ -2,14 +2,18 @@ using static TorchSharp.torch;
 
 namespace FedActors.Torch.Networks;
 
-/// <summary>A network: modules from files have another type than those from classes, and both answer.</summary>
-/// <param name="Module">Has its tensors and its mode.</param>
-/// <param name="Answer">float32[rows, features], or float32[rows, channels, height, width], to float32[rows, outputs].</param>
+/// <summary>
+/// A common wrapper for modules loaded from TorchScript files and modules created from classes, which have different types.
+/// </summary>
+/// <param name="Module">The module, which holds the tensors and the training mode.</param>
+/// <param name="Answer">
+/// The forward function, from float32[rows, features] or float32[rows, channels, height, width] to float32[rows, outputs].
+/// </param>
 internal sealed record Network(nn.Module Module, Func<Tensor, Tensor> Answer)
 {
-    /// <summary>One whose class says what it takes.</summary>
+    /// <summary>Wraps a module that maps one tensor to another.</summary>
     public static Network Of(nn.Module<Tensor, Tensor> module) => new(module, module.call);
 
-    /// <summary>The same, given pictures in the place of the rows that they lie in.</summary>
+    /// <summary>Returns a network that reshapes each input row into an image first.</summary>
     public Network Seeing(PictureShape picture) => this with { Answer = rows => Answer(rows.view(-1, picture.Channels, picture.Height, picture.Width)) };
 }

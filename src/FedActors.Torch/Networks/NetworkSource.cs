@@ -3,14 +3,16 @@ using static TorchSharp.torch;
 
 namespace FedActors.Torch.Networks;
 
-/// <summary>Where the network comes from that this process trains.</summary>
-/// <param name="Create">Makes it with its first weights, which follow from the seed; throws where it does not go with the examples.</param>
+/// <summary>The source of the network that this process trains.</summary>
+/// <param name="Create">
+/// Creates the network, with initial weights determined by the random seed. It throws if the network does not fit the examples.
+/// </param>
 internal sealed record NetworkSource(Func<TrainerMessage.Start, Network> Create)
 {
-    /// <summary>What can be asked for on the command line.</summary>
+    /// <summary>The command-line syntax.</summary>
     public const string Usage = "FedActors.Torch cnn LAYER... | resnet18 | lstm | module ASSEMBLY CLASS | torchscript FILE";
 
-    /// <summary>Reads the command line; null where it asks for nothing that is here.</summary>
+    /// <summary>Parses the command line. Returns null if it does not name a known network.</summary>
     public static NetworkSource? Parse(string[] arguments) => arguments switch
     {
         ["cnn", .. string[] layers] => BuiltIn(start => ConvolutionalNetwork.For(PictureShape.Of(start.Picture), start.Features, start.Classes, layers)),
@@ -32,7 +34,9 @@ internal sealed record NetworkSource(Func<TrainerMessage.Start, Network> Create)
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            throw new ArgumentException($"{file} is no TorchScript file that can be read: {FirstLine.Of(error)}. Write it by torch.jit.script(model).save(...)");
+            throw new ArgumentException(
+                $"{file} cannot be read as a TorchScript file: {FirstLine.Of(error)}. Write it with "
+                + "torch.jit.script(model).save(...)");
         }
     }
 }

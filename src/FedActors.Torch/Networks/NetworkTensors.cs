@@ -2,7 +2,10 @@ using static TorchSharp.torch;
 
 namespace FedActors.Torch.Networks;
 
-/// <summary>The float32 tensors of a module as one vector, in the order of their names. Buffers such as the means of batch normalisation travel, too, and are not trained, and so do parameters that the module has frozen.</summary>
+/// <summary>
+/// A module's float32 tensors as one vector, sorted by name. Buffers, such as the running means of batch normalisation, and
+/// frozen parameters are included but not trained.
+/// </summary>
 internal sealed class NetworkTensors
 {
     private readonly nn.Module _module;
@@ -29,13 +32,13 @@ internal sealed class NetworkTensors
         (_module, _all, Trained) = (module, all, [.. all.Where(place => place.IsTrained).Select(place => (place.Tensor, place.Start))]);
     }
 
-    /// <summary>d.</summary>
+    /// <summary>The length of the vector, d.</summary>
     public int Length { get; }
 
-    /// <summary>The parameters, each with where it begins in the vector.</summary>
+    /// <summary>The trained parameters, each with its offset in the vector.</summary>
     public IReadOnlyList<(Tensor Tensor, int Start)> Trained { get; }
 
-    /// <summary>Where a parameter begins in the vector; null where it is not trained.</summary>
+    /// <summary>Returns a parameter's offset in the vector, or null if it is not trained.</summary>
     public int? StartOf(Tensor? parameter) => parameter is null ? null : Trained.Where(trained => trained.Tensor.Handle == parameter.Handle).Select(trained => (int?)trained.Start).FirstOrDefault();
 
     public IReadOnlyList<TrainerMessage.Tensor> Shapes => [.. _all.Select(place => new TrainerMessage.Tensor(place.Name, [.. place.Tensor.shape.Select(size => (int)size)])
@@ -43,11 +46,13 @@ internal sealed class NetworkTensors
         Role = _buffers.Contains(place.Name) ? TrainerMessage.Tensor.Buffer : null,
     })];
 
-    /// <summary>The values of a tensor where libtorch has them; they are there as long as the tensor is.</summary>
+    /// <summary>Returns a tensor's values in libtorch's memory. They are valid for the lifetime of the tensor.</summary>
     public static Span<float> ValuesOf(Tensor tensor) => MemoryMarshal.Cast<byte, float>(tensor.bytes);
 
-    /// <summary>Some of them; the others keep their values, and libtorch gives no gradients for them.</summary>
-    /// <exception cref="ArgumentException">None of them is a parameter.</exception>
+    /// <summary>
+    /// Selects a subset of the tensors. The others keep their values, and libtorch computes no gradients for them.
+    /// </summary>
+    /// <exception cref="ArgumentException">None of the named tensors is a trainable parameter.</exception>
     public NetworkTensors Only(IReadOnlyList<string> names)
     {
         ILookup<bool, Place> chosen = _all.ToLookup(place => names.Contains(place.Name));
@@ -68,10 +73,13 @@ internal sealed class NetworkTensors
         };
     }
 
-    /// <summary>Whether a module answers as it does when nothing is trained.</summary>
+    /// <summary>Whether a module is kept in evaluation mode during training.</summary>
     public bool IsStill(nn.Module module) => _still.Contains(module);
 
-    /// <summary>Normalisation over batches whose means are not trained uses them, and leaves them as they are.</summary>
+    /// <summary>
+    /// Puts modules with frozen buffers into evaluation mode, so that batch normalisation uses its running statistics without
+    /// updating them.
+    /// </summary>
     public void KeepRest()
     {
         foreach (nn.Module module in _still)

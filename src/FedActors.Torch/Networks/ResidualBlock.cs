@@ -2,7 +2,9 @@ using static TorchSharp.torch;
 
 namespace FedActors.Torch.Networks;
 
-/// <summary>Two convolutions whose output is added to their input; where the number of channels changes the width halves.</summary>
+/// <summary>
+/// Two convolutions whose output is added to their input. If the number of channels changes, the width is halved.
+/// </summary>
 internal sealed class ResidualBlock : nn.Module<Tensor, Tensor>
 {
     private readonly nn.Module<Tensor, Tensor> conv1, bn1, conv2, bn2;
@@ -24,10 +26,10 @@ internal sealed class ResidualBlock : nn.Module<Tensor, Tensor>
         return nn.functional.relu(bn2.call(conv2.call(inner)) + (downsample?.call(input) ?? input));
     }
 
-    /// <summary>A convolution without biases, which the normalisation after it has.</summary>
+    /// <summary>Creates a convolution without a bias, because the following normalisation has one.</summary>
     public static nn.Module<Tensor, Tensor> Convolution(int inputs, int outputs, int window, int stride = 1) =>
         nn.Conv2d(inputs, outputs, window, stride: stride, padding: window / 2, bias: false);
 
-    /// <summary>Over groups of channels of each example.</summary>
+    /// <summary>Creates a group normalisation layer.</summary>
     public static nn.Module<Tensor, Tensor> Norm(int channels) => nn.GroupNorm(ResidualNetwork.Groups, channels);
 }

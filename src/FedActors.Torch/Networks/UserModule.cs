@@ -4,11 +4,13 @@ using static TorchSharp.torch;
 
 namespace FedActors.Torch.Networks;
 
-/// <summary>A network of somebody's own, from an assembly.</summary>
+/// <summary>Loads a user's network from an assembly.</summary>
 internal static class UserModule
 {
-    /// <summary>Makes it by its constructor without parameters, or by the one that takes the numbers of features and of outputs.</summary>
-    /// <exception cref="ArgumentException">There is no such class, it is no module, or it does not let itself be made.</exception>
+    /// <summary>
+    /// Creates the module with the constructor that takes the numbers of features and outputs, or else the parameterless one.
+    /// </summary>
+    /// <exception cref="ArgumentException">The class does not exist, is not a module, or cannot be constructed.</exception>
     public static nn.Module<Tensor, Tensor> Create(string path, string name, TrainerMessage.Start start)
     {
         Type[] modules = [.. Load(path).GetExportedTypes().Where(type => type is { IsAbstract: false, ContainsGenericParameters: false } && type.IsAssignableTo(typeof(nn.Module<Tensor, Tensor>)))];
@@ -19,13 +21,14 @@ internal static class UserModule
             int outputs = start.Classes > 0 ? start.Classes : start.Targets;
             object? made = type.GetConstructor([typeof(int), typeof(int)]) is { } sized ? sized.Invoke([start.Features, outputs])
                 : type.GetConstructor([]) is { } plain ? plain.Invoke([])
-                : throw new ArgumentException($"{type.FullName} has no public constructor that takes nothing, or (int features, int outputs)");
+                : throw new ArgumentException(
+                    $"{type.FullName} has no public constructor that takes no arguments or (int features, int outputs)");
             return (nn.Module<Tensor, Tensor>)made is var module && module.parameters().Any() ? module
                 : throw new ArgumentException($"{type.FullName} has no parameters to train: its constructor has to end with RegisterComponents()");
         }
         catch (TargetInvocationException error)
         {
-            throw new ArgumentException($"{type.FullName} cannot be made: {FirstLine.Of(error.InnerException!)}");
+            throw new ArgumentException($"{type.FullName} cannot be created: {FirstLine.Of(error.InnerException!)}");
         }
     }
 
@@ -33,14 +36,15 @@ internal static class UserModule
     {
         try
         {
-            // What it needs lies beside it; TorchSharp is the one that is loaded already.
+            // Resolve dependencies from the assembly's directory. TorchSharp resolves to the copy that is already loaded.
             var resolver = new AssemblyDependencyResolver(path);
             AssemblyLoadContext.Default.Resolving += (context, wanted) => resolver.ResolveAssemblyToPath(wanted) is { } found ? context.LoadFromAssemblyPath(found) : null;
             return AssemblyLoadContext.Default.LoadFromAssemblyPath(path);
         }
         catch (Exception error) when (error is IOException or BadImageFormatException or InvalidOperationException)
         {
-            throw new ArgumentException($"{path} is no assembly that can be loaded: {FirstLine.Of(error)}. Build your project and name its .dll");
+            throw new ArgumentException(
+                $"{path} cannot be loaded as an assembly: {FirstLine.Of(error)}. Build your project and specify its .dll");
         }
     }
 }

@@ -6,8 +6,8 @@ using Tensor = TorchSharp.torch.Tensor;
 namespace FedActors.Torch.Training;
 
 /// <summary>
-/// The sum of the clipped gradients of single examples, from one pass back through the network: what went into a layer and the gradient at what came out of it give the gradient of each
-/// example.
+/// Computes the sum of clipped per-example gradients with one backward pass. Each example's gradient follows from a layer's
+/// input and the gradient at its output.
 /// </summary>
 internal sealed class ClippedGradients : IDisposable
 {
@@ -15,8 +15,8 @@ internal sealed class ClippedGradients : IDisposable
     private readonly List<Action> _unhook = [];
     private readonly List<(Layer Layer, Tensor Input, Tensor Output)> _calls = [];
 
-    /// <param name="network">One without <see cref="FlawOf"/>.</param>
-    /// <param name="tensors">Say where in the vector each parameter lies.</param>
+    /// <param name="network">A network for which <see cref="FlawOf"/> returns null.</param>
+    /// <param name="tensors">The offset of each parameter in the vector.</param>
     public ClippedGradients(Network network, NetworkTensors tensors)
     {
         foreach ((string name, nn.Module module) in ModulesOf(network))
@@ -25,7 +25,7 @@ internal sealed class ClippedGradients : IDisposable
             {
                 _layers.Add(known);
 
-                // Containers dispose of what layers give; the output itself stays here, and what goes on is another name for it.
+                // Containers dispose of their layers' outputs, so keep the output here and pass on an alias.
                 _unhook.Add(layer.register_forward_hook((_, input, output) =>
                 {
                     _calls.Add((known, input.alias(), output));
@@ -37,8 +37,10 @@ internal sealed class ClippedGradients : IDisposable
         (Tensor, int)? Trained(Tensor? parameter) => tensors.StartOf(parameter) is { } start ? (parameter!, start) : null;
     }
 
-    /// <summary>Why the gradients of a network's single examples are not known, as a sentence without its end; null where they are.</summary>
-    /// <param name="tryOut">Has it answer an example.</param>
+    /// <summary>
+    /// Returns why per-example gradients are not available for a network, without a final full stop, or null if they are.
+    /// </summary>
+    /// <param name="tryOut">Runs the network on one example.</param>
     public static string? FlawOf(Network network, NetworkTensors tensors, Action tryOut)
     {
         foreach ((string name, nn.Module module) in ModulesOf(network))
@@ -46,13 +48,15 @@ internal sealed class ClippedGradients : IDisposable
             string type = module.GetType().Name;
             if (module is jit.ScriptModule)
             {
-                return "a TorchScript file does not tell what goes into its layers";
+                return "a TorchScript file does not expose the inputs of its layers";
             }
 
             bool mixes = type.StartsWith("BatchNorm", StringComparison.Ordinal) && !tensors.IsStill(module);
             if (mixes || (module.named_parameters(recurse: false).Any(own => tensors.StartOf(own.parameter) is not null) && (module is not nn.Module<Tensor, Tensor> layer || ParametersOf(layer) is null)))
             {
-                return $"{(name.Length > 0 ? name : "the network itself")} ({type}) {(mixes ? "mixes the examples of a batch" : "has parameters")}; known are the gradients of Linear and of Conv2d with one group and zeros around";
+                return $"{(name.Length > 0 ? name : "the network itself")} ({type}) "
+                    + $"{(mixes ? "mixes the examples of a batch" : "has parameters")}; only Linear, and Conv2d with one group "
+                    + "and zero padding, are supported";
             }
         }
 
@@ -61,11 +65,11 @@ internal sealed class ClippedGradients : IDisposable
         return gradients.Odd();
     }
 
-    /// <summary>Adds the gradients of a part's examples, each clipped, to a sum.</summary>
+    /// <summary>Adds the clipped gradients of a chunk's examples to a sum.</summary>
     /// <param name="losses">Each example's loss.</param>
-    /// <param name="clipNorm">No gradient counts with a longer norm.</param>
-    /// <param name="scale">What the sum is multiplied by.</param>
-    /// <param name="sum">float32[d or more].</param>
+    /// <param name="clipNorm">The maximum norm of each example's gradient.</param>
+    /// <param name="scale">The factor applied to the clipped gradients.</param>
+    /// <param name="sum">The destination, float32 of length at least d.</param>
     public void AddTo(Tensor losses, double clipNorm, double scale, Tensor sum)
     {
         if (Odd() is { } flaw)
@@ -80,7 +84,8 @@ internal sealed class ClippedGradients : IDisposable
         {
             double norm = Math.Sqrt(gradients.Sum(gradient => (double)gradient.SquaredNorm(example)));
 
-            // One that is not finite adds nothing, as in dense models: whether training goes on must not depend on the examples.
+            // A non-finite gradient contributes nothing, as in dense models, because whether training continues must not depend
+            // on the examples.
             float share = double.IsFinite(norm) ? (float)(scale * Math.Min(1, clipNorm / norm)) : 0;
             foreach (LayerGradient gradient in gradients)
             {
@@ -98,9 +103,9 @@ internal sealed class ClippedGradients : IDisposable
 
     public void Dispose() => _unhook.ForEach(remove => remove());
 
-    /// <summary>A layer that did not run once: then the parts of an example's gradient are not known.</summary>
+    /// <summary>Reports a layer that did not run exactly once, in which case per-example gradients cannot be computed.</summary>
     private string? Odd() => _layers.Select(layer => (layer.Name, Runs: _calls.Count(call => call.Layer == layer))).FirstOrDefault(layer => layer.Runs != 1) is { Name: { } name, Runs: var runs }
-        ? $"{name} is seen {runs} times for an example, and not once; forward has to run each layer once, by call" : null;
+        ? $"{name} runs {runs} times per example instead of once; forward must run each layer exactly once, using call" : null;
 
     private static Tensor? PartOf(Tensor sum, (Tensor Tensor, int Start)? parameter) => parameter is var (tensor, start) ? sum.narrow(0, start, tensor.numel()).view(tensor.shape) : null;
 
@@ -113,6 +118,6 @@ internal sealed class ClippedGradients : IDisposable
         _ => null,
     };
 
-    /// <summary>Of its parameters those that are trained, each with where it begins in the vector.</summary>
+    /// <summary>A layer and its trained parameters, each with its offset in the vector.</summary>
     private sealed record Layer(string Name, nn.Module<Tensor, Tensor> Module, (Tensor Tensor, int Start)? Weight, (Tensor Tensor, int Start)? Bias);
 }

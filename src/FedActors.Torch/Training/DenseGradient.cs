@@ -4,7 +4,10 @@ using Tensor = TorchSharp.torch.Tensor;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>A dense layer that sees one vector an example: the norm of its gradient is the product of two norms, and no example's gradient is ever made.</summary>
+/// <summary>
+/// The per-example gradients of a dense layer with one input vector per example. Each gradient's norm is the product of two
+/// vector norms, so no gradient is materialised.
+/// </summary>
 /// <remarks>I. Goodfellow, "Efficient per-example gradient computations", 2015.</remarks>
 internal sealed class DenseGradient(Tensor input, Tensor slope, bool hasWeight, bool hasBias) : LayerGradient
 {
@@ -21,7 +24,7 @@ internal sealed class DenseGradient(Tensor input, Tensor slope, bool hasWeight, 
             return;
         }
 
-        // Not a number times zero is not a number: both sides of the product have to go.
+        // NaN times zero is NaN, so clear both factors of the product.
         Row(_counted, example).Clear();
         Row(_inputs, example).Clear();
     }

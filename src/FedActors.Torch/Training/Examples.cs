@@ -3,15 +3,18 @@ using static TorchSharp.torch;
 namespace FedActors.Torch.Training;
 
 /// <summary>One set of examples, from which batches are copied.</summary>
-/// <param name="About">How many there are of what.</param>
+/// <param name="About">The set's number and dimensions.</param>
 /// <param name="Features">float32[rows x features].</param>
-/// <param name="Answers">A class for each row, or values.</param>
+/// <param name="Answers">One class per row, or the target values.</param>
 internal sealed record Examples(TrainerMessage.Examples About, float[] Features, float[] Answers)
 {
-    /// <summary>Rows that go through a network together; larger batches add up the gradients of several such parts, so that memory stays bounded.</summary>
+    /// <summary>
+    /// The number of rows that pass through a network together. Larger batches accumulate the gradients of several chunks,
+    /// which bounds memory use.
+    /// </summary>
     public const int PartRows = 256;
 
-    /// <summary>Whether they have classes, and not values.</summary>
+    /// <summary>Whether the examples have classes instead of regression targets.</summary>
     public bool HasClasses => About.Classes > 0;
 
     /// <summary>Copies rows into tensors.</summary>
@@ -42,15 +45,17 @@ internal sealed record Examples(TrainerMessage.Examples About, float[] Features,
     public Tensor LossesOf(Tensor made, Tensor answers) =>
         HasClasses ? nn.functional.cross_entropy(made, answers, reduction: nn.Reduction.None) : nn.functional.mse_loss(made, answers, nn.Reduction.None).mean([1]);
 
-    /// <summary>The same, times what an example of each class counts; null where all count 1.</summary>
+    /// <summary>Multiplies each loss by its class weight. Null weights leave the losses unchanged.</summary>
     public static Tensor Weighted(Tensor losses, Tensor answers, IReadOnlyList<float>? weights) => weights is null ? losses : losses * tensor([.. weights]).index_select(0, answers);
 
-    /// <summary>Has a network answer, and refuses answers that do not go with the examples.</summary>
+    /// <summary>Runs the network, and rejects outputs whose shape does not fit the examples.</summary>
     public Tensor Ask(Network network, Tensor features)
     {
         Tensor made = network.Answer(features);
         int width = HasClasses ? About.Classes : About.Targets;
         return made.dim() == 2 && made.shape[0] == features.shape[0] && made.shape[1] == width ? made
-            : throw new ShareableException($"the network answers {features.shape[0]} examples with a tensor [{string.Join(", ", made.shape)}]; wanted is one row for each, with {width} {(HasClasses ? "classes" : "values")}");
+            : throw new ShareableException(
+                $"the network returns a tensor [{string.Join(", ", made.shape)}] for {features.shape[0]} examples; expected one "
+                + $"row per example, with {width} {(HasClasses ? "classes" : "values")}");
     }
 }

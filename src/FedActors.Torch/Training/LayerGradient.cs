@@ -3,13 +3,18 @@ using static TorchSharp.torch;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>What one layer adds to the gradient of each example, from what went into the layer and the gradient at what came out of it.</summary>
-/// <remarks>For each example all layers are asked for <see cref="SquaredNorm"/>, and then told by <see cref="Count"/> what the example counts.</remarks>
+/// <summary>
+/// One layer's part of each example's gradient, computed from the layer's input and the gradient at its output.
+/// </summary>
+/// <remarks>
+/// For each example, call <see cref="SquaredNorm"/> on all layers, and then <see cref="Count"/> with the example's clipping
+/// factor.
+/// </remarks>
 internal abstract class LayerGradient
 {
-    /// <summary>The way that suits the layer.</summary>
+    /// <summary>Creates the implementation that suits the layer.</summary>
     /// <param name="layer">Linear or Conv2d.</param>
-    /// <param name="slope">The gradient at what came out.</param>
+    /// <param name="slope">The gradient at the layer's output.</param>
     public static LayerGradient Of(nn.Module<Tensor, Tensor> layer, Tensor input, Tensor slope, bool hasWeight, bool hasBias) => layer switch
     {
         Conv2d convolution => new WindowGradient(
@@ -18,15 +23,15 @@ internal abstract class LayerGradient
         _ => new WindowGradient(input.flatten(1, -2).unsqueeze(1), slope.flatten(1, -2).unsqueeze(1), Windows.Single, hasWeight, hasBias),
     };
 
-    /// <summary>The squared length of an example's gradient for this layer.</summary>
+    /// <summary>Returns the squared norm of an example's gradient for this layer.</summary>
     public abstract float SquaredNorm(int example);
 
-    /// <summary>Has the example whose norm was asked for last enter the sum.</summary>
-    /// <param name="share">What its gradient is multiplied by; with 0 it adds nothing, even where it is no number.</param>
+    /// <summary>Adds the example of the last <see cref="SquaredNorm"/> call to the sum.</summary>
+    /// <param name="share">The factor for the example's gradient. With 0 it adds nothing, even if the gradient is NaN.</param>
     public abstract void Count(int example, float share);
 
-    /// <summary>Adds the sum over all examples to that of other parts.</summary>
-    /// <param name="weight">In the layer's own shape; null where it is not trained.</param>
-    /// <param name="bias">Likewise.</param>
+    /// <summary>Adds the sum over this chunk's examples to the totals.</summary>
+    /// <param name="weight">The weight total, in the layer's own shape; null if the weight is not trained.</param>
+    /// <param name="bias">The bias total; null if the bias is not trained.</param>
     public abstract void AddTo(Tensor? weight, Tensor? bias);
 }

@@ -5,7 +5,10 @@ using Tensor = TorchSharp.torch.Tensor;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>One task: libtorch gives the gradients, and the optimiser of FedActors takes the steps where the weights lie, so that it means the same for every model.</summary>
+/// <summary>
+/// Runs one training task. libtorch computes the gradients, and the FedActors optimiser updates the weights in place, so that
+/// the settings mean the same for every model.
+/// </summary>
 internal sealed unsafe class LocalSteps : IDisposable
 {
     private readonly Network _network;
@@ -24,7 +27,7 @@ internal sealed unsafe class LocalSteps : IDisposable
         _constant = ConstantOf(task, anchor, correction);
         _order = [.. Enumerable.Range(0, examples.About.Rows)];
 
-        // The gradient is that of all examples, unless one step's is asked for.
+        // A gradient task uses all examples, unless it requests the gradient of a single step.
         _batch = task.BatchSize == 0 || (task.GradientOnly && task.StepsMax != 1) ? _order.Length : Math.Min(task.BatchSize, _order.Length);
         LocalTraining local = task.Local;
         _scratch = new Scratch(OptimiserState.ScratchLength(local, tensors.Length));
@@ -76,7 +79,7 @@ internal sealed unsafe class LocalSteps : IDisposable
         return new TrainerMessage.Trained(_order.Length, turn.Steps, loss / seen);
     }
 
-    /// <summary>The part of the gradient that a strategy adds and that no step changes: correction - mu anchor.</summary>
+    /// <summary>Returns the constant part of the strategy's gradient term: correction - mu anchor.</summary>
     private static float[]? ConstantOf(TrainerMessage.Train task, float[] anchor, float[]? correction)
     {
         if (task.Proximal == 0)
@@ -131,7 +134,8 @@ internal sealed unsafe class LocalSteps : IDisposable
                 TensorPrimitives.Add(values, _constant.AsSpan(start, values.Length), values);
             }
 
-            // Both lie in libtorch's memory, which does not move; the optimiser counts from the beginning of the vector.
+            // Both spans are in libtorch's memory, which does not move. The optimiser's offsets are relative to the start of
+            // the whole vector.
             _optimiser.Step((float*)Unsafe.AsPointer(ref weights[0]) - start, (float*)Unsafe.AsPointer(ref values[0]), start, values.Length);
         }
 
@@ -152,7 +156,7 @@ internal sealed unsafe class LocalSteps : IDisposable
         }
     }
 
-    /// <summary>The next backward then writes gradients instead of adding to zeros.</summary>
+    /// <summary>Clears the gradients, so that the next backward pass writes them instead of adding to zeros.</summary>
     private void ForgetGradients()
     {
         foreach ((Tensor tensor, _) in _tensors.Trained)

@@ -5,12 +5,14 @@ using Tensor = TorchSharp.torch.Tensor;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>How good a network is on a set of examples.</summary>
+/// <summary>Evaluates a network on a set of examples.</summary>
 internal static class Measurement
 {
-    /// <summary>Measures it, part by part.</summary>
-    /// <param name="network">In the mode for answers.</param>
-    /// <param name="wantsAnswers">Whether the answers to all examples are asked for: what is true, then the probability of each class, or the values.</param>
+    /// <summary>Evaluates the network in chunks.</summary>
+    /// <param name="network">The network, in evaluation mode.</param>
+    /// <param name="wantsAnswers">
+    /// Whether to return a row for each example: the true label, followed by the class probabilities or predicted values.
+    /// </param>
     public static (TrainerMessage.Evaluated Result, float[] Answers) Of(Network network, Examples examples, bool wantsAnswers)
     {
         int rows = examples.About.Rows, width = examples.HasClasses ? examples.About.Classes : examples.About.Targets, truths = examples.HasClasses ? 1 : width;
@@ -59,7 +61,7 @@ internal static class Measurement
         }, answers);
     }
 
-    /// <summary>The logarithm of the probability of a class, also where the probability itself would be rounded to zero.</summary>
+    /// <summary>Returns the log probability of a class, even if the probability itself would underflow to zero.</summary>
     private static double LogOf(ReadOnlySpan<float> found, int label)
     {
         double most = TensorPrimitives.Max(found), sum = 0;

@@ -3,8 +3,8 @@ using static TorchSharp.torch;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>Trains a network of TorchSharp on the examples that FedActors sends.</summary>
-/// <param name="source">Makes the network.</param>
+/// <summary>Trains a TorchSharp network on the examples that FedActors sends.</summary>
+/// <param name="source">Creates the network.</param>
 internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
 {
     private readonly Dictionary<int, Examples> _sets = [];
@@ -12,7 +12,8 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
     private Network? _network;
     private NetworkTensors? _tensors;
 
-    private Network Network => _network ?? throw new InvalidOperationException("A trainer is told first what examples are like.");
+    private Network Network => _network ?? throw new InvalidOperationException(
+        "The trainer must receive Start before any other request.");
 
     public (TrainerMessage.Ready Ready, float[] First) Start(TrainerMessage.Start start)
     {
@@ -25,12 +26,15 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         float[] answer = AnswerOf(_network, start);
         if (start.Classes > 1 && answer.Min() >= 0 && Math.Abs(answer.Sum() - 1) < 1e-4)
         {
-            Console.Error.WriteLine("the network's answers add up to 1, as after a softmax. The loss applies one itself: return the values before it");
+            Console.Error.WriteLine(
+                "the network's outputs add up to 1, as after a softmax. The loss applies softmax itself, so return the logits "
+                + "instead");
         }
 
         var ready = new TrainerMessage.Ready
         {
-            Protocol = TrainerMessage.Protocol, Software = $"TorchSharp {typeof(torch).Assembly.GetName().Version?.ToString(3)} on the processor", Parameters = _tensors.Shapes,
+            Protocol = TrainerMessage.Protocol, Software =
+                $"TorchSharp {typeof(torch).Assembly.GetName().Version?.ToString(3)} on the CPU", Parameters = _tensors.Shapes,
             ExamplePrivacyFlaw = PrivacyFlaw(),
         };
         return (ready, first);
@@ -50,7 +54,7 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         Network.Module.train();
         tensors.KeepRest();
 
-        // What a network draws by itself, such as dropout, follows from the task.
+        // Seed the network's own randomness, such as dropout, from the task.
         random.manual_seed(task.Seed);
         try
         {
@@ -76,7 +80,10 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         return Measurement.Of(Network, _sets[asked.Set], asked.WantsAnswers);
     }
 
-    /// <summary>Has the network answer one example, so that one of another size ends the start of a run and not each of its tasks. Pictures go to it as such, or as rows where it begins with a dense layer.</summary>
+    /// <summary>
+    /// Runs the network on one example, so that a size mismatch fails at startup instead of in every task. Images are passed as
+    /// images, or as flat rows if the network accepts only those.
+    /// </summary>
     private static Network Fitting(Network network, TrainerMessage.Start start)
     {
         Network? seeing = PictureShape.Of(start.Picture) is { } picture ? network.Seeing(picture) : null;
@@ -84,7 +91,7 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         return flaw is null ? seeing ?? network : seeing is not null && FlawOf(network, start) is null ? network : throw new ArgumentException(flaw);
     }
 
-    /// <summary>What it answers to one example of nothing but zeros.</summary>
+    /// <summary>Returns the network's output for one example of zeros.</summary>
     private static float[] AnswerOf(Network network, TrainerMessage.Start start)
     {
         var one = new Examples(new TrainerMessage.Examples(0, 1, start.Features, start.Classes, start.Targets), new float[start.Features], new float[Math.Max(1, start.Targets)]);
@@ -118,7 +125,7 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         NetworkTensors tensors = _tensors!;
         if (model.Length != tensors.Length)
         {
-            throw new ShareableException($"a model of {model.Length} values came, and the network has {tensors.Length}");
+            throw new ShareableException($"received a model of {model.Length} values, but the network has {tensors.Length}");
         }
 
         tensors.Load(model);

@@ -4,8 +4,14 @@ using Tensor = TorchSharp.torch.Tensor;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>One task with example privacy: samples, bounds and noise are those of dense models, the gradients are libtorch's.</summary>
-/// <remarks>M. Abadi et al., "Deep learning with differential privacy", CCS 2016, algorithm 1. Every step runs, at any loss: when training ends must not depend on the examples.</remarks>
+/// <summary>
+/// Runs one task with example-level privacy. Sampling, clipping and noise are the same as for dense models, and libtorch
+/// computes the gradients.
+/// </summary>
+/// <remarks>
+/// M. Abadi et al., "Deep learning with differential privacy", CCS 2016, algorithm 1. Every step runs regardless of the loss,
+/// because the end of training must not depend on the examples.
+/// </remarks>
 internal sealed unsafe class PrivateTraining : IDisposable
 {
     private readonly Network _network;
@@ -29,7 +35,7 @@ internal sealed unsafe class PrivateTraining : IDisposable
         _clipped = new ClippedGradients(network, tensors);
     }
 
-    /// <summary>Trains, and writes the model or the noisy mean gradient. The loss is not told.</summary>
+    /// <summary>Trains, and writes the model or the noisy mean gradient. The loss is not reported.</summary>
     public TrainerMessage.Trained Run(Span<float> result, TrainerTurn turn)
     {
         Span<float> gradient = NetworkTensors.ValuesOf(_gradient);
@@ -86,7 +92,7 @@ internal sealed unsafe class PrivateTraining : IDisposable
         _clipped.AddTo(Examples.Weighted(losses, answers, _task.ClassWeights), _steps.ClipNorm, 1 / _steps.ExpectedBatch, _gradient);
     }
 
-    /// <summary>What the node has drawn for this task.</summary>
+    /// <summary>The secret that the node generated for this task.</summary>
     private sealed class GivenSecret(byte[] secret) : ISecretRandomness
     {
         public void Fill(Span<byte> destination)

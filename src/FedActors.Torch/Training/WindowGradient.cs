@@ -4,19 +4,20 @@ using Tensor = TorchSharp.torch.Tensor;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>How a layer's windows lie over its input: height, then width.</summary>
+/// <summary>The geometry of a layer's windows over its input. Each array has the height first, then the width.</summary>
 internal sealed record Windows(long[] Size, long[] Step, long[] Padding, long[] Dilation)
 {
-    /// <summary>Those of a dense layer that sees several vectors an example.</summary>
+    /// <summary>The windows of a dense layer that has several input vectors per example.</summary>
     public static Windows Single { get; } = new([1, 1], [1, 1], [0, 0], [1, 1]);
 }
 
 /// <summary>
-/// A layer that sees many places of an example: a convolution, or a dense layer over a sequence. Its gradient for one example is made, measured and added while it is in the cache.
+/// The per-example gradients of a layer that is applied at many positions: a convolution, or a dense layer over a sequence.
+/// Each example's gradient is computed, measured and accumulated while it is in the cache.
 /// </summary>
 /// <remarks>
-/// Places lie row after row with the channels of each together, and the zeros beyond the end of one row are those before the next. What a kernel's element sees is then the input from some
-/// place on, in even steps, and never copied. Gradients at the output have zeros where no window begins.
+/// The input is stored row by row in channels-last order, and adjacent rows share their zero padding. The inputs of one kernel
+/// element are then a strided view and are never copied. The output gradients are zero at positions where no window starts.
 /// </remarks>
 internal sealed unsafe class WindowGradient : LayerGradient
 {
@@ -28,16 +29,16 @@ internal sealed unsafe class WindowGradient : LayerGradient
 
     static WindowGradient() => One[0] = 1;
 
-    /// <param name="input">float32[n, height, width, channels], in any order in memory.</param>
-    /// <param name="slope">float32[n, height, width, outputs], likewise.</param>
-    /// <param name="windows">How the output's places see those of the input.</param>
+    /// <param name="input">The layer's input, float32[n, height, width, channels], in any memory layout.</param>
+    /// <param name="slope">The gradient at the output, float32[n, height, width, outputs], in any memory layout.</param>
+    /// <param name="windows">How output positions map to input positions.</param>
     public WindowGradient(Tensor input, Tensor slope, Windows windows, bool hasWeight, bool hasBias)
     {
         (long examples, long height, long width) = (input.shape[0], input.shape[1], input.shape[2]);
         (_windows, _channels, _outputs) = (windows, (int)input.shape[3], (int)slope.shape[3]);
         _lanes = PanelLayout.LanesOf(_outputs);
 
-        // Both go on by the same number of steps from row to row.
+        // Choose the pitches so that input and output advance by the same number of steps per row.
         long pitch = (width + windows.Padding[1] + windows.Step[1] - 1) / windows.Step[1] * windows.Step[1], slopePitch = pitch / windows.Step[1] * windows.Step[0];
         _inputs = zeros(examples, height + (2 * windows.Padding[0]) + 1, pitch, _channels);
         _inputs.narrow(1, windows.Padding[0], height).narrow(2, windows.Padding[1], width).copy_(input);
@@ -59,7 +60,7 @@ internal sealed unsafe class WindowGradient : LayerGradient
         float* from = At(_inputs) + (example * _inputs.stride(0)), into = At(_single);
         long width = _single.shape[1], pitch = _inputs.shape[2];
 
-        // Neighbours of a window lie side by side, as their channels do.
+        // Without dilation, a window's adjacent columns are contiguous in memory, so they are processed together.
         long taken = _windows.Dilation[1] == 1 ? _windows.Size[1] : 1;
         for (long y = 0; y < _windows.Size[0] && _firstRow == 0; y++)
         {
@@ -95,10 +96,12 @@ internal sealed unsafe class WindowGradient : LayerGradient
 
     private static float* At(Tensor tensor) => At(NetworkTensors.ValuesOf(tensor));
 
-    /// <summary>Of memory that does not move.</summary>
+    /// <summary>The memory must be pinned or native.</summary>
     private static float* At(Span<float> values) => (float*)Unsafe.AsPointer(ref values[0]);
 
-    /// <summary>into[r] = the sum over all places of from[r, place] x the gradients at the outputs.</summary>
+    /// <summary>
+    /// Computes into[r] = the sum over all positions of from[r, position] x the output gradient at that position.
+    /// </summary>
     private void Multiply(int example, float* from, nint rowStride, nint step, int rows, float* into)
     {
         float* slopes = At(_slopes) + (example * _slopes.stride(0));

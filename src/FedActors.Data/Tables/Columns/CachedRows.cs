@@ -1,15 +1,16 @@
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>
-/// The values of a table as the scan has parsed them, so that they need not be parsed again: a number as float32, a word as its place among the column's words. They
-/// lie outside the managed heap, in blocks that go while their rows get into the matrix: both together never take twice its memory.
+/// Caches the values that the scan parsed, so that they need not be parsed again. Numbers are stored as float32 and levels as
+/// indices. The blocks are in native memory and are freed as their rows are copied to the feature matrix, so peak memory stays
+/// below twice the matrix size.
 /// </summary>
 internal sealed unsafe class CachedRows(int columns) : IDisposable
 {
-    /// <summary>A word that the column does not count any more: whoever needs it reads the file again.</summary>
+    /// <summary>Marks a level that the column no longer tracks. A reader that needs it must read the file again.</summary>
     public const float Lost = float.NegativeInfinity;
 
-    // Above 32 MiB the C library returns memory to the system at once, and what nobody has written to takes none.
+    // The C library returns blocks above 32 MiB to the system immediately, and untouched pages use no memory.
     private const int BlockBytes = 33 << 20, Steps = 8;
 
     private readonly int _stride = columns + 1, _rowsOfStep = Math.Max(1, BlockBytes / Steps / sizeof(float) / (columns + 1));
@@ -19,7 +20,7 @@ internal sealed unsafe class CachedRows(int columns) : IDisposable
 
     private int RowsOfBlock => _rowsOfStep * Steps;
 
-    /// <summary>The values of a row by column, and behind them its line as an int32.</summary>
+    /// <summary>The values of a row by column, followed by its line number as an int32.</summary>
     public Span<float> this[long row]
     {
         get
@@ -37,7 +38,7 @@ internal sealed unsafe class CachedRows(int columns) : IDisposable
         }
     }
 
-    /// <summary>Frees what lies before a row, an eighth of a block at a time.</summary>
+    /// <summary>Frees the memory before a row, an eighth of a block at a time.</summary>
     public void FreeBefore(long row)
     {
         if (row == 0 || row % _rowsOfStep != 0)

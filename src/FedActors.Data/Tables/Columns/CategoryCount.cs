@@ -1,4 +1,4 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>A word of a category and in how many rows it stands.</summary>
+/// <summary>A level of a category and the number of rows that have it.</summary>
 internal sealed record CategoryCount(string Value, long Count);

@@ -1,22 +1,25 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Tells codes and dates from numbers: all have as many digits, and some begin with 0, as the zip codes 02139 and 94110, or all are days, as 20240201. It needs to see some of the cells, not all.</summary>
+/// <summary>
+/// Distinguishes codes and compact dates from numbers. All values must have the same number of digits. They are codes if some
+/// begin with 0, like the postal codes 02139 and 94110, and dates if all look like 20240201. A sample of the cells is enough.
+/// </summary>
 internal struct CodeFinder
 {
-    // Months, days and hours have two digits, too.
+    // Two-digit values are not treated as codes, because they may be months, days or hours.
     private const int LengthMin = 3, DatesMin = 3;
 
-    // From 1900 to 2100, and the last day of all, which stands for no end.
+    // Plausible dates are from 1900 to 2100, plus 9999-12-31, which commonly means "no end date".
     private const double FirstDay = -25_567, EndOfDays = 47_482, LastDay = 2_932_896;
 
     private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789");
 
     private int _length, _dates;
 
-    /// <summary>Whether all cells until now may be codes.</summary>
+    /// <summary>Whether all cells so far could be codes.</summary>
     public readonly bool IsOpen => _length >= 0;
 
-    /// <summary>The first that begins with 0.</summary>
+    /// <summary>The first cell that begins with 0.</summary>
     public FoundCell First { get; private set; }
 
     public readonly bool AreCodes => IsOpen && First.Line > 0 && !AreDates;

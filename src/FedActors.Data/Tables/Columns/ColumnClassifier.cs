@@ -1,14 +1,14 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Decides from all cells of a column what they are, and how they are to be read.</summary>
-/// <param name="delimiter">The character between fields: with semicolons, a comma is likely to stand before decimals.</param>
-/// <param name="numbers">What the numbers of all columns show.</param>
-/// <param name="dates">What the dates of all columns show.</param>
+/// <summary>Decides the kind and format of a column from all of its cells.</summary>
+/// <param name="delimiter">The field delimiter. With semicolons, the decimal separator is probably a comma.</param>
+/// <param name="numbers">The evidence about number formats from all columns.</param>
+/// <param name="dates">The evidence about date formats from all columns.</param>
 internal sealed class ColumnClassifier(TableOptions options, char delimiter, NumberSigns numbers, DateSigns dates)
 {
     private const NumberSigns BothMarks = NumberSigns.PointIsDecimal | NumberSigns.CommaIsDecimal, BothOpen = NumberSigns.PointIsOpen | NumberSigns.CommaIsOpen;
 
-    /// <summary>How the column is read; other than now where another pass has to read it so.</summary>
+    /// <summary>Returns the column's format. If it differs from the current one, the column must be scanned again.</summary>
     public ColumnReading Read(ColumnScan column) => column.Reading with
     {
         OpenDecimal = DecimalOf(column) ?? column.Reading.OpenDecimal,
@@ -20,8 +20,10 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
         IsNumeric = column.Words is null || (column.Words.Values.All(word => word.Kind != WordKind.Word) && column.Numbers.Count + column.Dates.Count > 0),
     };
 
-    /// <summary>What leaves two readings, with the setting that decides; null for nothing.</summary>
-    /// <param name="kind">What it was found to hold.</param>
+    /// <summary>
+    /// Describes an ambiguity or inconsistency in the column and how to resolve it, or returns null if there is none.
+    /// </summary>
+    /// <param name="kind">The detected kind of the column.</param>
     public string? Doubt(ColumnScan column, ColumnKind kind)
     {
         if (kind == ColumnKind.Date)
@@ -36,26 +38,34 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
         }
 
         NumberSigns contrary = options.Decimal == '.' ? NumberSigns.CommaIsDecimal : options.Decimal == ',' ? NumberSigns.PointIsDecimal : NumberSigns.None;
-        return (column.NumberSigns & contrary) != 0 ? $"a number has {(options.Decimal == '.' ? "a comma" : "a point")} before its decimals; data.csv.decimal = \"{options.Decimal}\" says otherwise."
-            : DecimalOf(column) is null ? $"{column.OpenNumber} may be a thousand or have decimals. Set data.csv.decimal = \".\" or \",\"."
+        return (column.NumberSigns & contrary) != 0 ? $"a number has {(options.Decimal == '.' ? "a comma" : "a point")} as its "
+            + $"decimal separator, but data.csv.decimal = \"{options.Decimal}\"."
+            : DecimalOf(column) is null ? $"{column.OpenNumber} may have a thousands separator or a decimal separator. Set "
+                + "data.csv.decimal = \".\" or \",\"."
             : (column.NumberSigns & NumberSigns.Percent) != 0 && column.AboveOne.Line > 0
-                ? $"{column.AboveOne} has no percent sign, and others of the column have. Write all of them alike."
-            : column.TooLarge.Line > 0 ? $"{column.TooLarge} is outside float32, whose numbers end at 3.4e38. Drop or correct the row."
+                ? $"{column.AboveOne} has no percent sign, but other values in the column do. Write all of them the same way."
+            : column.TooLarge.Line > 0 ? $"{column.TooLarge} is outside the float32 range, which ends at 3.4e38. Drop or "
+                + "correct the row."
             : null;
     }
 
-    /// <summary>Whether nobody has said what the column is.</summary>
+    /// <summary>Whether no setting declares the column to be categorical or numeric.</summary>
     private bool MayMeasureNothing(ColumnScan column) => !column.IsCategory && !options.Numeric.Any(name => Wording.Key(name) == Wording.Key(column.Name)) && !(options.IsRegression && IsLabel(column));
 
     private bool IsAnalysed(ColumnScan column) => options.Analysed.Any(name => Wording.Key(name) == Wording.Key(column.Name));
 
     private bool IsLabel(ColumnScan column) => options.Label is { } label && Wording.Key(label) == Wording.Key(column.Name);
 
-    /// <summary>Where each value is (3,4) or the like, these are mostly places or ranges, and no negative numbers.</summary>
+    /// <summary>
+    /// If every value looks like (3,4), the values are probably coordinates or ranges, not negative numbers in accounting
+    /// format.
+    /// </summary>
     private bool ArePairs(ColumnScan column) => options.Decimal is null && column.Numbers is { Count: > 0, Greatest: <= 0 }
         && (column.NumberSigns & ~NumberSigns.CommaIsOpen) == (NumberSigns.Brackets | NumberSigns.CommaIsDecimal);
 
-    /// <summary>The mark before decimals in 1.234 or 1,234; null where nothing tells.</summary>
+    /// <summary>
+    /// Returns the decimal separator for ambiguous values such as 1.234 or 1,234, or null if it cannot be determined.
+    /// </summary>
     private char? DecimalOf(ColumnScan column)
     {
         NumberSigns open = column.NumberSigns & BothOpen, own = column.NumberSigns & BothMarks, all = numbers & BothMarks;

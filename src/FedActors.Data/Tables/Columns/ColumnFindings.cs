@@ -1,12 +1,12 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Turns what a scan has gathered into the profile of a column.</summary>
+/// <summary>Builds the profile of a column from the results of a scan.</summary>
 internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judge, ColumnScan column)
 {
-    // Few values, each of them often: codes and no measurements, so that a word among them is one more code.
+    // A column with at most CodesMax frequent values holds codes, not measurements, so text among them is just another code.
     private const int CodesMax = 20, QuantileCount = 101, DifferentMin = 4, WordsShown = 10;
 
-    // Beyond it, different numbers are alike in the sample.
+    // Above this value, distinct integers may be equal in the float32 sample.
     private const int ExactMax = 1 << 24;
 
     public ColumnProfile Profile()
@@ -57,9 +57,11 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
 
         FoundCell odd = column.Words.Values.Where(word => word.Kind is WordKind.Word or WordKind.Number or WordKind.Date && word.Kind != main).MinBy(word => word.First.Line)!.First;
         string[] missing = [.. column.Words.Values.Where(word => word.Kind == WordKind.Word && !word.First.Text.ContainsAny('"', '\\')).Select(word => $"\"{Cells.Shorten(word.First.Text)}\"").Take(WordsShown)];
-        doubt = $"{odd} is no {(most == ColumnKind.Number ? "number" : "date")}, and most values of the column are. Correct it, "
+        doubt =
+            $"{odd} is not a {(most == ColumnKind.Number ? "number" : "date")}, although most values in the column are. Correct "
+            + "it, "
             + (missing.Length == 0 ? "" : $"set data.csv.missing = [{string.Join(", ", missing)}] if {(missing.Length == 1 ? "it stands for a missing value" : "these stand for missing values")}, ")
-            + "or name the column in data.csv.categorical.";
+            + "or list the column in data.csv.categorical.";
         return most;
     }
 
@@ -93,12 +95,13 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
     {
         if (column.CountsUp && column.Missing == 0 && spread.Count >= DifferentMin && spread.Least is 0 or 1)
         {
-            return "it numbers the rows";
+            return "it is a row number";
         }
 
         int different = sample.All(float.IsInteger) ? sample.Distinct().Count() : 0;
-        return different > CodesMax && Identifiers.NamesWhose(column.Name) ? "it says whose the row is"
-            : different >= CodesMax && spread.Least >= 1000 && different * 10L >= sample.Length * 9L && Identifiers.Names(column.Name) ? "it is named as an identifier, and nearly every value is different"
+        return different > CodesMax && Identifiers.NamesWhose(column.Name) ? "it identifies a person or other subject"
+            : different >= CodesMax && spread.Least >= 1000 && different * 10L >= sample.Length * 9L && Identifiers.Names(column.Name) ?
+                "its name suggests an identifier, and nearly every value is different"
             : null;
     }
 
@@ -142,14 +145,15 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
                 : IsWanted(ColumnKind.Category) ? null
                 : present >= DifferentMin && categories.Length == present ? "every value is different"
                 : categories.Length > CodesMax && categories.Length * 2 > present ? "nearly every value is different"
-                : Identifiers.TellWhose(column.Name, categories) ? "it says whose the row is"
-                : categories.Length > CodesMax && Identifiers.AreNumbers(categories, present) ? "its values look like numbers of persons or things, each in a few rows"
+                : Identifiers.TellWhose(column.Name, categories) ? "it identifies a person or other subject"
+                : categories.Length > CodesMax && Identifiers.AreNumbers(categories, present) ?
+                    "its values look like identifiers, each occurring in only a few rows"
                 : null,
             Doubt = doubt,
         };
     }
 
-    /// <summary>Whether there are too many values for codes, and one row in twenty repeats one.</summary>
+    /// <summary>Whether there are too many distinct values for codes, and at least one row in twenty repeats a value.</summary>
     private static bool Repeat(long values, long rows) => values > CodesMax && (rows - values) * 20 >= rows;
 
     private static SpellingCount Usual(IEnumerable<SpellingCount> spellings) =>

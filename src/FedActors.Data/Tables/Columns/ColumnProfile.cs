@@ -1,72 +1,77 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <param name="Name">As the file calls it, without spaces around it; <c>c1</c>, <c>c2</c>, ... without a header line.</param>
-/// <param name="Kind">What its values are, decided from all rows.</param>
+/// <param name="Name">The trimmed name from the file, or <c>c1</c>, <c>c2</c> and so on if the file has no header.</param>
+/// <param name="Kind">The kind of values, determined from all rows.</param>
 internal sealed record ColumnProfile(string Name, ColumnKind Kind)
 {
-    /// <summary>What stands behind each number, such as °C; null for nothing.</summary>
+    /// <summary>The unit written after each number, such as °C; null for none.</summary>
     public string? Unit { get; init; }
 
-    /// <summary>Whether its numbers are percentages, which count as shares: 12 % is 0.12.</summary>
+    /// <summary>Whether the numbers are percentages, which are read as fractions: 12 % is 0.12.</summary>
     public bool IsPercent { get; init; }
 
-    /// <summary>Rows with a value.</summary>
+    /// <summary>The number of rows with a value.</summary>
     public required long Present { get; init; }
 
     public required long Missing { get; init; }
 
-    /// <summary>The mean of a number or date; 0 for categories.</summary>
+    /// <summary>The mean of a numeric or date column; 0 for categories.</summary>
     public double Mean { get; init; }
 
-    /// <summary>The sum of its squared distances from that mean.</summary>
+    /// <summary>The sum of squared deviations from the mean.</summary>
     public double Squares { get; init; }
 
-    /// <summary>The values that split its numbers into equally large parts, from the least to the greatest; 101 of them, or fewer where there are fewer values.</summary>
+    /// <summary>Evenly spaced quantiles from the minimum to the maximum: 101 values, or fewer if the column has fewer.</summary>
     public IReadOnlyList<double> Quantiles { get; init; } = [];
 
-    /// <summary>Its numbers in ascending order: all of them, or of a long column an even sample.</summary>
+    /// <summary>The column's numbers in ascending order. For a long column, this is a uniform sample.</summary>
     internal IReadOnlyList<float> Sample { get; init; } = [];
 
-    /// <summary>The words of a category with how often each stands there, in ordinal order; the spelling is the most frequent one.</summary>
+    /// <summary>
+    /// The levels of a category with their counts, in ordinal order. Each level has its most frequent spelling.
+    /// </summary>
     public IReadOnlyList<CategoryCount> Categories { get; init; } = [];
 
-    /// <summary>Whether an empty cell means no, as beside crosses.</summary>
+    /// <summary>Whether an empty cell means no, as in a column of tick marks.</summary>
     public bool IsTicked { get; init; }
 
-    /// <summary>What stands for a missing one: the most frequent, or no beside crosses; null where there is none.</summary>
+    /// <summary>
+    /// The fill value for missing cells: the most frequent level, or "no" in a column of tick marks. Null if there are no
+    /// levels.
+    /// </summary>
     public string? UsualCategory => IsTicked ? Categories.First(category => Wording.YesOrNo(category.Value) == false).Value : Categories.MaxBy(category => category.Count)?.Value;
 
-    /// <summary>Why it is no feature, as part of a sentence ("every value is different"); null where it can be one.</summary>
+    /// <summary>Why the column is not a feature, as a clause such as "every value is different"; null if it can be one.</summary>
     public string? PassedOver { get; init; }
 
-    /// <summary>Whether it numbers persons, many of whom have several rows.</summary>
+    /// <summary>Whether the column identifies persons, many of whom have several rows.</summary>
     public bool RepeatsPersons { get; init; }
 
     /// <summary>
-    /// Why its values cannot be read before somebody decides, with the cell and the setting ("line 3: ..."); null where they can. Whoever learns from the column
-    /// refuses the table with this sentence.
+    /// The ambiguity that prevents reading the column, with the cell and the setting that resolves it ("line 3: ..."); null if
+    /// there is none. It becomes the error message if the column is used.
     /// </summary>
     public string? Doubt { get; init; }
 
-    /// <summary>The same column where a run counts 12 % as 12, because other sites leave the sign out.</summary>
+    /// <summary>Returns the profile with 12 % read as 12, for runs in which other sites omit the percent sign.</summary>
     internal ColumnProfile WithoutPercent() => this with
     {
         IsPercent = false, Mean = 100 * Mean, Squares = 10_000 * Squares,
         Quantiles = [.. Quantiles.Select(value => 100 * value)], Sample = [.. Sample.Select(value => 100 * value)],
     };
 
-    /// <summary>What leaves two readings of its numbers, whatever else it holds; null for nothing.</summary>
+    /// <summary>The ambiguity that arises if the column is read as numbers; null for none.</summary>
     internal string? NumberDoubt { get; init; }
 
     internal string? DateDoubt { get; init; }
 
-    /// <summary>The mean of the cells that are numbers, whatever else the column holds; null if there are none.</summary>
+    /// <summary>The mean of the cells that are numbers, regardless of the column's kind; null if there are none.</summary>
     internal double? NumbersMean { get; init; }
 
-    /// <summary>The same for dates, in days since 1970.</summary>
+    /// <summary>The mean of the cells that are dates, in days since 1970; null if there are none.</summary>
     internal double? DatesMean { get; init; }
 
-    /// <summary>Whether all of its words are numbers in some spelling, so that they may measure something.</summary>
+    /// <summary>Whether every level can be parsed as a number, so that the column may be a measurement.</summary>
     public bool HasNumbersOnly
     {
         get
@@ -76,6 +81,6 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
         }
     }
 
-    /// <summary>Whether its rows have one value at most, so that nothing can be learnt from it here.</summary>
+    /// <summary>Whether the column has at most one distinct value at this site, and so carries no information.</summary>
     public bool IsConstant => Present == 0 || (Kind is ColumnKind.Number or ColumnKind.Date ? Squares == 0 : Categories.Count == 1);
 }

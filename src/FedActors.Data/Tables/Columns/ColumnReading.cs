@@ -1,26 +1,26 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>How the cells of one column are spelled, found from all of them.</summary>
+/// <summary>The format of one column's cells, determined from all of them.</summary>
 internal sealed record ColumnReading
 {
-    /// <summary>The mark before decimals in numbers that leave it open, such as 1.234.</summary>
+    /// <summary>The decimal separator to assume for ambiguous numbers such as 1.234.</summary>
     public char OpenDecimal { get; init; } = '.';
 
-    /// <summary>What 01/02/2024 means.</summary>
+    /// <summary>The order to assume for ambiguous dates such as 01/02/2024.</summary>
     public DateOrder OpenDates { get; init; }
 
-    /// <summary>Whether its values are numbers or dates, so that a dash or "none" is no value.</summary>
+    /// <summary>Whether the values are numbers or dates, in which case a dash or "none" means missing.</summary>
     public bool IsNumeric { get; init; }
 
-    /// <summary>Whether its numbers are codes, such as 02139, or pairs, such as (3,4), and count as words.</summary>
+    /// <summary>Whether the numbers are codes such as 02139 or pairs such as (3,4), which are treated as levels.</summary>
     public bool AreCodes { get; init; }
 
-    /// <summary>Whether its numbers are dates, such as 20240201.</summary>
+    /// <summary>Whether the numbers are compact dates, such as 20240201.</summary>
     public bool AreDates { get; init; }
 
     /// <summary>Whether a tick means yes and an empty cell no; see <see cref="Ticks"/>.</summary>
     public bool AreTicks { get; init; }
 
-    /// <summary>What stands beside each number, such as °C; null for nothing.</summary>
+    /// <summary>The unit written next to each number, such as °C; null for none.</summary>
     public string? Unit { get; init; }
 }

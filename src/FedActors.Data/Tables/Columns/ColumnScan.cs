@@ -1,11 +1,12 @@
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>
-/// Gathers what one column holds, cell by cell. It takes the column for numbers until a cell is none; then it asks for another pass, in which it counts words.
+/// Collects the statistics of one column, cell by cell. It assumes that the column is numeric until it finds a cell that is
+/// not, and then requests another pass to count the distinct texts.
 /// </summary>
 internal sealed class ColumnScan(string name, bool isCategory, Cells cells, TableOptions options)
 {
-    /// <summary>The most different values of a category.</summary>
+    /// <summary>The maximum number of levels of a category.</summary>
     public const int WordsMax = 1000;
 
     private readonly List<float> _sample = [];
@@ -22,13 +23,13 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
 
     public string Name => name;
 
-    /// <summary>Whether somebody has said that its values are words, or classes.</summary>
+    /// <summary>Whether the settings declare the column to be a category or the class label.</summary>
     public bool IsCategory => isCategory;
 
-    /// <summary>What tells whether its numbers are codes.</summary>
+    /// <summary>The evidence on whether the numbers are codes.</summary>
     public ref readonly CodeFinder Codes => ref _codes;
 
-    /// <summary>How its open spellings are read in this pass.</summary>
+    /// <summary>How ambiguous values are read in this pass.</summary>
     public ColumnReading Reading { get; private set; } = new();
 
     public ref readonly RunningMoments Numbers => ref _numbers;
@@ -39,44 +40,49 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
 
     public DateSigns DateSigns => _dateSigns;
 
-    /// <summary>The words by spelling; null while all cells are numbers.</summary>
+    /// <summary>The distinct cell texts with their counts; null while all cells are numbers.</summary>
     public IReadOnlyDictionary<string, SpellingCount>? Words => _words;
 
-    /// <summary>Cells of other spellings than the first thousand, by what they are.</summary>
+    /// <summary>
+    /// The number of cells of each kind whose text was not tracked because the column has too many distinct texts.
+    /// </summary>
     public long[] Uncounted { get; } = new long[5];
 
     public long Missing { get; private set; }
 
-    /// <summary>Those that are a dash, which accounts write for 0.</summary>
+    /// <summary>The number of missing cells that are a dash, which accountants also use for 0.</summary>
     public long Dashes { get; private set; }
 
-    /// <summary>Where the spelling of numbers, or of dates, leaves two readings open.</summary>
+    /// <summary>The first cell whose number format is ambiguous.</summary>
     public FoundCell OpenNumber { get; private set; }
 
     public FoundCell OpenDate { get; private set; }
 
-    /// <summary>The first limit such as &lt;0.5, and the first percentage.</summary>
+    /// <summary>The first cell with a detection limit, such as &lt;0.5.</summary>
     public FoundCell Limit { get; private set; }
 
-    /// <summary>A number above 1 without a percent sign.</summary>
+    /// <summary>The first number above 1 without a percent sign.</summary>
     public FoundCell AboveOne { get; private set; }
 
-    /// <summary>A number that float32 cannot hold.</summary>
+    /// <summary>The first number that float32 cannot hold.</summary>
     public FoundCell TooLarge { get; private set; }
 
-    /// <summary>Whether each value is the one before and one more.</summary>
+    /// <summary>Whether each value is the previous value plus one.</summary>
     public bool CountsUp => _countsUp && _numbers.Count > 1;
 
-    /// <summary>Numbers of evenly chosen rows, NaN where there is none.</summary>
+    /// <summary>The numbers of uniformly sampled rows, with NaN for cells that are not numbers.</summary>
     public List<float> Sample => _sample;
 
-    /// <summary>Whether the column has to be read once more, for its words.</summary>
+    /// <summary>Whether the column must be scanned again to count its distinct texts.</summary>
     public bool WantsWords { get; private set; }
 
-    /// <summary>Whether all is known, so that a further pass leaves it out.</summary>
+    /// <summary>Whether the scan of this column is complete, so that later passes skip it.</summary>
     public bool IsDone { get; set; }
 
-    /// <summary>Takes a plain number that tells nothing new but its size, as most do; false, and nothing is taken, for others.</summary>
+    /// <summary>
+    /// The fast path for a plain number that adds no new evidence about the format. Returns false, without adding it, for any
+    /// other number.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAddPlain(double number, NumberSigns signs) => number <= _plainMax && (signs & ~_plainSigns) == 0 && _numbers.AddWithin(number);
 
@@ -89,7 +95,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
         }
     }
 
-    /// <summary>Takes a cell; returns what a kept row has for it.</summary>
+    /// <summary>Adds a cell and returns the value to cache for it.</summary>
     public float Add(ReadOnlySpan<char> cell, long line, bool isSampled)
     {
         if (WantsWords)
@@ -116,7 +122,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
                 return AddMissing();
             }
 
-            // Most numbers tell nothing new but their size.
+            // Most numbers add no new evidence about the format.
             bool isPlain = _numberSigns == before && !isSampled && !_countsUp && (_isAboveOne || number <= 1);
             if (!isPlain || !_numbers.AddWithin(number))
             {
@@ -134,7 +140,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
             return Add(meant, line, isSampled);
         }
 
-        // A cross is missing among numbers, and may be all that there is.
+        // An "x" means missing among numbers, but it is a tick mark if the column has no numbers.
         if (cells.IsMissingNumber(cell) && !(_numbers.Count == 0 && Ticks.Is(cell)))
         {
             Dashes += cell is "-" ? 1 : 0;
@@ -159,7 +165,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
 
     public void Settle(ColumnReading reading) => Reading = reading;
 
-    /// <summary>Forgets all cells, to read them once more.</summary>
+    /// <summary>Resets the statistics, so that the column can be scanned again.</summary>
     public void Restart(ColumnReading reading)
     {
         _plainMax = double.NaN;
@@ -223,7 +229,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
         {
             word = Classify(cell, line);
 
-            // Of each kind one is there, however late it comes: a message may have to name it.
+            // Always track the first text of each kind, even beyond the limit, because an error message may need to quote it.
             if (_kinds.Add(word.Kind) || _words.Count < WordsMax * 2)
             {
                 _spelled[cell] = word;

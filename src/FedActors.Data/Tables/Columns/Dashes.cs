@@ -1,9 +1,14 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Decides whether a dash among words is a missing value. Beside "+" it is a result, and beside "yes" alone it may mean no.</summary>
+/// <summary>
+/// Decides whether a dash in a text column is a missing value. Next to "+" it is a result, and next to only "yes" it may mean
+/// no.
+/// </summary>
 internal static class Dashes
 {
-    /// <summary>The dashes and dots of a column whose other values all say yes or no, some of them no.</summary>
+    /// <summary>
+    /// Returns the dashes and dots of a column whose other values all mean yes or no, including at least one no.
+    /// </summary>
     public static IReadOnlyList<SpellingCount> BesideYesNo(ColumnScan column, TableOptions options)
     {
         if (column.Words is not { } words || !words.Values.Any(word => word.Kind == WordKind.Dash))
@@ -19,7 +24,10 @@ internal static class Dashes
         return answers.Contains(false) && !answers.Contains(null) ? [.. byDash[true]] : [];
     }
 
-    /// <summary>A warning about classes that often stand for a missing value; null if there are none or the user has declared them.</summary>
+    /// <summary>
+    /// Returns a warning about classes that often mean a missing value, or null if there are none or the user has declared
+    /// them.
+    /// </summary>
     public static string? AmongClasses(ColumnScan label, TableOptions options)
     {
         if (label.Words is not { } words || Declared(label, options).Count > 0 || words.Keys.Any(word => word.StartsWith('+'))
@@ -30,8 +38,8 @@ internal static class Dashes
 
         string[] odd = [.. words.Values.Where(word => word.Kind == WordKind.Dash).Except(BesideYesNo(label, options)).Select(word => word.First.Text)
             .Where(text => options.SpelledValue(text, label.Name) == text && Wording.YesOrNo(text) is null && Wording.Key(text) is not ("none" or "keine"))];
-        return odd.Length == 0 ? null : $"{label.Name} has the class {Cells.List(odd)}. If that stands for a missing answer, "
-            + $"set data.csv.missing = [{Cells.List(odd)}]";
+        return odd.Length == 0 ? null : $"{label.Name} has the class {Cells.List(odd)}. If that means a missing answer, set "
+            + $"data.csv.missing = [{Cells.List(odd)}]";
     }
 
     private static IReadOnlyList<string> Declared(ColumnScan column, TableOptions options) =>

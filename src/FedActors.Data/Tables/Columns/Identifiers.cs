@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Knows columns that measure nothing but say whose a row is, or of what: by their names, and by values that are numbers of persons or things.</summary>
+/// <summary>
+/// Recognises identifier columns by their names, and by values that look like the numbers of persons or things.
+/// </summary>
 internal static partial class Identifiers
 {
     private const int RowsOfEachMax = 10, RowsOfOneMax = 20, ValuesMax = 20, WordMax = 4;
@@ -17,24 +19,31 @@ internal static partial class Identifiers
         || word.EndsWith("nr", StringComparison.Ordinal) || word.EndsWith("nummer", StringComparison.Ordinal) || word.EndsWith("number", StringComparison.Ordinal))
         || column.EndsWith("Id", StringComparison.Ordinal) || column.EndsWith("ID", StringComparison.Ordinal);
 
-    /// <summary>Whether numbers in such a column measure nothing: a word among them is then one more code, and no mistake.</summary>
+    /// <summary>
+    /// Whether the column's name suggests codes instead of measurements. Text among its numbers is then another code, not an
+    /// error.
+    /// </summary>
     public static bool NamesCodes(string column) => WordsOf(column).Any(word => word is "id" or "ids" or "code" or "codes" or "zip" or "zipcode" or "postal" or "postcode" or "plz");
 
-    /// <summary>Whether a column is called as a person, such as patient_id or Kundennummer. The age of a patient and the number of patients are not.</summary>
+    /// <summary>
+    /// Whether the column's name suggests that it identifies a person, such as patient_id or Kundennummer. Names such as
+    /// patient_age or number_of_patients do not.
+    /// </summary>
     public static bool NamesWhose(string column)
     {
-        // Numbers called Kunden or Mitarbeiter count them.
+        // A numeric column named Kunden or Mitarbeiter is a count, not an identifier.
         string letters = LettersOf(column);
         return Personal().IsMatch(letters) || (Whose().IsMatch(letters) && letters is not ("mitarbeiter" or "kunder") && !letters.EndsWith("en", StringComparison.Ordinal));
     }
 
-    /// <summary>Whether words say whose a row is, so that they are nobody else's business, however few they are.</summary>
+    /// <summary>Whether a column's levels identify persons. Such levels must not be disclosed, however few there are.</summary>
     public static bool TellWhose(string column, IReadOnlyCollection<CategoryCount> values)
     {
         string letters = LettersOf(column);
         if (Personal().Match(letters) is { Success: true } personal)
         {
-            // Two words, or short ones, only say whether there is a telephone; two names are names.
+            // In a contact column, short values or just two levels only record whether there is one. In a name column, even two
+            // levels are names.
             return personal.Groups["contact"].Success
                 ? values.Any(value => value.Value.Length > WordMax) && (values.Count != 2 || values.Any(value => value.Value.Any(letter => letter == '@' || char.IsAsciiDigit(letter))))
                 : values.Any(value => Wording.YesOrNo(value.Value) is null);
@@ -44,7 +53,10 @@ internal static partial class Identifiers
             || (whose.Groups["patient"].Success && values.Any(value => value.Value.ContainsAny(' ', ','))));
     }
 
-    /// <summary>Whether values such as P00017 stand in a few rows each, as those of patients who come again do. A diagnosis has a number, too, but some are frequent.</summary>
+    /// <summary>
+    /// Whether values such as P00017 each occur in only a few rows, like the identifiers of returning patients. Diagnosis codes
+    /// look similar, but some of them are frequent.
+    /// </summary>
     public static bool AreNumbers(IReadOnlyCollection<CategoryCount> values, long rows) =>
         rows < values.Count * RowsOfEachMax && values.All(value => value.Count < RowsOfOneMax && value.Value.Any(char.IsAsciiDigit));
 
@@ -52,7 +64,7 @@ internal static partial class Identifiers
 
     private static string[] WordsOf(string column) => Wording.Key(column).Split(' ', '.', '#');
 
-    // A visit or a stay without "id" may be measured in days.
+    // Names such as "visit" or "stay" need a suffix such as "id", because on their own they may be durations.
     [GeneratedRegex("^(((?<patient>patient|pat|paciente|paziente|pacjent)|subject|proband|participant|person|customer|kunde|client|klient|employee|mitarbeiter|student|user|cliente)(en|in|innen|n|r)?(id|identifier|nr|no|num|number|nummer|code|key|uuid)?"
         + "|(member|mitglied|mitglieds|insured|versicherten|personal|dossier|case|fall|encounter|visit|stay|hadm)(id|identifier|nr|no|num|number|nummer|code|key|uuid))$")]
     private static partial Regex Whose();

@@ -1,15 +1,17 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Has memory come and go in pages of megabytes. In a virtual machine, page faults of four kilobytes cost as much as reading the numbers.</summary>
+/// <summary>
+/// Asks Linux to use huge pages. In a virtual machine, 4 KiB page faults can cost as much time as parsing the numbers.
+/// </summary>
 internal static unsafe partial class LargePages
 {
     private const nuint PageBytes = 4096, LargeBytes = 2 << 20;
     private const int Huge = 14, DontNeed = 4;
 
-    /// <summary>Tells Linux that memory is about to be filled; a wish, which it may pass over.</summary>
+    /// <summary>Advises Linux to back the memory with huge pages. The kernel may ignore the advice.</summary>
     public static void Wish(void* start, nuint bytes) => Advise(start, bytes, PageBytes, Huge);
 
-    /// <summary>Gives back what memory holds, though not the memory itself: its large pages can serve others.</summary>
+    /// <summary>Discards the memory's contents without freeing its address range, so that its huge pages can be reused.</summary>
     public static void Forget(void* start, nuint bytes) => Advise(start, bytes, LargeBytes, DontNeed);
 
     private static void Advise(void* start, nuint bytes, nuint page, int advice)

@@ -1,27 +1,33 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Finds numbers that probably stand for missing values: -999, 9999 and the like, apart from all others and again and again.</summary>
+/// <summary>
+/// Finds numbers that are probably missing-value codes, such as -999 or 9999: they occur repeatedly and lie far from all other
+/// values.
+/// </summary>
 internal static class OddNumbers
 {
     private const int TimesMin = 3, OthersMin = 5, OddMax = 3;
 
-    /// <summary>A sentence about those of all columns, with the setting that makes them missing; null where there is none.</summary>
+    /// <summary>
+    /// Returns a warning that lists such numbers and the setting that marks them as missing, or null if there are none.
+    /// </summary>
     public static string? Note(IEnumerable<ColumnScan> columns)
     {
         (string Name, float Number, string Text)[] found = [.. columns.Where(column => !column.IsCategory && !column.Reading.AreCodes).SelectMany(column => Of(column.Sample).Select(number => (column.Name, number, TextOf(number, column))))];
         string[] numbers = [.. found.OrderBy(odd => odd.Number).Select(odd => odd.Text).Distinct()];
         string[] places = [.. found.Select(odd => $"{odd.Name} ({odd.Text})")];
-        return found.Length == 0 ? null : $"odd values, far from all others and again and again: {string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}. "
-            + $"If they stand for missing ones, set data.csv.missing = [{string.Join(", ", numbers.Select(number => $"\"{number}\""))}]";
+        return found.Length == 0 ? null : "suspicious values that occur repeatedly, far from all others: "
+            + $"{string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}. If they mean missing, set "
+            + $"data.csv.missing = [{string.Join(", ", numbers.Select(number => $"\"{number}\""))}]";
     }
 
-    /// <summary>The number, or the date as the file writes it: 9999-12-31.</summary>
+    /// <summary>Formats the number, or returns a date as the file writes it, such as 9999-12-31.</summary>
     private static string TextOf(float number, ColumnScan column) =>
         column.Words?.Values.FirstOrDefault(word => word.Kind == WordKind.Date && (float)word.Value == number)?.First.Text ?? number.ToString(NumberFormatInfo.InvariantInfo);
 
     private static IReadOnlyList<float> Of(List<float> sample)
     {
-        // Nearly all columns end here, before anything is sorted.
+        // Nearly all columns are ruled out by this pass, which avoids sorting.
         (float Number, int Times) least = (float.PositiveInfinity, 0), greatest = (float.NegativeInfinity, 0);
         (float afterLeast, float beforeGreatest) = (float.PositiveInfinity, float.NegativeInfinity);
         foreach (float number in sample)
@@ -56,7 +62,10 @@ internal static class OddNumbers
         return odd;
     }
 
-    /// <summary>Whether the outermost number is odd: further from its neighbour than all others are from each other, or written as nobody measures and still far.</summary>
+    /// <summary>
+    /// Whether an extreme value is suspicious: its gap to the next value exceeds the range of all others, or it looks like a
+    /// typical code and the gap is still large.
+    /// </summary>
     private static bool IsOdd((float Number, int Times) outermost, float neighbour, float other)
     {
         double gap = Math.Abs((double)outermost.Number - neighbour), range = Math.Abs((double)neighbour - other), size = Math.Abs((double)outermost.Number);

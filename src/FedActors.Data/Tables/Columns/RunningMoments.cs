@@ -1,12 +1,16 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Mean and spread of numbers that come one by one.</summary>
-/// <remarks>Blocks are joined as in T. Chan, G. Golub and R. LeVeque, "Updating formulae and a pairwise algorithm for computing sample variances", 1979.</remarks>
+/// <summary>Accumulates the mean and variance of a stream of numbers.</summary>
+/// <remarks>
+/// Blocks are merged as in T. Chan, G. Golub and R. LeVeque, "Updating formulae and a pairwise algorithm for computing sample
+/// variances", 1979.
+/// </remarks>
 internal struct RunningMoments
 {
     private const int BlockLength = 1024;
 
-    // Sums of a block, as distances from the mean of those before it: no division for each number, and none of the digits that plain sums lose.
+    // A block's sums are taken relative to the mean of the earlier blocks. This avoids both a division per number and the
+    // cancellation error of plain sums.
     private double _origin, _sum, _squares, _mean, _total;
     private long _counted;
     private int _open;
@@ -17,14 +21,17 @@ internal struct RunningMoments
 
     public double Greatest { get; private set; }
 
-    /// <summary>The mean, and the sum of the squared distances from it.</summary>
+    /// <summary>Returns the mean and the sum of squared deviations from it.</summary>
     public (double Mean, double Squares) Moments()
     {
         Close();
         return (_mean, _total);
     }
 
-    /// <summary>Adds a number that is neither less nor greater than all before it; false, and nothing is added, where it is, or where a block ends.</summary>
+    /// <summary>
+    /// The fast path for a number within the current range. Returns false, without adding it, if it is outside the range or at
+    /// a block boundary.
+    /// </summary>
     public bool AddWithin(double value)
     {
         if (!(value >= Least && value <= Greatest) || _open == 0 || _open >= BlockLength - 1)
@@ -39,7 +46,7 @@ internal struct RunningMoments
         return true;
     }
 
-    /// <summary>Adds a number; true where it is less or greater than all before it.</summary>
+    /// <summary>Adds a number, and returns whether it is a new minimum or maximum.</summary>
     public bool Add(double value)
     {
         if (_open == 0)

@@ -1,18 +1,18 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>A spelling that a column has, and how often.</summary>
+/// <summary>A distinct cell text of a column, and how often it occurs.</summary>
 internal sealed class SpellingCount(FoundCell first, WordKind kind, double value)
 {
     public FoundCell First { get; } = first;
 
     public WordKind Kind { get; } = kind;
 
-    /// <summary>The number, or the days of a date.</summary>
+    /// <summary>The parsed number, or the days since 1970 for a date.</summary>
     public double Value { get; } = value;
 
     public long Count { get; set; }
 
-    /// <summary>Its place among the column's words, as kept rows have it.</summary>
+    /// <summary>The index that represents this text in cached rows.</summary>
     public float Code { get; init; } = CachedRows.Lost;
 }
 
@@ -22,7 +22,7 @@ internal enum WordKind
     Number,
     Date,
 
-    /// <summary>Missing among numbers, and perhaps a value among words.</summary>
+    /// <summary>A text that means missing in a numeric column, but may be a real value in a text column.</summary>
     Dash,
     Missing,
 }

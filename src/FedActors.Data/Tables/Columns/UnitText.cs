@@ -1,25 +1,25 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Finds the unit that stands behind each number of a column, as in 37.1 °C, or the currency before it, as in EUR 12.50.</summary>
+/// <summary>Detects the unit after each number of a column, as in 37.1 °C, or the currency before it, as in EUR 12.50.</summary>
 internal static class UnitText
 {
     private const int LengthMax = 16, DifferentMin = 3, OthersShare = 10;
 
     private static readonly SearchValues<char> OfNumbers = SearchValues.Create("0123456789.,'+-<> \u00A0\u2009\u202F\u2019\u2212");
 
-    // Before numbers only these are units: "Ward 3" is a name.
+    // Only currencies are accepted before a number, because a text such as "Ward 3" is a name.
     private static readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> Currencies = new HashSet<string>(StringComparer.OrdinalIgnoreCase)
     {
         "EUR", "USD", "GBP", "CHF", "JPY", "CNY", "RMB", "INR", "BRL", "SEK", "NOK", "DKK", "ISK", "PLN", "CZK", "HUF", "RON", "BGN", "TRY", "RUB", "UAH", "AUD", "CAD", "NZD", "SGD", "HKD", "TWD", "KRW",
         "MXN", "ZAR", "ILS", "AED", "SAR", "kr", "kr.", "Fr.", "Rs", "Rs.", "US$", "R$", "A$", "C$", "S$", "HK$", "NT$",
     }.GetAlternateLookup<ReadOnlySpan<char>>();
 
-    /// <summary>The unit that all values have but for a few, or null: a column in kg and g is none of numbers.</summary>
-    /// <param name="words">The values by spelling.</param>
+    /// <summary>Returns the unit that nearly all values share, or null. A column that mixes kg and g is not numeric.</summary>
+    /// <param name="words">The column's distinct texts.</param>
     /// <param name="openDecimal">As for <see cref="NumberText.TryRead"/>.</param>
     public static string? Of(IEnumerable<SpellingCount> words, char openDecimal)
     {
-        // The days of one month all end in /02/2024, and full hours in :00.
+        // Ignore suffixes of dates: the days of one month all end in /02/2024, and full hours in :00.
         KeyValuePair<string, int>[] units = [.. words.Where(word => word.Kind is WordKind.Word or WordKind.Date)
             .CountBy(word => UnitOf(word.First.Text, openDecimal) is var found && word.Kind == WordKind.Date && found.Any(char.IsAsciiDigit) ? "" : found)];
         (string unit, int count) = units.Where(unit => unit.Key.Length > 0).OrderByDescending(unit => unit.Value).FirstOrDefault(KeyValuePair.Create("", 0));
@@ -31,7 +31,7 @@ internal static class UnitText
         : cell.EndsWith(unit, StringComparison.Ordinal) ? cell[..^unit.Length].TrimEnd()
         : cell.StartsWith(unit, StringComparison.Ordinal) ? cell[unit.Length..].TrimStart() : cell;
 
-    /// <summary>What stands beside the number; the empty text where that is nothing, or no unit.</summary>
+    /// <summary>Returns the unit next to the number, or the empty string if there is none.</summary>
     private static string UnitOf(ReadOnlySpan<char> text, char openDecimal)
     {
         int end = text.IndexOfAnyExcept(OfNumbers), start = text.IndexOfAny("0123456789+-\u2212(");

@@ -1,16 +1,16 @@
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>The rows of a file as text in cells, one row at a time.</summary>
+/// <summary>Reads a file one row at a time, as text cells.</summary>
 internal abstract class CellRows : IDisposable
 {
-    // A single stroke, or two, is a missing value.
+    // One or two dashes are a missing value, not a separator line.
     private const int StrokesMin = 3;
 
     private static readonly SearchValues<char> Strokes = SearchValues.Create("-+|=:_*~\u2013\u2014");
 
     public required string Source { get; init; }
 
-    /// <summary>The line or row of the file, from 1.</summary>
+    /// <summary>The one-based line or row number in the file.</summary>
     public abstract long Line { get; }
 
     public abstract int Count { get; }
@@ -18,24 +18,26 @@ internal abstract class CellRows : IDisposable
     /// <summary>Whether the row begins with a quote.</summary>
     public virtual bool BeginsQuoted => false;
 
-    /// <summary>The text of a cell without spaces around it; valid until the next call.</summary>
+    /// <summary>The trimmed text of a cell. It is valid until the next call.</summary>
     public abstract ReadOnlySpan<char> this[int cell] { get; }
 
-    /// <summary>Goes to the next row; false at the end.</summary>
+    /// <summary>Advances to the next row. Returns false at the end.</summary>
     public abstract bool Read();
 
-    /// <summary>Whether a text may begin a line of strokes.</summary>
+    /// <summary>Whether a text could be the start of a separator line.</summary>
     public static bool BeginsWithStroke(ReadOnlySpan<char> text) => text.Length > 0 && Strokes.Contains(text[0]);
 
     public virtual void Dispose()
     {
     }
 
-    /// <summary>Reads the numbers of the row that <see cref="PlainNumber"/> can read; NaN stands for other cells.</summary>
-    /// <param name="signs">Receives what their spelling shows.</param>
+    /// <summary>Parses the cells that <see cref="PlainNumber"/> can read, and writes NaN for the others.</summary>
+    /// <param name="signs">Receives the evidence about each number's format.</param>
     public virtual void ReadPlain(ReadOnlySpan<int> places, Span<double> numbers, Span<NumberSigns> signs) => numbers.Fill(double.NaN);
 
-    /// <summary>Whether the row holds nothing, or only a line drawn with strokes, as databases and SAP have it below the names.</summary>
+    /// <summary>
+    /// Whether the row is empty or is only a separator line, like those that databases and SAP print below the header.
+    /// </summary>
     public bool IsEmpty()
     {
         int longest = 0, filled = 0;

@@ -2,7 +2,7 @@ using nietras.SeparatedValues;
 
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>Rows of a text with a character between its fields (RFC 4180, any line ends), split by Sep.</summary>
+/// <summary>Reads delimited text (RFC 4180, with any line endings) using the Sep parser.</summary>
 internal sealed class DelimitedRows : CellRows
 {
     // DOS marked the end of a file with Ctrl+Z.
@@ -63,7 +63,7 @@ internal sealed class DelimitedRows : CellRows
             ref char start = ref MemoryMarshal.GetReference(cell);
             if (cell.IsEmpty || Unsafe.ByteOffset(ref start, ref end) < PlainNumber.Room * sizeof(char))
             {
-                // Nothing behind the row is read.
+                // Copy the cell, so that the vector load does not read past the end of the row.
                 cell.CopyTo(_last);
                 start = ref _last[0];
             }
@@ -83,19 +83,25 @@ internal sealed class DelimitedRows : CellRows
         catch (NotSupportedException)
         {
             // Sep's buffer holds a row of 16 million characters.
-            throw Refuse("from here on no line ends for 16 million characters. Close the quote that is open, or correct data.csv.delimiter.");
+            throw Refuse(
+                "from here on there is no line end for 16 million characters. Close the open quote, or correct "
+                + "data.csv.delimiter.");
         }
     }
 
     /// <summary>
-    /// Quotes after a space, as in <c>1, "a, b"</c>, are no field's first character, so that Sep leaves them. <c>="02139"</c> and <c>'02139</c> keep Excel from reading a number.
+    /// Removes quoting that Sep leaves: quotes after a space, as in <c>1, "a, b"</c>, and the forms <c>="02139"</c> and
+    /// <c>'02139</c> that stop Excel from reading a number.
     /// </summary>
     private static ReadOnlySpan<char> Unquoted(ReadOnlySpan<char> text) =>
         text is ['=', '"', .. var protectedText, '"'] ? protectedText.Trim()
         : text is ['\'', >= '0' and <= '9', ..] && text[^1] != '\'' ? text[1..]
         : text is ['"', _, .., '"'] ? text[1..^1].ToString().Replace("\"\"", "\"", StringComparison.Ordinal).Trim() : text;
 
-    /// <summary>A field may hold line ends, but a quote that nobody closed holds them too, and all rows up to the next quote.</summary>
+    /// <summary>
+    /// Checks a row that spans several lines. A quoted field may contain line breaks, but an unclosed quote would swallow all
+    /// rows up to the next quote.
+    /// </summary>
     private void RequireClosedQuotes(ReadOnlySpan<char> row)
     {
         char delimiter = _reader.Spec.Sep.Separator;
@@ -110,7 +116,7 @@ internal sealed class DelimitedRows : CellRows
             bool isFirst = !isOpen && row[..i].TrimEnd(' ') is var before && (before.Length == 0 || before[^1] == delimiter || row[i - 1] == '"');
             if (!isOpen && !isFirst)
             {
-                throw Refuse("a quote stands within a field that does not begin with one. Quote the whole field and double its quotes."
+                throw Refuse("an unquoted field contains a quote. Quote the whole field and double its quotes."
                     + (row.Contains("\\\"", StringComparison.Ordinal) ? " A backslash does not escape a quote: in R, write with qmethod = \"double\"." : ""));
             }
 

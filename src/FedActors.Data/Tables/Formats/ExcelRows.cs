@@ -6,10 +6,10 @@ namespace FedActors.Data.Tables.Formats;
 /// <summary>The rows of a sheet, up to the given number of columns.</summary>
 internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : CellRows
 {
-    // The library gives a time of day on day 0 of the workbook's date system.
+    // ExcelDataReader returns a time of day as a time on day 0 of the workbook's date system.
     private static readonly DateTime DayZero = new(1899, 12, 31), MacDayZero = new(1904, 1, 1);
 
-    // What is merged over several rows stands in the first of them, and belongs to all.
+    // A cell merged across rows has its value only in the first row, but the value applies to all of them.
     private readonly ILookup<long, CellRange> _merged = (reader.MergeCells ?? []).Where(range => range.ToRow > range.FromRow).ToLookup(range => range.FromRow + 1L);
     private readonly Dictionary<int, (long LastLine, string Text)> _open = [];
     private string[] _cells = [];
@@ -59,7 +59,7 @@ internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : Ce
 
     private string TextOf(int cell) => reader.GetValue(cell) switch
     {
-        // What is shown as 1.25 % is 0.0125 in the file; other sites may write 1.25.
+        // A cell displayed as 1.25 % is stored as 0.0125. Keep the percent sign, because other sites may write 1.25.
         double and > -1e9 and < 1e9 and var share when reader.GetNumberFormatString(cell)?.Contains('%') == true => $"{TypedText.Of((decimal)share * 100)}%",
         DateTime { Year: <= 1904 } moment => TextOf(moment, Literals().Replace(reader.GetNumberFormatString(cell) ?? "", "")),
         var value => TypedText.Of(value),
@@ -77,7 +77,7 @@ internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : Ce
         return showsDay || !showsTime ? TypedText.Of(moment) : TypedText.Of(moment - (moment < MacDayZero ? DayZero : MacDayZero));
     }
 
-    /// <summary>The parts of a number format that are no placeholders: quoted text, colours and locales.</summary>
+    /// <summary>Matches the literal parts of a number format: quoted text, colours and locales.</summary>
     [GeneratedRegex("""("[^"]*"|\[[^\]]*\]|\\.)""")]
     private static partial Regex Literals();
 }

@@ -2,7 +2,7 @@ using ExcelDataReader;
 
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>Finds the sheet of a workbook that has the table, and opens its rows.</summary>
+/// <summary>Finds the worksheet that contains the table, and opens its rows.</summary>
 internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions options)
 {
     private const int RowsAboveMax = 50;
@@ -10,10 +10,10 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
     private string? _name;
     private int? _width;
 
-    // ExcelDataReader asks for code pages of old workbooks by name.
+    // ExcelDataReader needs the legacy code pages to read old workbooks.
     static ExcelSheets() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
 
-    /// <summary>The sheet with the table, if it is not the first and nobody has named it.</summary>
+    /// <summary>The sheet that was selected automatically, if it is not the first; otherwise null.</summary>
     public string? Found { get; private set; }
 
     public ExcelRows OpenRows()
@@ -35,7 +35,9 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
 
     private static bool IsVisible(IExcelDataReader sheet) => sheet.VisibleState is null or "visible";
 
-    /// <summary>The columns up to the last one with a value. Cells that only have a format count for the sheet's own width.</summary>
+    /// <summary>
+    /// Counts the columns up to the last one with a value. The sheet's own width also includes cells that only have a format.
+    /// </summary>
     private static int WidthOf(IExcelDataReader sheet)
     {
         int width = 0;
@@ -68,8 +70,9 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
     }
 
     /// <summary>
-    /// Among the visible sheets: the first that names the column to predict, else the one that names most of the other columns
-    /// that are wanted, else the first with a table. Reports begin with a cover, and hidden sheets hold lookups and old copies.
+    /// Selects a visible sheet: the first that has the label column, otherwise the one with most of the other configured
+    /// columns, otherwise the first with a table. Reports often start with a cover sheet, and hidden sheets hold lookups and
+    /// old copies.
     /// </summary>
     private string Find(IExcelDataReader reader)
     {
@@ -94,7 +97,7 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
         return best.Name ?? first;
     }
 
-    /// <summary>The words in the first rows of a sheet, and how many of these rows have several values.</summary>
+    /// <summary>Returns the texts in the first rows of a sheet, and the number of those rows that have several values.</summary>
     private (HashSet<string> Words, int TableRows) Top(IExcelDataReader sheet)
     {
         (HashSet<string> words, int tableRows) = ([], 0);

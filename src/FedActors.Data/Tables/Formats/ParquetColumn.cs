@@ -5,7 +5,7 @@ namespace FedActors.Data.Tables.Formats;
 /// <summary>Streams one column of a row group as text, a batch of values at a time.</summary>
 internal abstract class ParquetColumn : IDisposable
 {
-    /// <summary>Reads the cells of the next rows; a null value becomes the empty text.</summary>
+    /// <summary>Reads the cells of the next rows. A null value becomes the empty string.</summary>
     /// <exception cref="InvalidDataException">The column has fewer values than its row group has rows.</exception>
     public abstract void Read(Span<string> cells);
 
@@ -28,7 +28,7 @@ internal sealed class ParquetColumn<T>(ColumnReader<T> reader, short presentLeve
 
         while (!cells.IsEmpty)
         {
-            // A batch ends with its page, and its byte arrays are valid only until the next batch.
+            // A batch ends at a page boundary, and its byte arrays are valid only until the next batch.
             int count = (int)reader.ReadBatch(cells.Length, _levels, default, _values, out _);
             if (count == 0)
             {

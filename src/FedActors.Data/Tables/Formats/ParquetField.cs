@@ -5,12 +5,14 @@ using DurationType = Apache.Arrow.Types.DurationType;
 namespace FedActors.Data.Tables.Formats;
 
 /// <summary>A table column in a Parquet file.</summary>
-/// <param name="Leaf">Its position among the file's leaf columns.</param>
-/// <param name="Open">Opens it in a row group; null for lists, maps and other values that no cell can hold.</param>
-/// <param name="IsIndex">Whether pandas stored it as the index of the rows.</param>
+/// <param name="Leaf">The column's index among the file's leaf columns.</param>
+/// <param name="Open">Opens the column in a row group; null for lists, maps and other values that a cell cannot hold.</param>
+/// <param name="IsIndex">Whether pandas stored the column as the row index.</param>
 internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, ParquetColumn>? Open, bool IsIndex)
 {
-    /// <summary>A member of a struct has its own name, or its whole path if another column has that name too.</summary>
+    /// <summary>
+    /// Lists the file's columns. A struct member is named by its own name, or by its full path if that name is not unique.
+    /// </summary>
     public static IReadOnlyList<ParquetField> AllOf(FileMetaData file)
     {
         IReadOnlyDictionary<string, string> notes = file.KeyValueMetadata;
@@ -42,7 +44,7 @@ internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, Pa
     {
         try
         {
-            // A range index is described there as an object and has no column.
+            // The metadata describes a range index as an object, and it has no column.
             using JsonDocument pandas = JsonDocument.Parse(notes.GetValueOrDefault("pandas", "{}"));
             return !pandas.RootElement.TryGetProperty("index_columns", out JsonElement columns) ? []
                 : [.. columns.EnumerateArray().Where(name => name.ValueKind == JsonValueKind.String).Select(name => name.GetString()!)];

@@ -21,14 +21,15 @@ internal static partial class ParquetFolder
         }
     }
 
-    /// <summary>Lists the parts in natural order, part-2 before part-10, and the other files, which are skipped.</summary>
+    /// <summary>Lists the parts in natural order (part-2 before part-10), and the other files, which are skipped.</summary>
     /// <exception cref="MalformedInputException">There is no part, or the files alone do not define the table.</exception>
     public static (IReadOnlyList<ParquetPart> Parts, IReadOnlyList<string> Others) List(string folder, TableOptions options)
     {
         if (ManagedBy(folder) is { } format)
         {
             throw new MalformedInputException(folder,
-                $"the folder is a table of {format}, whose files may hold deleted rows. Export the table as plain Parquet.");
+                $"the folder is a table in {format} format, whose files may hold deleted rows. Export the table as plain "
+                + "Parquet.");
         }
 
         ILookup<bool, string> files = FilesOf(folder)
@@ -51,12 +52,17 @@ internal static partial class ParquetFolder
         : Path.Combine(folder, "metadata") is var metadata && Directory.Exists(metadata) && Directory.EnumerateFiles(metadata, "*.metadata.json").Any()
             ? "Apache Iceberg" : null;
 
-    /// <summary>Relative paths with forward slashes, without markers such as _SUCCESS, _metadata, _temporary and .crc files.</summary>
+    /// <summary>
+    /// Lists relative paths with forward slashes, excluding markers such as _SUCCESS, _metadata, _temporary and .crc files.
+    /// </summary>
     private static IEnumerable<string> FilesOf(string folder) => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
         .Select(file => Path.GetRelativePath(folder, file).Replace(Path.DirectorySeparatorChar, '/'))
         .Where(file => !file.Split('/').Any(name => name[0] == '.' || (name[0] == '_' && !name.Contains('=', StringComparison.Ordinal))));
 
-    /// <summary>Hive gives its parts no extension. A damaged file with the extension is a part, so that it is refused.</summary>
+    /// <summary>
+    /// Hive writes parts without an extension. A damaged file with the extension still counts as a part, so that it is
+    /// reported.
+    /// </summary>
     private static bool IsPart(string path)
     {
         if (path.EndsWith(".parquet", StringComparison.OrdinalIgnoreCase))

@@ -3,8 +3,8 @@ using ParquetSharp;
 namespace FedActors.Data.Tables.Formats;
 
 /// <summary>One Parquet file of a table.</summary>
-/// <param name="Name">Its path within the table's folder; empty if the table is this file alone.</param>
-/// <param name="Partition">The values that folders named <c>key=value</c> give all of its rows.</param>
+/// <param name="Name">The file's path within the table's folder; empty if the table is a single file.</param>
+/// <param name="Partition">The column values that <c>key=value</c> folder names assign to all of the file's rows.</param>
 internal sealed record ParquetPart(string Name, Func<Stream> OpenBytes, IReadOnlyDictionary<string, string> Partition)
 {
     public ParquetFileReader Open()
@@ -24,7 +24,7 @@ internal sealed record ParquetPart(string Name, Func<Stream> OpenBytes, IReadOnl
         }
     }
 
-    /// <summary>Runs a read of this part, and turns the library's failures into messages.</summary>
+    /// <summary>Runs a read of this part, and converts the library's exceptions to user-facing errors.</summary>
     public T Guard<T>(string source, Func<T> read)
     {
         string file = Name.Length == 0 ? "the file" : $"the part {Name}";
@@ -34,7 +34,7 @@ internal sealed record ParquetPart(string Name, Func<Stream> OpenBytes, IReadOnl
         }
         catch (Exception error) when (error is ParquetException or InvalidDataException or ArgumentException)
         {
-            // The library puts the name of a C++ class before its message.
+            // The library prefixes its message with the name of a C++ class.
             string detail = error.Message.Split("(message: '", 2) is [_, var inner] ? inner.TrimEnd('\'', ')') : error.Message;
             throw new MalformedInputException(source, $"{file} is damaged, incomplete or encrypted. Copy or export it again. {detail}");
         }

@@ -2,7 +2,7 @@ using ParquetSharp;
 
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>The rows of all parts of a Parquet table; the first row holds the names of the columns.</summary>
+/// <summary>Reads the rows of all parts of a Parquet table. The first row holds the column names.</summary>
 internal sealed class ParquetRows(ParquetTable table) : CellRows
 {
     private const int BatchCellsMax = 1 << 15, BatchRowsMin = 16;
@@ -52,7 +52,7 @@ internal sealed class ParquetRows(ParquetTable table) : CellRows
         _file = null;
     }
 
-    /// <summary>Reads the next rows of the current part; false at its end.</summary>
+    /// <summary>Reads the next batch of rows of the current part. Returns false at the end of the part.</summary>
     private bool ReadBatch()
     {
         ParquetFileReader file = _file ?? OpenPart(table.Parts[_part]);

@@ -22,8 +22,10 @@ internal sealed class ParquetTable
             if (lacks.Length + adds.Length > 0)
             {
                 string?[] differences = [lacks.Length > 0 ? $"lacks {Cells.List(lacks)}" : null, adds.Length > 0 ? $"adds {Cells.List(adds)}" : null];
-                throw new MalformedInputException(source, $"the part {part.Name} has other columns than {parts[0].Name}: "
-                    + $"it {string.Join(" and ", differences.OfType<string>())}. Write all parts with the same columns, or move it elsewhere.");
+                throw new MalformedInputException(source,
+                    $"the part {part.Name} has different columns from {parts[0].Name}: it "
+                    + $"{string.Join(" and ", differences.OfType<string>())}. Write all parts with the same columns, or move "
+                    + "this part elsewhere.");
             }
         }
     }
@@ -33,10 +35,10 @@ internal sealed class ParquetTable
     /// <summary>The columns of the first part, followed by its partition keys.</summary>
     public IReadOnlyList<string> Names { get; }
 
-    /// <summary>The columns that pandas stored as the index of the rows.</summary>
+    /// <summary>The columns that pandas stored as the row index.</summary>
     public IReadOnlySet<string> Index { get; }
 
-    /// <summary>The columns whose values no cell can hold; they are read as empty.</summary>
+    /// <summary>The columns whose values a cell cannot hold. They are read as empty.</summary>
     public IReadOnlyList<string> Unread { get; }
 
     private static string[] NamesOf(ParquetPart part, IReadOnlyList<ParquetField> fields)

@@ -11,7 +11,7 @@ internal static unsafe class ParquetTypes
     private const int JulianDayOfEpoch = 2_440_588, BinaryBytesShown = 32;
     private const double TicksPerNanosecond = 0.01;
 
-    /// <summary>Returns the function that opens a column; null if no table cell can hold its type, as with geometries.</summary>
+    /// <summary>Returns the function that opens a column, or null if a cell cannot hold its type, such as a geometry.</summary>
     /// <param name="durationTicks">The ticks per unit if Arrow's metadata declares the column a duration.</param>
     public static Func<ColumnReader, ParquetColumn>? Find(ColumnDescriptor column, double? durationTicks)
     {
@@ -62,7 +62,7 @@ internal static unsafe class ParquetTypes
 
     private static ReadOnlySpan<byte> Bytes(nint start, int length) => new((void*)start, length);
 
-    /// <summary>A date outside the years 1 to 9999, such as PostgreSQL's infinity, is missing.</summary>
+    /// <summary>A date outside the years 1 to 9999, such as PostgreSQL's infinity, is treated as missing.</summary>
     private static string Moment(long count, double ticksPerUnit)
     {
         Int128 ticks = DateTime.UnixEpoch.Ticks + (ticksPerUnit < 1 ? count / 100 : (Int128)count * (long)ticksPerUnit);

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>Rows whose fields stand apart by one or more spaces.</summary>
+/// <summary>Reads text whose fields are separated by one or more spaces.</summary>
 internal sealed partial class SpacedRows(TextReader text) : CellRows
 {
     private readonly List<Range> _cells = [];
@@ -69,11 +69,13 @@ internal sealed partial class SpacedRows(TextReader text) : CellRows
         return quote;
     }
 
-    /// <summary>R does not escape backslashes, so a field may end with one. Then the next quote opens another field.</summary>
+    /// <summary>
+    /// R does not escape backslashes, so a field may end with one. In that case the next quote opens another field.
+    /// </summary>
     private static bool IsEscaped(string row, int quote) => row[quote + 1] != ' '
         || (row.IndexOf('"', quote + 1) is >= 0 and var next && (row[next - 1] != ' ' || next + 1 == row.Length || row[next + 1] == ' '));
 
-    /// <summary>R quotes the names of the columns, but no timestamps, although these have a space in them.</summary>
+    /// <summary>R quotes column names but not timestamps, although timestamps contain a space.</summary>
     private void JoinTimestamps()
     {
         for (int cell = 0; cell + 1 < Count; cell++)

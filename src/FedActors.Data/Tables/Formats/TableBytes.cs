@@ -3,10 +3,12 @@ using System.IO.Compression;
 
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>The bytes of a table: those of the file, its gzip contents, or the one table in a ZIP or tar archive.</summary>
+/// <summary>
+/// Opens the bytes of a table: the file itself, its gzip contents, or the single table in a ZIP or tar archive.
+/// </summary>
 internal sealed class TableBytes
 {
-    // Every workbook is a ZIP archive with this part in it.
+    // Every .xlsx workbook is a ZIP archive that contains WorkbookPart.
     private const string WorkbookPart = "[Content_Types].xml", OpenDocumentPart = "mimetype";
     private const int TarMarkOffset = 257;
 
@@ -17,7 +19,9 @@ internal sealed class TableBytes
     private readonly TableOptions _options;
     private readonly bool _isTar;
 
-    /// <exception cref="MalformedInputException">It is an archive without a table or with several, or it expands too much.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The file is an archive with no table or with several, or its compression ratio is too high.
+    /// </exception>
     public TableBytes(string path, TableOptions options)
     {
         (_path, _options) = (path, options);
@@ -26,7 +30,8 @@ internal sealed class TableBytes
         start = start[..bytes.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)];
         if (bytes is CheckedGzip)
         {
-            // Inflating is far faster than parsing: a truncated file or a decompression bomb is refused before any row is kept.
+            // Decompress the whole file first. This is far faster than parsing, and rejects a truncated file or decompression
+            // bomb before any row is stored.
             bytes.CopyTo(Stream.Null);
         }
 
@@ -42,13 +47,13 @@ internal sealed class TableBytes
         }
     }
 
-    /// <summary>The name of the table in its archive; null where the file is none.</summary>
+    /// <summary>The name of the table within the archive; null if the file is not an archive.</summary>
     public string? Entry { get; }
 
     public static Stream OpenFile(string path, TableOptions options) =>
         options.OpenFile?.Invoke(path) ?? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16, FileOptions.SequentialScan);
 
-    /// <summary>Whether the bytes are those of an Excel workbook, given that they begin as a ZIP archive does.</summary>
+    /// <summary>Whether the bytes, which start with the ZIP signature, are an Excel workbook.</summary>
     public bool IsWorkbook()
     {
         using Stream bytes = OpenForJumps();
@@ -73,7 +78,7 @@ internal sealed class TableBytes
         return new Archived(FilesOf(tar).First(entry => entry.Name == Entry).DataStream ?? Stream.Null, tar, _path);
     }
 
-    /// <summary>The same for readers that seek. Packed contents are then held in memory.</summary>
+    /// <summary>Opens the bytes as a seekable stream. Compressed contents are unpacked into memory.</summary>
     public Stream OpenForJumps()
     {
         Stream bytes = Open();
@@ -126,7 +131,7 @@ internal sealed class TableBytes
         }
         catch (Exception error) when (error is EndOfStreamException or FormatException or OverflowException or NotSupportedException)
         {
-            throw new MalformedInputException(_path, "the tar archive is cut off or damaged. Copy or export it again.");
+            throw new MalformedInputException(_path, "the tar archive is truncated or damaged. Copy or export it again.");
         }
     }
 
@@ -134,17 +139,20 @@ internal sealed class TableBytes
     {
         if (archive.GetEntry(OpenDocumentPart) is not null)
         {
-            throw new MalformedInputException(_path, "the file is a document of LibreOffice or the like. Save the table as CSV or as an Excel workbook (.xlsx).");
+            throw new MalformedInputException(_path,
+                "the file is an OpenDocument file, as written by LibreOffice. Save the table as CSV or as an Excel workbook "
+                + "(.xlsx).");
         }
 
         string table = FindTable("ZIP", archive.Entries.Select(entry => entry.FullName));
         return !archive.GetEntry(table)!.IsEncrypted ? table
-            : throw new MalformedInputException(_path, "the file is a ZIP archive with a password. Unpack it, and name the table in it.");
+            : throw new MalformedInputException(_path,
+                "the file is a ZIP archive with a password. Unpack it, and specify the table inside.");
     }
 
     private string FindTable(string format, IEnumerable<string> entries)
     {
-        // Macs add folders and files of their own.
+        // Skip the metadata files and folders that macOS adds.
         static string NameOf(string entry) => entry[(entry.LastIndexOfAny(['/', '\\']) + 1)..];
         string[] files = [.. entries.Where(entry => NameOf(entry) is [not '.', ..] && !entry.StartsWith("__MACOSX/", StringComparison.Ordinal))];
         string[] tables = files.Length == 1 ? files : [.. files.Where(entry => Tables.Contains(Path.GetExtension(entry), StringComparer.OrdinalIgnoreCase)
@@ -155,7 +163,7 @@ internal sealed class TableBytes
             [] => throw new MalformedInputException(_path,
                 $"the file is a {format} archive without a table{(files.Length == 0 ? "" : $"; it holds {Cells.List(files)}")}."),
             _ => throw new MalformedInputException(_path,
-                $"the file is a {format} archive with several tables: {Cells.List(tables)}. Unpack it, and name one of them."),
+                $"the file is a {format} archive with several tables: {Cells.List(tables)}. Unpack it, and specify one of them."),
         };
     }
 

@@ -1,8 +1,8 @@
 namespace FedActors.Data.Tables.Formats;
 
 /// <summary>
-/// Opens a file as rows of cells: text in any encoding, Excel workbooks, Parquet; alone, in an archive or compressed with gzip; or a
-/// folder of Parquet parts. Its first bytes say what it is, not its name.
+/// Opens a table as rows of cells. It supports text in any encoding, Excel workbooks and Parquet, each optionally archived or
+/// compressed with gzip, and folders of Parquet parts. The format is detected from the first bytes, not the file name.
 /// </summary>
 internal sealed class TableFile
 {
@@ -47,28 +47,30 @@ internal sealed class TableFile
     /// <summary>The files in a folder of Parquet parts that are neither parts nor markers.</summary>
     public IReadOnlyList<string> SkippedFiles { get; } = [];
 
-    /// <summary>The name of the table in the archive that the file is; null for others.</summary>
+    /// <summary>The name of the table within the archive; null if the file is not an archive.</summary>
     public string? Entry => _bytes?.Entry;
 
-    /// <summary>The sheet of a workbook that has the table, where it is another than the first and nobody has named it.</summary>
+    /// <summary>The worksheet that was selected automatically, if it is not the first; otherwise null.</summary>
     public string? Sheet => _sheets?.Found;
 
-    /// <summary>The encoding of a text that is no UTF-8 and does not say itself what it is; null for others.</summary>
+    /// <summary>The encoding that was assumed for text that is not UTF-8 and has no byte-order mark; otherwise null.</summary>
     public string? AssumedEncoding => _options.Encoding is null && _encoding is { CodePage: 1252 } ? "Windows-1252" : null;
 
-    /// <summary>Whether some bytes of a text are no UTF-8 and nearly all are.</summary>
+    /// <summary>Whether the text is UTF-8 with a few invalid bytes.</summary>
     public bool IsDamaged { get; private set; }
 
     public static TableFile Open(string path, TableOptions options) => new(path, options);
 
-    /// <summary>Reads the file whole; once more where a text proves to be no UTF-8, which only its last byte may tell.</summary>
+    /// <summary>
+    /// Runs a read of the whole file, and repeats it with another encoding if the text turns out not to be UTF-8.
+    /// </summary>
     public T ReadWhole<T>(Func<T> read)
     {
         try
         {
             T found = read();
 
-            // Who reads it again has no third try.
+            // Later reads cannot retry, so they use a decoder that does not throw.
             _encoding = _encoding is UTF8Encoding ? new UTF8Encoding(false) : _encoding;
             return found;
         }
@@ -84,11 +86,11 @@ internal sealed class TableFile
         }
     }
 
-    /// <param name="delimiter">The character between fields; null if it is not known yet.</param>
+    /// <param name="delimiter">The field delimiter; null if it is not known yet.</param>
     public TextReader OpenText(char? delimiter = null) =>
         new BoundedText(new StreamReader(_bytes!.Open(), _encoding!, detectEncodingFromByteOrderMarks: true, bufferSize: 1 << 16), _path, delimiter);
 
-    /// <param name="delimiter">What is between the fields of a text; a space for one or more.</param>
+    /// <param name="delimiter">The field delimiter of a text file. A space means one or more spaces.</param>
     public CellRows OpenRows(char delimiter) => Guard<CellRows>(() => Kind switch
     {
         TableFileKind.Excel => _sheets!.OpenRows(),
@@ -103,12 +105,14 @@ internal sealed class TableFile
         int length = bytes.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         return start[..length] switch
         {
-            [] => throw new MalformedInputException(_path, "the file is empty; a line with the names of the columns and rows below it are expected."),
+            [] => throw new MalformedInputException(_path, "the file is empty; expected a header line followed by rows."),
             [(byte)'P', (byte)'A', (byte)'R', (byte)'1', ..] => TableFileKind.Parquet,
             [0xD0, 0xCF, 0x11, 0xE0, ..] => TableFileKind.Excel,
             [(byte)'P', (byte)'K', 3, 4, ..] => _bytes.IsWorkbook() ? TableFileKind.Excel
-                : throw new MalformedInputException(_path, "the file is a ZIP archive in another one. Unpack it, and name the table in it."),
-            [0x1F, 0x8B, ..] => throw new MalformedInputException(_path, "the file holds another gzip file. Unpack it, and name the table in it."),
+                : throw new MalformedInputException(_path,
+                    "the file is a ZIP archive inside another archive. Unpack it, and specify the table inside."),
+            [0x1F, 0x8B, ..] => throw new MalformedInputException(_path,
+                "the file holds another gzip file. Unpack it, and specify the table inside."),
             var text => ForeignFile.KindOf(text) is { } foreign ? throw new MalformedInputException(_path, $"this is {foreign}. Save the table as CSV, as an Excel workbook (.xlsx) or as Parquet.") : TableFileKind.Text,
         };
     }

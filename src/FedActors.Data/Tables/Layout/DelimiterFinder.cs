@@ -2,12 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Data.Tables.Layout;
 
-/// <summary>Finds the character between the fields of a text: the one that splits its first lines into equally many fields that are values.</summary>
+/// <summary>
+/// Detects the field delimiter: the character that splits the first lines into a consistent number of plausible values.
+/// </summary>
 internal static partial class DelimiterFinder
 {
     private const int LinesMax = 200, CharactersMax = 1 << 20, LinesMin = 3;
 
-    // Of equals, the one that is least often within a field.
+    // In order of preference for ties: the characters that are least likely to occur within a field come first.
     private static readonly char[] Known = ['\t', ';', '|', ','];
 
     public static (char Delimiter, IReadOnlyList<SampledRow> Rows) Find(TableFile file, string source, char? stated)
@@ -34,7 +36,7 @@ internal static partial class DelimiterFinder
             }
         }
 
-        // Some tables stand apart by spaces, but for a tab or two.
+        // Some tables are aligned with spaces but also contain a few tabs.
         bool isSpaced = best is { Delimiter: '\t', Width: < 4 } && best.Rows.Count(row => row.Cells.Any(cell => cell.Trim().Contains("   ", StringComparison.Ordinal))) * 10L > best.Rows.Count * 9L;
         if (best.Width > 1 && !isSpaced)
         {
@@ -45,11 +47,11 @@ internal static partial class DelimiterFinder
         return Judge(spaced, isSpaced: true) is { Fit: > 0.9, Width: > 1 } ? (' ', spaced) : best.Width > 1 ? (best.Delimiter, best.Rows) : (',', Split(text, source, ','));
     }
 
-    /// <summary>How many fields most rows have: the width of the table.</summary>
+    /// <summary>Returns the width of the table: the most common number of fields per row.</summary>
     public static int WidthOf(IReadOnlyList<SampledRow> rows) =>
         rows.Count == 0 ? 0 : rows.GroupBy(row => row.Cells.Length).OrderByDescending(same => same.Count()).ThenByDescending(same => same.Key).First().Key;
 
-    /// <summary>The rows that hold anything.</summary>
+    /// <summary>Reads a sample of the first non-empty rows.</summary>
     public static IReadOnlyList<SampledRow> Take(CellRows rows)
     {
         var taken = new List<SampledRow>();
@@ -65,7 +67,7 @@ internal static partial class DelimiterFinder
         }
         catch (MalformedInputException) when (taken.Count > 0)
         {
-            // The sample may end within a quoted field. Whoever reads all rows meets what is wrong in truth.
+            // The sample may end inside a quoted field. A real error is reported when all rows are read.
         }
 
         return taken;
@@ -95,19 +97,19 @@ internal static partial class DelimiterFinder
             values += row.Cells.Count(IsValue);
         }
 
-        // R writes no name above its row names.
+        // R's header has no field for the row names, so it may be one field shorter.
         int fitting = rows.Count(row => row.Cells.Length == width) + (isSpaced && rows.Count > 2 && rows[0].Cells.Length == width - 1 ? 1 : 0);
         return ((double)values / cells * fitting / rows.Count, width);
     }
 
-    /// <summary>Whether a field is a number or a text without any delimiter.</summary>
+    /// <summary>Whether a field is plausible: a number, text with spaces, or text without any candidate delimiter.</summary>
     private static bool IsValue(string cell)
     {
         NumberSigns signs = NumberSigns.None;
         return cell.AsSpan().IndexOfAny(Known) < 0 || cell.Contains(' ', StringComparison.Ordinal) || NumberText.TryRead(cell, '.', out _, ref signs);
     }
 
-    /// <summary>The first lines, and the delimiter that a line <c>sep=;</c> names for Excel.</summary>
+    /// <summary>Returns the first lines, and the delimiter that an Excel <c>sep=;</c> line declares.</summary>
     private static (string Text, char? Said) Sample(TableFile file)
     {
         using TextReader reader = file.OpenText();
@@ -123,7 +125,9 @@ internal static partial class DelimiterFinder
         return (text.ToString(), said);
     }
 
-    /// <summary>The first line of R's write.table: quoted names with spaces between them. Its rows may have decimal commas.</summary>
+    /// <summary>
+    /// Matches the header of R's write.table: quoted names separated by spaces. The rows may have decimal commas.
+    /// </summary>
     [GeneratedRegex("""\A"[^"\n]*"( "[^"\n]*")+\n""")]
     private static partial Regex QuotedNames();
 }

@@ -1,21 +1,24 @@
 namespace FedActors.Data.Tables.Layout;
 
-/// <summary>Names the columns by the line that has their names, with the help of the lines around it: groups of columns above, units below.</summary>
+/// <summary>
+/// Derives the column names from the header line and its neighbours: column groups above it, and units below it.
+/// </summary>
 internal sealed class HeaderNames(string source, TableOptions options, char delimiter, IReadOnlyList<SampledRow> rows)
 {
     private const int UnitsMin = 2, UnitRowsMin = 3;
 
-    /// <param name="place">The first line with names, among the sampled rows.</param>
-    /// <param name="hasRowNames">Whether only the rows have a field for their name.</param>
+    /// <param name="place">The index of the first header line among the sampled rows.</param>
+    /// <param name="hasRowNames">Whether the rows start with a row name that has no header field.</param>
     public TableLayout Of(int place, bool hasRowNames)
     {
-        // "Vitals" above "pulse" and "temperature": the second line has the names, and the first one those that it lacks.
+        // A two-line header, such as "Vitals" above "pulse" and "temperature": the second line has the names, and the first
+        // fills its gaps.
         bool isBelow = !hasRowNames && place + 1 < rows.Count && FillsGaps(rows[place], rows[place + 1]) && HoldsUnits(rows[place + 1]);
         SampledRow header = rows[isBelow ? place + 1 : place];
         SampledRow? above = isBelow ? rows[place] : place > 0 && rows[place - 1].Filled > 1 ? rows[place - 1] : null;
         string[] cells = hasRowNames ? ["", .. header.Cells] : above is null ? header.Cells : [.. header.Cells.Select((cell, i) => Grouped(header, above, cell, i))];
 
-        // A delimiter behind the last name, which the rows lack, names nothing.
+        // Ignore a trailing delimiter in the header if the rows do not have one.
         cells = !hasRowNames && cells.Length == DelimiterFinder.WidthOf(rows) + 1 && cells[^1].Length == 0 ? cells[..^1] : cells;
         var names = new string[cells.Length];
         var unnamed = new HashSet<int>();
@@ -47,19 +50,19 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
     private static bool FillsGaps(SampledRow groups, SampledRow names) =>
         groups.Cells.Zip(names.Cells).Skip(1).Any(pair => pair.First.Length == 0 && pair.Second.Length > 0);
 
-    /// <summary>A name with that of its group where two groups have it, or what stands above where there is none.</summary>
+    /// <summary>Prefixes a duplicate name with its group's name. An empty name is replaced by the cell above it.</summary>
     private static string Grouped(SampledRow header, SampledRow above, string name, int place) =>
         name.Length == 0 ? above.Cells.ElementAtOrDefault(place) ?? ""
         : header.Cells.Count(name.Equals) > 1 && above.Cells.Take(place + 1).LastOrDefault(group => group.Length > 0) is { } group && group != name ? $"{group} {name}"
         : name;
 
-    /// <summary>Whether two columns say the same, such as the currency that SAP puts behind each amount.</summary>
+    /// <summary>Whether two columns have identical values, like the currency columns that SAP puts after each amount.</summary>
     private bool AreSame(int one, int other, SampledRow header) =>
         rows.Where(row => row.Line > header.Line && row.Cells.Length > other).All(row => row.Cells[one] == row.Cells[other]);
 
     /// <summary>
-    /// Elsewhere capitals, spaces and hyphens make no other column. Where one file has "Max.x" beside "max.x", the second in the order of their letters becomes "max.x (2)", so
-    /// that every file with both means the same by it.
+    /// Makes names unique that differ only in case, spaces or hyphens, which are normally ignored. Of "Max.x" and "max.x", the
+    /// second in ordinal order becomes "max.x (2)", so that all files with both columns agree.
     /// </summary>
     private static void TellApart(string[] names)
     {
@@ -72,7 +75,10 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
         }
     }
 
-    /// <summary>Whether the row below the names has units, as measuring programs write them: a word above the numbers of two columns or more, and nothing that stands further below.</summary>
+    /// <summary>
+    /// Whether a row holds units, as instrument software writes below the header: text above the numbers of at least two
+    /// columns, with no value that also occurs further down.
+    /// </summary>
     private bool HoldsUnits(SampledRow row)
     {
         SampledRow[] below = [.. rows.SkipWhile(other => other.Line <= row.Line)];

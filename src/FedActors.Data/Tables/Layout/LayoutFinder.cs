@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Layout;
 
-/// <summary>Finds the table in a file: what separates its fields, lines above it, the names of its columns.</summary>
+/// <summary>Locates the table in a file: its delimiter, any title lines, and its column names.</summary>
 internal sealed class LayoutFinder(string source, TableOptions options, char delimiter, IReadOnlyList<SampledRow> rows)
 {
     private const int RowNamesMin = 10;
@@ -24,7 +24,7 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
         }
 
         return rows.Count == 0
-            ? throw new MalformedInputException(source, "the file is empty; a line with the names of the columns and rows below it are expected.")
+            ? throw new MalformedInputException(source, "the file is empty; expected a header line followed by rows.")
             : new LayoutFinder(source, options with { HasHeader = file.Kind == TableFileKind.Parquet ? true : options.HasHeader }, delimiter, rows).Run();
     }
 
@@ -41,8 +41,9 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
         bool isHeader = options.HasHeader ?? (hasRowNames || NamesColumns(header, [.. rows.Skip(first + 1)]));
         if (!isHeader && first > 0 && options.HasHeader is null)
         {
-            throw new MalformedInputException(source, $"line {rows[0].Line} has {rows[0].Length} fields and the rows below it have {_width}. "
-                + "Quote fields that contain the delimiter, such as numbers with a decimal comma, or remove the lines above the names of the columns.");
+            throw new MalformedInputException(source,
+                $"line {rows[0].Line} has {rows[0].Length} fields and the rows below it have {_width}. Quote fields that "
+                + "contain the delimiter, such as numbers with a decimal comma, or remove the lines above the header.");
         }
 
         return isHeader ? new HeaderNames(source, options, delimiter, rows).Of(first, hasRowNames) : new TableLayout
@@ -52,7 +53,9 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
         };
     }
 
-    /// <summary>A line above the table fills its first field and few others; spaces split it into any number of fields.</summary>
+    /// <summary>
+    /// A title line fills its first field and few others. With space delimiters, it is any line of the wrong width.
+    /// </summary>
     private bool IsTitle(SampledRow row) =>
         row.Cells[0].Length > 0 && !(row.Cells.Length == _width - 1 && HaveRowNames())
         && (delimiter == ' ' ? row.Cells.Length != _width : (row.Length < _width || _width == 1) && row.Filled <= FilledWidth / 2);
@@ -60,8 +63,8 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
     private int FilledWidth => _filled.Count(cell => cell < _width);
 
     /// <summary>
-    /// Whether the rows have one field more than the header because they begin with a name of their own. The extra field may also
-    /// come from a trailing delimiter, or from a decimal comma between unquoted commas.
+    /// Whether the rows have one more field than the header because they start with a row name. The extra field could also come
+    /// from a trailing delimiter or an unquoted decimal comma.
     /// </summary>
     private bool HaveRowNames()
     {
@@ -80,11 +83,13 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
             || (names.Length > 1 && (areNumbers ? names.Zip(names.Skip(1)).All(pair => Number(pair.Second) == Number(pair.First) + 1) : names.All(name => Number(name) is null)));
     }
 
-    /// <summary>Whether the second line has words above numbers, so that it is the header and the first line a title.</summary>
+    /// <summary>
+    /// Whether the second line has text above numbers, which means that it is the header and the first line is a title.
+    /// </summary>
     private bool NamesColumnsBelow(SampledRow[] below) => below.Length > 1 && Enumerable.Range(0, _width).Any(cell =>
         Number(below[0].Cells[cell]) is null && !Cells.Usual.IsMissingNumber(below[0].Cells[cell]) && below.Skip(1).All(row => Number(row.Cells[cell]) is not null));
 
-    /// <summary>Whether a row holds names and no values: each column has a say by what stands below.</summary>
+    /// <summary>Whether a row is a header. Each column votes by comparing the row's cell with the cells below it.</summary>
     private bool NamesColumns(SampledRow row, IReadOnlyList<SampledRow> below)
     {
         string[] wanted = [.. new[] { options.Label, options.Key, options.Group }.OfType<string>().Concat(options.Ignored).Concat(options.Categorical).Concat(options.Categories.Keys)
@@ -113,11 +118,11 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
         return names >= values;
     }
 
-    /// <summary>Columns named 0, 1, 2 ..., as pandas names those of a matrix.</summary>
+    /// <summary>Whether the columns are named 0, 1, 2 and so on, as pandas names those of a matrix.</summary>
     private static bool CountsUp(SampledRow row) =>
         row.Cells.Length > 2 && Number(row.Cells[0]) is 0 or 1 && row.Cells.Index().All(cell => Number(cell.Item) == Number(row.Cells[0]) + cell.Index);
 
-    /// <summary>The number or date that a cell holds, in whichever spelling; null for none.</summary>
+    /// <summary>Parses a cell as a number or date in any format. Returns null if it is neither.</summary>
     internal static double? Number(string cell)
     {
         NumberSigns signs = NumberSigns.None;

@@ -3,7 +3,7 @@ namespace FedActors.Data.Tables.Layout;
 /// <summary>One of the first rows of a file.</summary>
 internal sealed record SampledRow(long Line, string[] Cells, bool BeginsQuoted)
 {
-    /// <summary>Fields without the empty ones at the end.</summary>
+    /// <summary>The number of fields, excluding trailing empty ones.</summary>
     public int Length { get; } = Array.FindLastIndex(Cells, cell => cell.Length > 0) + 1;
 
     public int Filled { get; } = Cells.Count(cell => cell.Length > 0);

@@ -2,33 +2,33 @@ namespace FedActors.Data.Tables.Layout;
 
 internal sealed record TableLayout
 {
-    /// <summary>The character between fields; a space for one or more.</summary>
+    /// <summary>The field delimiter. A space means one or more spaces.</summary>
     public required char Delimiter { get; init; }
 
-    /// <summary>The line with the names; 0 where there is none.</summary>
+    /// <summary>The line number of the header; 0 if there is none.</summary>
     public required long HeaderLine { get; init; }
 
-    /// <summary>Lines up to this one hold no rows.</summary>
+    /// <summary>The number of lines before the first data row.</summary>
     public required long LinesBefore { get; init; }
 
-    /// <summary>Whether the last of these lines has the units of columns.</summary>
+    /// <summary>Whether the last line before the data holds the columns' units.</summary>
     public bool HasUnits { get; init; }
 
-    /// <summary>From this line on rows sum up those above, and are none.</summary>
+    /// <summary>The first line of the totals or footer. It and all later lines are not data.</summary>
     public long TotalsLine { get; init; } = long.MaxValue;
 
     /// <summary>Whether the row at a line is selected; null if all are.</summary>
     public Predicate<long>? IsSelected { get; init; }
 
-    /// <summary>The name of each column, in the order of the file.</summary>
+    /// <summary>The name of each column, in file order.</summary>
     public required IReadOnlyList<string> Names { get; init; }
 
-    /// <summary>The fields of the line with the names; null where there is none.</summary>
+    /// <summary>The fields of the header line; null if there is none.</summary>
     public IReadOnlyList<string>? Header { get; init; }
 
-    /// <summary>The columns that the file gives no name: an index, or nothing behind the last delimiter.</summary>
+    /// <summary>The columns without a name in the file: an index, or the empty field after a trailing delimiter.</summary>
     public required IReadOnlySet<int> Unnamed { get; init; }
 
-    /// <summary>Whether only the rows have a field for their name, as R writes them.</summary>
+    /// <summary>Whether the rows start with a row name that has no header field, as R writes them.</summary>
     public bool HasRowNames { get; init; }
 }

@@ -1,19 +1,22 @@
 namespace FedActors.Data.Tables.Options;
 
-/// <summary>A file with a table: text, an Excel workbook, or Parquet.</summary>
+/// <summary>Options for a table in a file: delimited text, an Excel workbook or Parquet.</summary>
 internal sealed record CsvOptions
 {
     public const double TestShareDefault = 0.1;
 
     public string File { get; init; } = "";
 
-    /// <summary>For analyses within one process: a file for each site, instead of <see cref="File"/>.</summary>
+    /// <summary>For analyses in one process: one file per site, instead of <see cref="File"/>.</summary>
     public IReadOnlyList<string> Files { get; init; } = [];
 
     /// <summary>The folder that <see cref="File"/> is relative to.</summary>
     public string BaseDirectory { get; init; } = "";
 
-    /// <summary>Whether columns stay as they stand in the file, as in runs that were begun before their names decided; no setting.</summary>
+    /// <summary>
+    /// Whether columns keep their file order instead of being sorted by name, as in runs of earlier releases. This is not a
+    /// setting.
+    /// </summary>
     public bool KeepsOrder { get; init; }
 
     public IReadOnlyList<CsvCategories> Categories { get; init; } = [];
@@ -24,9 +27,9 @@ internal sealed record CsvOptions
 
     public TableOptions Table { get; init; } = new();
 
-    /// <param name="directory">Its folder, whatever the configuration says; null to obey it.</param>
+    /// <param name="directory">A directory that overrides the configured one; null for no override.</param>
     public string PathIn(string? directory) => Path.Combine(directory ?? BaseDirectory, File);
 }
 
-/// <summary>The values that one column may have, in the order of their classes or features.</summary>
+/// <summary>The declared levels of one column, in class or feature order.</summary>
 internal sealed record CsvCategories(string Column, IReadOnlyList<string> Values);

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Options;
 
-/// <summary>What becomes of a row in which a feature is missing.</summary>
+/// <summary>How to handle a row with a missing feature.</summary>
 internal enum MissingValues
 {
     Fill,

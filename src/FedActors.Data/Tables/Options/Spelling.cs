@@ -1,7 +1,7 @@
 namespace FedActors.Data.Tables.Options;
 
-/// <summary>A word of one table that the run has another word for.</summary>
-/// <param name="From">The table's word: a column's name or a value.</param>
+/// <summary>Maps a name or value in one table to the run's spelling.</summary>
+/// <param name="From">The table's spelling of a column name or value.</param>
 internal sealed record Spelling(string From, string To)
 {
     public string? Column { get; init; }

@@ -1,17 +1,20 @@
 namespace FedActors.Data.Tables.Scanning;
 
 /// <summary>
-/// Tells a line of text below a table from a row. Delimiters split "60 rows selected." or "© Acme Bank, Inc." into as many fields as they like, but none of these goes with what its column holds.
+/// Distinguishes a footer line from a data row. A footer such as "60 rows selected." or "© Acme Bank, Inc." may split into any
+/// number of fields, but none of them fits its column.
 /// </summary>
-/// <param name="columns">What the rows hold; all have been read for their words.</param>
-/// <param name="rowsAbove">Databases say how many rows there were.</param>
+/// <param name="columns">The scanned columns, with their distinct texts already counted.</param>
+/// <param name="rowsAbove">The number of data rows, which database clients often print in the footer.</param>
 internal sealed class FooterDetector(IReadOnlyList<ColumnScan?> columns, Cells cells, long rowsAbove)
 {
     private static readonly SearchValues<char> Marks = SearchValues.Create("(©*[#");
 
     /// <param name="texts">The fields of the line.</param>
-    /// <param name="isApart">Whether an empty line, or one of strokes, stands before it.</param>
-    /// <param name="own">How often it counts in what is known of the columns: 1 where it was taken for a row.</param>
+    /// <param name="isApart">Whether an empty line or separator line precedes the line.</param>
+    /// <param name="own">
+    /// How often the line itself was counted in the column statistics: 1 if it was scanned as a row, otherwise 0.
+    /// </param>
     public bool IsRemark(IReadOnlyList<string> texts, bool isApart, int own)
     {
         bool isMarked = isApart || (texts.FirstOrDefault(text => text.Length > 0) is { } first && Marks.Contains(first[0])), hasSpace = false;
@@ -42,13 +45,13 @@ internal sealed class FooterDetector(IReadOnlyList<ColumnScan?> columns, Cells c
             hasSpace |= isOfNumbers && text.Contains(' ', StringComparison.Ordinal);
         }
 
-        // Any text goes with a column of names: a row with a mistake in another one is a row.
+        // Any text fits a free-text column, so a line with such a field and an invalid value elsewhere is still a data row.
         return isMarked ? strange + wrong > 0 : open == 0 && (wrong > 1 || (wrong == 1 && hasSpace));
     }
 
     private static bool HoldsNumbers(ColumnScan column) => column.Words is not { } words
         || 2 * words.Values.Where(word => word.Kind is WordKind.Number or WordKind.Date).Sum(word => word.Count) > words.Values.Where(word => word.Kind != WordKind.Missing).Sum(word => word.Count);
 
-    /// <summary>Whether words stand there again and again, so that a new one says something.</summary>
+    /// <summary>Whether the column's texts mostly repeat, so that an unseen text is evidence of a footer.</summary>
     private static bool Repeats(ColumnScan column) => 2 * column.Words!.Count <= column.Words.Values.Sum(word => word.Count);
 }

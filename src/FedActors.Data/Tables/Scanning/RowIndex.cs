@@ -3,18 +3,18 @@ using System.Text.RegularExpressions;
 namespace FedActors.Data.Tables.Scanning;
 
 /// <summary>
-/// Recognises the row index of pandas and the row names of R. Tables are often sorted by outcome, so that a model could read the
-/// answer from the index.
+/// Recognises the row index of pandas and the row names of R. Tables are often sorted by outcome, so an index could leak the
+/// label to the model.
 /// </summary>
 internal static partial class RowIndex
 {
-    private const string Reason = "it is the index of the rows";
+    private const string Reason = "it is the row index";
     private const int RowsMin = 10;
 
     /// <summary>Whether the name alone shows that a column is an index.</summary>
     public static bool IsIndexName(string name) => GeneratedIndex.IsName(name) || Placeholder().IsMatch(name);
 
-    /// <summary>Marks the index columns as passed over, unless a setting asks for them by name.</summary>
+    /// <summary>Marks the index columns as skipped, unless a setting names them.</summary>
     /// <param name="stored">The columns that the file itself declares as its index.</param>
     public static IReadOnlyList<ColumnProfile> Mark(IReadOnlyList<ColumnProfile> columns, TableScan scan, IReadOnlySet<string>? stored, TableOptions options)
     {
@@ -30,12 +30,14 @@ internal static partial class RowIndex
                 ? column with { PassedOver = column.PassedOver ?? Reason, Doubt = null } : column)];
     }
 
-    /// <summary>A name such as X may also be a measurement, so the values decide: different whole numbers, none of them missing.</summary>
+    /// <summary>
+    /// A column named X may also be a measurement, so check the values too: mostly distinct whole numbers, none missing.
+    /// </summary>
     private static bool LooksLikeIndex(ColumnProfile column, ColumnScan? scan) => Placeholder().IsMatch(column.Name)
         || (Possible().IsMatch(column.Name) && column is { Kind: ColumnKind.Number, Missing: 0, Present: >= RowsMin } && scan is not null
             && scan.Sample.All(value => value >= 0 && float.IsInteger(value)) && scan.Sample.Distinct().Count() * 2 >= scan.Sample.Count);
 
-    // What pandas, readr and R's database drivers call an unnamed column after reading it.
+    // The names that pandas, readr and R's database drivers give to an unnamed column.
     [GeneratedRegex(@"^(Unnamed: [0-9]+(\.[0-9]+)?|\.\.\.[0-9]+|[Rr]ow[._]?names?)$")]
     private static partial Regex Placeholder();
 

@@ -1,13 +1,19 @@
 namespace FedActors.Data.Tables.Scanning;
 
-/// <summary>Chooses rows evenly from a table whose length nobody knows yet, the same ones each time: all at first, then every second, every fourth ..., by a hash of their number.</summary>
-/// <param name="rowsMax">The most rows to keep, two or more.</param>
+/// <summary>
+/// Samples rows uniformly and deterministically from a table of unknown length. It starts with all rows and halves the sampling
+/// rate whenever the sample is full, selecting by a hash of the row number.
+/// </summary>
+/// <param name="rowsMax">The maximum number of rows to keep, at least 2.</param>
 internal sealed class RowSample(int rowsMax)
 {
     private readonly List<long> _rows = [];
     private ulong _mask;
 
-    /// <summary>Whether the row is chosen. Before the sample grows too large, <paramref name="keep"/> is told which of the chosen rows stay.</summary>
+    /// <summary>
+    /// Returns whether the row is sampled. When the sample is thinned, <paramref name="keep"/> receives the indices of the
+    /// sampled rows that remain.
+    /// </summary>
     public bool Takes(long row, Action<int[]> keep)
     {
         if ((Hash(row) & _mask) != 0)
@@ -34,7 +40,7 @@ internal sealed class RowSample(int rowsMax)
         return true;
     }
 
-    // The last step of SplitMix64: neighbouring rows get unlike bits.
+    // The finaliser of SplitMix64, which gives neighbouring rows unrelated bits.
     private static ulong Hash(long row)
     {
         ulong mixed = (ulong)row * 0x9E3779B97F4A7C15;

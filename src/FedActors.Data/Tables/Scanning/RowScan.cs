@@ -1,8 +1,10 @@
 namespace FedActors.Data.Tables.Scanning;
 
-/// <summary>Hands the cells of each row to their columns. Plain numbers are read first, all of a row at once.</summary>
-/// <param name="columns">The columns of the file; those that are null or done are passed over.</param>
-/// <param name="cells">Which cells hold no value.</param>
+/// <summary>
+/// Passes the cells of each row to their column scans. The plain numbers of a row are parsed first, in one batch.
+/// </summary>
+/// <param name="columns">The file's columns. Those that are null or complete are skipped.</param>
+/// <param name="cells">Recognises missing values.</param>
 internal sealed class RowScan(ColumnScan?[] columns, Cells cells)
 {
     private readonly ColumnScan[] _columns = [.. columns.OfType<ColumnScan>().Where(column => !column.IsDone)];
@@ -10,8 +12,8 @@ internal sealed class RowScan(ColumnScan?[] columns, Cells cells)
     private readonly double[] _numbers = new double[columns.Length];
     private readonly NumberSigns[] _signs = new NumberSigns[columns.Length];
 
-    /// <param name="isSampled">Whether the columns keep its numbers in their samples.</param>
-    /// <param name="values">What a kept row has for it, by column of the file.</param>
+    /// <param name="isSampled">Whether the row's numbers are added to the columns' samples.</param>
+    /// <param name="values">Receives the row's values for the cache, by file column.</param>
     public void Add(CellRows rows, bool isSampled, Span<float> values)
     {
         rows.ReadPlain(_places, _numbers, _signs);
@@ -39,6 +41,6 @@ internal sealed class RowScan(ColumnScan?[] columns, Cells cells)
         }
     }
 
-    /// <summary>Keeps some of the sampled rows.</summary>
+    /// <summary>Reduces every column's sample to the given indices.</summary>
     public void Thin(int[] kept) => Array.ForEach(_columns, column => column.Thin(kept));
 }

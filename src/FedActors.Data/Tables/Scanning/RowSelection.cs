@@ -2,7 +2,10 @@ using System.Collections;
 
 namespace FedActors.Data.Tables.Scanning;
 
-/// <summary>Some rows of a table, with what only all of its rows show: how cells are spelled, and which columns are identifiers.</summary>
+/// <summary>
+/// A subset of a table's rows, with the findings that need all rows: the format of each column, and which columns are
+/// identifiers.
+/// </summary>
 internal sealed class RowSelection
 {
     private const NumberSigns Marks = NumberSigns.PointIsDecimal | NumberSigns.CommaIsDecimal;
@@ -11,7 +14,7 @@ internal sealed class RowSelection
     private readonly NumberSigns _numbers;
     private readonly DateSigns _dates;
 
-    /// <param name="lines">One or more lines of rows, ascending.</param>
+    /// <param name="lines">One or more line numbers, in ascending order.</param>
     public RowSelection(ScannedTable whole, long[] lines)
     {
         (Whole, Lines, _isSelected) = (whole, lines, new BitArray(checked((int)lines[^1] + 1)));
@@ -25,17 +28,23 @@ internal sealed class RowSelection
 
     public bool Contains(long line) => line < _isSelected.Length && _isSelected[(int)line];
 
-    /// <summary>Decides what 1,234 and 01/02/2024 mean as it was decided for the whole column.</summary>
+    /// <summary>
+    /// Returns a classifier that resolves ambiguous values such as 1,234 and 01/02/2024 as they were resolved for the whole
+    /// column.
+    /// </summary>
     public ColumnClassifier JudgeOf(int place, TableOptions options)
     {
         (NumberSigns numbers, DateSigns dates) = Whole.Signs[place];
         return new(options, Whole.Layout.Delimiter, (numbers & Marks) != 0 ? numbers : _numbers, (dates & ~DateSigns.Open) != 0 ? dates : _dates);
     }
 
-    /// <summary>Starts the scan of a column with the reading of all rows: the selected ones may have no tick, and no code that begins with 0.</summary>
+    /// <summary>
+    /// Starts a column scan with the format found in all rows, because the selected rows may have no tick mark or no code with
+    /// a leading 0.
+    /// </summary>
     public ColumnScan NewColumn(int place, bool isCategory, Cells cells, TableOptions options)
     {
-        // Labels are read by rules of their own.
+        // Labels are read by different rules, so a column that changes role is classified again.
         string name = Whole.Layout.Names[place];
         bool changesRole = IsLabel(name, options) != IsLabel(name, Whole.Options) || (IsLabel(name, options) && options.IsRegression != Whole.Options.IsRegression);
         ColumnReading reading = changesRole ? new() : Whole.Readings[place];
@@ -44,7 +53,10 @@ internal sealed class RowSelection
         return column;
     }
 
-    /// <summary>The profile of the selected rows, in which an identifier stays one although its values no longer count up.</summary>
+    /// <summary>
+    /// Completes the profile of the selected rows. An identifier column stays excluded, even if its selected values are no
+    /// longer consecutive.
+    /// </summary>
     public TableProfile Complete(TableProfile profile, TableOptions options) => profile with
     {
         Columns = [.. profile.Columns.Select(column => (Own: column, All: Whole.Profile.Find(column.Name))).Where(pair => pair.All is not null)

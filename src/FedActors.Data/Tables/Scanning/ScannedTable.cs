@@ -1,7 +1,7 @@
 namespace FedActors.Data.Tables.Scanning;
 
-/// <summary>What a scan of all rows found.</summary>
-/// <param name="Signs">What the spelling of each column shows.</param>
+/// <summary>The result of a scan of all rows.</summary>
+/// <param name="Signs">The evidence about each column's number and date format.</param>
 internal sealed record ScannedTable(
     TableOptions Options, TableLayout Layout, TableProfile Profile, IReadOnlyList<ColumnReading> Readings,
     IReadOnlyList<(NumberSigns Numbers, DateSigns Dates)> Signs);

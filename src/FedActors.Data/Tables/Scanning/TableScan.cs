@@ -1,6 +1,9 @@
 namespace FedActors.Data.Tables.Scanning;
 
-/// <summary>Reads all rows of a file to learn what its columns hold; once where all is clear, and once more for columns that turn out to be words.</summary>
+/// <summary>
+/// Scans all rows of a file to determine the contents of its columns. One pass is usually enough; columns that turn out to be
+/// text need another.
+/// </summary>
 internal sealed class TableScan
 {
     private const int SampleRowsMax = 10_000, SampleRowsMin = 200, SampleCellsMax = 4_000_000, PassesMax = 4, EndRowsMax = 10;
@@ -24,31 +27,31 @@ internal sealed class TableScan
 
     public long Rows { get; private set; }
 
-    /// <summary>The line of each row.</summary>
+    /// <summary>The line number of each row.</summary>
     public List<long> Lines { get; } = [];
 
-    /// <summary>What the spelling of each column's numbers and dates shows.</summary>
+    /// <summary>The evidence about each column's number and date format.</summary>
     public IReadOnlyList<(NumberSigns Numbers, DateSigns Dates)> Signs =>
         [.. _columns.Select(column => (column?.NumberSigns ?? 0, column?.DateSigns ?? 0))];
 
     public long EmptyRows { get; private set; }
 
-    /// <summary>How often the names of the columns stand again among the rows.</summary>
+    /// <summary>The number of times that the header is repeated among the rows.</summary>
     public long NamesAgain { get; private set; }
 
-    /// <summary>The rows at the end that sum up the others, or say something of them, and are left out; null where there are none.</summary>
+    /// <summary>The totals and remarks that were skipped at the end of the file; null if there are none.</summary>
     public TableEnd? End { get; private set; }
 
-    /// <summary>Where the table is, without such rows.</summary>
+    /// <summary>The location of the table, excluding the skipped rows at the end.</summary>
     public TableLayout Layout => _layout;
 
-    /// <summary>How each column is to be read, in the order of the file.</summary>
+    /// <summary>The format of each column, in file order.</summary>
     public IReadOnlyList<ColumnReading> Readings => [.. _columns.Select(column => column?.Reading ?? new ColumnReading())];
 
-    /// <summary>The columns; null for those that nobody reads.</summary>
+    /// <summary>The column scans; null for ignored columns.</summary>
     public IReadOnlyList<ColumnScan?> Columns => _columns;
 
-    /// <summary>Reads the file as often as it takes.</summary>
+    /// <summary>Scans the file, repeating until every column's format is settled.</summary>
     public IReadOnlyList<ColumnProfile> Run()
     {
         bool isClear;
@@ -88,9 +91,9 @@ internal sealed class TableScan
         return [.. _columns.Select((column, i) => column is null ? Unread(i) : new ColumnFindings(_options, _selection?.JudgeOf(i, _options) ?? judge, column).Profile())];
     }
 
-    /// <summary>The rows of the table, from its first one; empty ones are passed over.</summary>
-    /// <param name="emptyRows">Counts the empty ones.</param>
-    /// <param name="totals">Is asked about rows of another width; null where the end of the table is known.</param>
+    /// <summary>Advances to the next data row, skipping empty rows. Returns false at the end of the table.</summary>
+    /// <param name="emptyRows">Incremented for each empty row.</param>
+    /// <param name="totals">Receives rows of a different width; null if the end of the table is already known.</param>
     public static bool ReadRow(CellRows rows, TableLayout layout, ref long emptyRows, TotalsFinder? totals = null)
     {
         while (rows.Read() && rows.Line < layout.TotalsLine)
@@ -156,7 +159,8 @@ internal sealed class TableScan
 
     private ColumnProfile Unread(int column) => new(_layout.Names[column], ColumnKind.Category)
     {
-        Present = Rows, Missing = 0, PassedOver = _options.Owners().Any(owner => Wording.Key(owner) == Wording.Key(_layout.Names[column])) ? "it says whose the row is"
+        Present = Rows, Missing = 0, PassedOver = _options.Owners().Any(owner => Wording.Key(owner) == Wording.Key(_layout.Names[column])) ?
+            "it identifies a person or other subject"
             : _options.Unused.Contains(_layout.Names[column]) ? "the run does not use it" : "data.csv.ignored names it",
     };
 
@@ -187,7 +191,7 @@ internal sealed class TableScan
         long count = 0, empty = 0, emptyBefore = 0;
         bool isCategory = _columns[0] is { IsCategory: true }, isApart = false;
 
-        // The end of a selection's table is known, and its last row is one like the others.
+        // A selection has no footer to detect, because the end of its table is already known.
         TotalsFinder? totals = _selection is null ? new() : null;
         Lines.Clear();
         for (; ReadRow(rows, _layout, ref empty, totals); count++)
@@ -206,7 +210,8 @@ internal sealed class TableScan
         {
             if (count != _selection!.Lines.Length)
             {
-                throw new MalformedInputException(rows.Source, "the file has changed while it was read. Start again when it is complete.");
+                throw new MalformedInputException(rows.Source,
+                    "the file changed while it was being read. Start again when it is complete.");
             }
 
             return;
@@ -221,14 +226,14 @@ internal sealed class TableScan
         bool areKnown = _columns.All(column => column is not { WantsWords: true });
         if ((totals.Find(count, areKnown ? new FooterDetector(_columns, _cells, count) : null) ?? TotalsFinder.FindSums(_columns, last) ?? (areKnown ? Remark(last, isApart) : null)) is { } found)
         {
-            // Their words and sums are in all that was found out.
+            // The footer rows have distorted the statistics, so scan again without them.
             (_layout, End) = (_layout with { TotalsLine = found.Line }, End is null ? found : found with { Texts = [.. found.Texts, .. End.Texts], SumUp = found.SumUp && End.SumUp });
             _columns = NewColumns();
             Pass();
         }
     }
 
-    /// <summary>The last row where it is a line of text that was split into as many fields as the table has.</summary>
+    /// <summary>Returns the last row if it is a footer that happens to have as many fields as the table, or null.</summary>
     private TableEnd? Remark(ReadOnlySpan<float> last, bool isApart)
     {
         long line = BitConverter.SingleToInt32Bits(last[^1]);

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Scanning;
 
-/// <summary>Finds the rows at the end of a table that sum up those above or say something of them, as reports and spreadsheets have them.</summary>
+/// <summary>Finds the totals and remarks that reports and spreadsheets put at the end of a table.</summary>
 internal sealed class TotalsFinder
 {
     private const int WordMax = 24, RowsMin = 2, EmptyMax = 2, SummedMin = 8, OddMax = 10;
@@ -15,16 +15,18 @@ internal sealed class TotalsFinder
     private readonly List<(long Line, string Text, bool IsTotal, string[]? Odd)> _last = [];
     private bool _isWordOfRows;
 
-    /// <summary>Why a row of another width is refused where it is none of those at the end.</summary>
+    /// <summary>The error to report if a row of a different width turns out not to be part of the footer.</summary>
     public MalformedInputException? Refusal { get; private set; }
 
-    /// <summary>How often the names of the columns stand among the rows again, as on each page of a report and where files were joined.</summary>
+    /// <summary>
+    /// The number of times that the header is repeated among the rows, as in paged reports and concatenated files.
+    /// </summary>
     public long NamesAgain { get; set; }
 
-    /// <summary>The first of the last rows that are none, and how they begin; null where there is none.</summary>
-    /// <param name="rows">How many rows the table has with them, but without those that <see cref="Takes"/> took.</param>
-    /// <param name="judge">Knows what the columns hold; null where that takes another pass.</param>
-    /// <exception cref="MalformedInputException">A row of another width is one like the others.</exception>
+    /// <summary>Returns the footer's first line and the start of each of its rows, or null if there is no footer.</summary>
+    /// <param name="rows">The number of rows including the footer, but excluding those passed to <see cref="Takes"/>.</param>
+    /// <param name="judge">Distinguishes remarks from data; null if the columns need another pass first.</param>
+    /// <exception cref="MalformedInputException">A row of a different width is a data row.</exception>
     public TableEnd? Find(long rows, FooterDetector? judge)
     {
         string[] texts = [.. _last.Select(row => row.Text)];
@@ -35,9 +37,11 @@ internal sealed class TotalsFinder
             : Refusal is null ? null : throw Refusal;
     }
 
-    /// <summary>The last row where its numbers are the sums of those above it, whatever it begins with; null where it is one like the others.</summary>
-    /// <param name="columns">What has been read with it; a column that is read for its words says nothing.</param>
-    /// <param name="last">The values of that row by column, as <see cref="CachedRows"/> has them, and its line.</param>
+    /// <summary>
+    /// Returns the last row if its numbers are the sums of the rows above, whatever its first cell says; otherwise null.
+    /// </summary>
+    /// <param name="columns">The column scans, which include the last row. Text columns are ignored.</param>
+    /// <param name="last">The last row's values by column, followed by its line number, as in <see cref="CachedRows"/>.</param>
     public static TableEnd? FindSums(IReadOnlyList<ColumnScan?> columns, ReadOnlySpan<float> last)
     {
         int sums = 0, gaps = 0;
@@ -52,7 +56,7 @@ internal sealed class TotalsFinder
             RunningMoments numbers = column.Numbers;
             double above = (numbers.Moments().Mean * numbers.Count) - last[i];
 
-            // The last of few ones may be the sum of the others by chance.
+            // Require several non-zero values, because with only a few, the last could equal the sum of the others by chance.
             bool isSum = Math.Abs(above - last[i]) <= Math.Abs(last[i]) * 1e-5 && column.Sample.Count(value => Math.Abs(value) > 0) >= SummedMin;
             (sums, gaps) = (sums + (isSum ? 1 : 0), gaps + (float.IsNaN(last[i]) ? 1 : 0));
             text = isSum && text.Length == 0 ? $"{column.Name} {last[i].ToString("0.##", NumberFormatInfo.InvariantInfo)}" : text;
@@ -61,8 +65,13 @@ internal sealed class TotalsFinder
         return sums > 1 || (sums == 1 && gaps > 0) ? new TableEnd(BitConverter.SingleToInt32Bits(last[^1]), [text], SumUp: true) : null;
     }
 
-    /// <summary>Looks at the next row: its first word may stand behind an empty cell or two, as below the numbers of the rows.</summary>
-    /// <param name="isCategory">Whether somebody has said that the first column has words: one of them may be "average", in a row without gaps.</param>
+    /// <summary>
+    /// Checks the next row. A word such as "Total" may follow one or two empty cells, for example below a column of row
+    /// numbers.
+    /// </summary>
+    /// <param name="isCategory">
+    /// Whether the first column is declared as a category. A level such as "average" is then data if its row has no empty cell.
+    /// </param>
     public void Look(CellRows rows, bool isCategory)
     {
         if (!Add(rows, isCategory, odd: null) && _last.Count > 0)
@@ -76,8 +85,8 @@ internal sealed class TotalsFinder
         }
     }
 
-    /// <summary>Takes a row of another width, which may be one of those at the end.</summary>
-    /// <param name="refusal">What is thrown where others follow.</param>
+    /// <summary>Records a row of a different width, which may be part of the footer.</summary>
+    /// <param name="refusal">The error to throw if data rows follow.</param>
     public bool Takes(CellRows rows, MalformedInputException refusal)
     {
         Refusal ??= refusal;
@@ -114,7 +123,10 @@ internal sealed class TotalsFinder
         return true;
     }
 
-    /// <summary>A line below the table, such as "(12 rows)" or "Source: ward 3". One word may be what is left of a row.</summary>
+    /// <summary>
+    /// Whether a text looks like a footer, such as "(12 rows)" or "Source: ward 3". A single word may be an incomplete data
+    /// row.
+    /// </summary>
     private static bool IsRemark(ReadOnlySpan<char> text) => text.Length > 3 && text.Contains(' ');
 
     private static bool IsAlone(CellRows rows, int place)
@@ -127,7 +139,7 @@ internal sealed class TotalsFinder
             }
         }
 
-        // Beside one other column, a name without a value is a row.
+        // In a two-column table, a name without a value is a data row.
         return rows.Count != 2;
     }
 
