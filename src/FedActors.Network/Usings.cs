@@ -1,4 +1,4 @@
-// These need no using here and in projects that refer to this one.
+// Global usings for this project and the projects that reference it.
 global using FedActors.Network.Admin;
 global using FedActors.Network.Channels;
 global using FedActors.Network.Client;

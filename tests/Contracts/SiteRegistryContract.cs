@@ -47,7 +47,7 @@ public abstract class SiteRegistryContract
 
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => Sites.Register(South with { Client = North.Client }, Boot(2)));
 
-        Assert.Contains("site south says that it is client-3, which is site north.", error.Message);
+        Assert.Contains("site south identifies itself as client-3, which is site north.", error.Message);
         Assert.Equal([North], Sites.All().Select(site => site.Site));
     }
 
@@ -58,7 +58,7 @@ public abstract class SiteRegistryContract
 
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => Sites.Register(North with { Client = new ClientId(9) }, Boot(1)));
 
-        Assert.Contains("site north says that it is client-9; it joined as client-3.", error.Message);
+        Assert.Contains("site north identifies itself as client-9, but it joined as client-3.", error.Message);
         Assert.Equal(new Incarnation(1), Assert.Single(Sites.All()).Incarnation);
     }
 

@@ -98,7 +98,7 @@ public sealed class ProvisionCommandTests : IDisposable
     {
         Init();
         Done("issue --ca ca --role node --name hospital-a --seed https://localhost:7443 --to kits/hospital-a");
-        Mistake("retire-root --ca ca", ExitCode.Usage, "one root only");
+        Mistake("retire-root --ca ca", ExitCode.Usage, "only one root");
         Assert.Contains("before anything is renewed", Done("rotate --ca ca").Output, StringComparison.Ordinal);
         Mistake("retire-root --ca ca", ExitCode.Usage, "hospital-a");
         Done("renew --ca ca --name hospital-a --to kits/hospital-a --new-key");
@@ -128,11 +128,11 @@ public sealed class ProvisionCommandTests : IDisposable
         string index = File.ReadAllText(_directory["ca/index.json"]);
         Directory.CreateDirectory(_directory["mine"]);
         File.WriteAllText(_directory["mine/notes.txt"], "keep me");
-        Mistake("init ca --federation other", ExitCode.Usage, "holds the authority of 'hospitals' already");
+        Mistake("init ca --federation other", ExitCode.Usage, "already holds the certificate authority of 'hospitals'");
         Mistake("init other --federation Hospitals", ExitCode.Usage, "1 to 63 characters");
         Mistake("issue --ca ca --role nod --name a --to kits/a", ExitCode.Usage, "allowed: node, seed, operator");
         Mistake("issue --ca ca --role node --name A --to kits/a", ExitCode.Usage, "1 to 63 characters");
-        Mistake("issue --ca ca --role seed --name a --to kits/a", ExitCode.Usage, "--host is not given");
+        Mistake("issue --ca ca --role seed --name a --to kits/a", ExitCode.Usage, "--host is missing");
         Mistake("issue --ca ca --role node --name a --seed http://x --to kits/a", ExitCode.Usage, "https address");
         Mistake("issue --ca ca --role node --name a --partition 6/5 --to kits/a", ExitCode.Usage, "from 1 to N");
         Mistake("issue --ca ca --role seed --name a --host x --partition 1/5 --to kits/a", ExitCode.Usage, "only nodes train");

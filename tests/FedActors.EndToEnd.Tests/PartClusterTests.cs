@@ -22,7 +22,7 @@ public sealed class PartClusterTests
     {
         using var cluster = new Cluster(Run);
         Site seed = cluster.Seed(), other = cluster.Node(1, "seed=8");
-        Assert.Contains("the others are not the same here", other.Until("stopping").GetProperty("reason").GetString());
+        Assert.Contains("the other tensors differ", other.Until("stopping").GetProperty("reason").GetString());
         Assert.NotEqual(0, other.End().Code);
 
         // It has no file of that name, and takes it from the seed.

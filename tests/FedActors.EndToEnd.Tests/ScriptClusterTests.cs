@@ -110,7 +110,7 @@ public sealed class ScriptClusterTests
         Assert.Equal(3, odd.End().Code);
         cluster.Node(1, "model.from=null", "data.source=none", $"model.script=\"{script}\"");
 
-        Assert.Contains("trains a model of the tensors w[2]; this node is set up for w[3]", odd.Await("stopping").Sentence, StringComparison.Ordinal);
+        Assert.Contains("trains a model with the tensors w[2]; this node is set up for w[3]", odd.Await("stopping").Sentence, StringComparison.Ordinal);
         seed.UntilRound(2);
         Assert.Contains("last refusal of node-0: bad-tensors: the node's model has other tensors: w[3]", OperatorCommand.Run("members", "--kit", cluster.Operator()), StringComparison.Ordinal);
     }

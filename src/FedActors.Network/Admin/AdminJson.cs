@@ -2,7 +2,7 @@ namespace FedActors.Network.Admin;
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, UseStringEnumConverter = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
-    // The loss of a model that diverged is no number of JSON's; it is "NaN" or "Infinity" then.
+    // A diverged model's loss is not a valid JSON number, so it is written as "NaN" or "Infinity".
     NumberHandling = JsonNumberHandling.AllowReadingFromString | JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 [JsonSerializable(typeof(SeedStatus))]
 [JsonSerializable(typeof(RunStatus))]

@@ -7,20 +7,23 @@ internal static class AdminPaths
     public const string Runs = "/v1/runs";
     public const string Results = "/v1/results";
 
-    /// <summary>Where an operator posts a run that is to begin now. A seed of an earlier release has no such address, so it cannot queue the run.</summary>
+    /// <summary>
+    /// The route for starting a concurrent run. Seed nodes of earlier releases lack it, so they cannot queue such a run by
+    /// mistake.
+    /// </summary>
     public const string StartNow = "/v1/concurrent-runs";
 
-    /// <summary>What the run that is led wants of a node with a table, and where the node says what its table is like.</summary>
+    /// <summary>The route from which a node gets the current run's brief, and to which it sends its table description.</summary>
     public const string Brief = "/v1/brief";
 
-    /// <summary>Where an operator puts the weights that a run starts from, under their digest: a safetensors file without notes.</summary>
+    /// <summary>The route for uploading a run's initial weights by digest, as a safetensors file without metadata.</summary>
     public const string FirstModels = "/v1/first-models";
     public const string Page = "/";
 
-    /// <summary>What the page shows; for the page of the same release.</summary>
+    /// <summary>The dashboard's data. Its format is stable only within one release.</summary>
     public const string PageData = "/v1/page";
 
-    /// <summary>The configuration that the page offers for the next run.</summary>
+    /// <summary>The configuration that the dashboard proposes for the next run.</summary>
     public const string PageNextRun = "/v1/page/next-run";
 
     /// <summary>The files of a finished study's report.</summary>
@@ -30,7 +33,7 @@ internal static class AdminPaths
 
     public static string Rounds(string run, int from = 1, int count = 100) => $"{Runs}/{Uri.EscapeDataString(run)}/rounds?from={from}&count={count}";
 
-    /// <param name="counted">Whether a site asks which of its updates has counted last.</param>
+    /// <param name="counted">Whether to also return the last round in which the calling site's update was counted.</param>
     public static string Model(string run, int? round = null, bool counted = false) => $"{Runs}/{Uri.EscapeDataString(run)}/model{(round is not null ? $"?round={round}" : counted ? "?counted=true" : "")}";
 
     public static string StatusOf(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/status";
@@ -43,7 +46,7 @@ internal static class AdminPaths
 
     public static string Statistics(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/statistics";
 
-    /// <param name="run">Null for the newest run of analyses.</param>
+    /// <param name="run">The run's name; null for the newest run of analyses.</param>
     public static string ResultOf(string? run, bool waits) =>
         $"{Results}?wait={(waits ? "true" : "false")}{(run is null ? "" : $"&run={Uri.EscapeDataString(run)}")}";
 

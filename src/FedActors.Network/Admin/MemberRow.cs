@@ -1,31 +1,41 @@
 namespace FedActors.Network.Admin;
 
-/// <summary>A site that has ever joined.</summary>
-/// <param name="State">What it does: away, connected (it takes part in no run now), idle, working, "busy: " and the only run that an older node is in, or "not selected: " and what its machine lacks.</param>
-/// <param name="Since">Since when it is connected, or away; null where it left before the seed that answers led.</param>
-/// <param name="Asked">In how many committed rounds of the run it was asked; null where sampling is secret.</param>
-/// <param name="Counted">How many of its updates were counted; null where sampling is secret.</param>
-/// <param name="Cluster">How it stands in the Akka.NET cluster: joining, up, away, leaving or down; null for a guest.</param>
-/// <param name="Refused">How many of its requests and messages the seed that answers has refused since it started, but for what happens each day; null for none.</param>
-/// <param name="RefusedFor">The reason of the last of them; null for none.</param>
-/// <param name="Centres">How many centres are behind it, where it is a region; else null.</param>
+/// <summary>A site that has joined at least once.</summary>
+/// <param name="State">
+/// One of: away; connected (not in any run); idle; working; "busy: " followed by the one run that an older node is in; or "not
+/// selected: " followed by the missing capability.
+/// </param>
+/// <param name="Since">
+/// When the site connected or disconnected; null if it left before the responding seed node became leader.
+/// </param>
+/// <param name="Asked">
+/// The number of the run's committed rounds for which the site was selected; null if sampling is secret.
+/// </param>
+/// <param name="Counted">The number of its updates that were counted; null if sampling is secret.</param>
+/// <param name="Cluster">Its Akka.NET cluster status: joining, up, away, leaving or down. Null for a non-member node.</param>
+/// <param name="Refused">
+/// The number of its requests and messages that the responding seed node has refused since starting, excluding routine
+/// refusals; null for none.
+/// </param>
+/// <param name="RefusedFor">The reason for the last refusal; null for none.</param>
+/// <param name="Centres">The number of sites behind it if it is a region; otherwise null.</param>
 internal sealed record MemberRow(
     int Client, string Name, long Incarnation, string State, long? Examples, string? Task, string? Software, DateTimeOffset? FirstSeen, DateTimeOffset? Since,
     int? Asked = null, int? Counted = null, string? Cluster = null, long? Refused = null, string? RefusedFor = null, int? Centres = null)
 {
-    /// <summary>The last sign of life of a site that is connected and silent, for the page; else null.</summary>
+    /// <summary>For the dashboard: when a connected but unresponsive site was last heard from; otherwise null.</summary>
     [JsonIgnore]
     public DateTimeOffset? SilentSince { get; init; }
 
-    /// <summary>Why it refuses the present run's model, for the page; null where it does not.</summary>
+    /// <summary>For the dashboard: why the site rejects the current run's model; null if it does not.</summary>
     [JsonIgnore]
     public string? Objection { get; init; }
 
-    /// <summary>The concurrent runs in which it has a session; null for none.</summary>
+    /// <summary>The concurrent runs in which the site has a session; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<MemberRun>? ConcurrentRuns { get; init; }
 }
 
-/// <summary>What a site does in one run.</summary>
-/// <param name="State">As <see cref="MemberRow.State"/>.</param>
+/// <summary>A site's state in one run.</summary>
+/// <param name="State">The same values as <see cref="MemberRow.State"/>.</param>
 internal sealed record MemberRun(string RunId, string State);

@@ -1,56 +1,71 @@
 namespace FedActors.Network.Admin;
 
-/// <summary>How a seed stands at this moment.</summary>
-/// <param name="Standing">leading, following or no-leader.</param>
-/// <param name="Epoch">The epoch it knows of; 0 before the first.</param>
-/// <param name="Leader">The leading seed's name, where one leads.</param>
-/// <param name="LeaderAddress">The leading seed's https address, where one leads.</param>
-/// <param name="Members">Members of the run; only the leader knows.</param>
-/// <param name="Alarms">What an operator should look at and do, as sentences; each begins with the word of the log's event.</param>
-/// <param name="StandingBy">The seeds that take over when this one is gone, by name; only the leader knows.</param>
-/// <param name="Cluster">The members of the Akka.NET cluster; null where all nodes are guests.</param>
-/// <param name="RegionOf">The https address of a seed of the federation above, where this one is a region; else null.</param>
+/// <summary>A snapshot of a seed node's status.</summary>
+/// <param name="Standing">One of leading, following or no-leader.</param>
+/// <param name="Epoch">The latest known epoch; 0 before the first.</param>
+/// <param name="Leader">The leader's name, if there is a leader.</param>
+/// <param name="LeaderAddress">The leader's https address, if there is a leader.</param>
+/// <param name="Members">The number of sites in the run. Only the leader reports it.</param>
+/// <param name="Alarms">Problems that need an operator's attention. Each sentence begins with the name of its log event.</param>
+/// <param name="StandingBy">The names of the standby seed nodes. Only the leader reports them.</param>
+/// <param name="Cluster">The members of the Akka.NET cluster; null if all nodes are non-member nodes.</param>
+/// <param name="RegionOf">
+/// The https address of a seed node of the parent federation, if this federation is a region; otherwise null.
+/// </param>
 internal sealed record SeedStatus(
     string Seed, string Software, DateTimeOffset StartedAt, string Standing, long Epoch, string? Leader, string? LeaderAddress,
     int Sessions, int? Members, StoreStatus Store, RunStatus? Run, IReadOnlyList<string> Alarms, IReadOnlyList<string>? StandingBy = null, IReadOnlyList<ClusterRow>? Cluster = null, string? RegionOf = null)
 {
     /// <summary>
-    /// <see cref="Run"/>, then the concurrent runs with the last few that have ended; only the leader knows them. Null from a seed of an earlier release.
+    /// <see cref="Run"/>, followed by the active and the most recently ended concurrent runs. Only the leader reports them.
+    /// Null from a seed node of an earlier release.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RunStatus>? Runs { get; init; }
 
-    /// <summary>The runs beside the queue.</summary>
+    /// <summary>The concurrent runs.</summary>
     [JsonIgnore]
     public IEnumerable<RunStatus> Concurrent => Runs?.Where(run => run.IsConcurrent) ?? [];
 }
 
-/// <summary>How a seed's store stands.</summary>
-/// <param name="Kind">sqlite or postgresql.</param>
-/// <param name="Trouble">What the last call said, where it failed.</param>
+/// <summary>The status of a seed node's store.</summary>
+/// <param name="Kind">Either sqlite or postgresql.</param>
+/// <param name="Trouble">The error of the last call, if it failed.</param>
 internal sealed record StoreStatus(string Kind, bool IsReachable, string? Trouble, DateTimeOffset? Since);
 
-/// <summary>How a run stands.</summary>
-/// <param name="Wish">What an operator wants of it: run, pause or stop.</param>
-/// <param name="Phase">What it does: waiting, collecting, closing, paused, ended.</param>
+/// <summary>The status of a run.</summary>
+/// <param name="Wish">The desired state: run, pause or stop.</param>
+/// <param name="Phase">One of waiting, collecting, closing, paused or ended.</param>
 /// <param name="Committed">The last committed round; 0 before the first.</param>
-/// <param name="Loss">The loss of the last committed round: evaluated, else the centres' own, else that of training; null where nobody measured.</param>
-/// <param name="Accuracy">Its accuracy: evaluated, else the centres' own; null where nobody measured.</param>
-/// <param name="Epsilon">What the run's population has been charged; null where no privacy is promised.</param>
-/// <param name="Detail">What it waits for, why its last attempt at a round failed, or how it ended, as a sentence; null where nothing needs saying.</param>
-/// <param name="MeasuredOn">On which examples loss and accuracy were measured: test, the seed's own, or train, those that the nodes train on; null where neither.</param>
+/// <param name="Loss">
+/// The loss of the last committed round: the seed node's evaluation, else the sites' evaluation, else the training loss. Null
+/// if none was measured.
+/// </param>
+/// <param name="Accuracy">
+/// The accuracy of the last committed round: the seed node's evaluation, else the sites' evaluation. Null if none was measured.
+/// </param>
+/// <param name="Epsilon">The epsilon spent by the run's population; null without differential privacy.</param>
+/// <param name="Detail">
+/// A sentence on what the run is waiting for, why its last attempt failed, or how it ended; null if there is nothing to report.
+/// </param>
+/// <param name="MeasuredOn">
+/// The data on which loss and accuracy were measured: test (the seed node's test set) or train (the nodes' training data); null
+/// if neither.
+/// </param>
 internal sealed record RunStatus(string RunId, string Wish, string Phase, int Committed, int RoundsMax, OpenRound? Round, double? Loss, double? Accuracy, double? Epsilon = null,
     double? EpsilonMax = null, double? Delta = null, string? Detail = null, string? MeasuredOn = null)
 {
-    /// <summary>Whether it is led beside the queue.</summary>
+    /// <summary>Whether the run is concurrent instead of queued.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsConcurrent { get; init; }
 
-    /// <summary>Whether it computes analyses. Their number of rounds is not known in advance, so <see cref="RoundsMax"/> is 0.</summary>
+    /// <summary>
+    /// Whether the run computes analyses. Their number of rounds is not known in advance, so <see cref="RoundsMax"/> is 0.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStudy { get; init; }
 
-    /// <summary>What the open round of analyses computes, such as "glm: iteration 3".</summary>
+    /// <summary>What the current round of analyses computes, such as "glm: iteration 3".</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Purpose { get; init; }
 
@@ -58,31 +73,37 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Sites { get; init; }
 
-    /// <summary>How many members it has; null once it has ended.</summary>
+    /// <summary>The number of sites in the run; null once it has ended.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Members { get; init; }
 
-    /// <summary>What an operator can do about <see cref="Detail"/>; null where there is none.</summary>
+    /// <summary>The suggested operator action for <see cref="Detail"/>; null if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Next { get; init; }
 
-    /// <summary>Whether <see cref="Detail"/> tells of a failure: of the last attempt at a round, or of the run.</summary>
+    /// <summary>Whether <see cref="Detail"/> describes a failure of the last attempt or of the run.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsFailing { get; init; }
 
-    /// <summary>As much of <see cref="Detail"/> as a site's page may show.</summary>
+    /// <summary>The part of <see cref="Detail"/> that a site's dashboard may show.</summary>
     [JsonIgnore]
     public string? DetailForSites { get; init; }
 
-    /// <summary>All that the last committed round has measured, for operators; null where it is not known.</summary>
+    /// <summary>All metrics of the last committed round, for operators; null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RoundMetrics? Measured { get; init; }
 
-    /// <summary>How good the last model is on the test rows of all sites, where these keep them; null where nobody says. Seeds leave it to whoever asks for the centres, too.</summary>
+    /// <summary>
+    /// The last model's metrics over the test rows of all sites; null if no site reports any. The seed node omits this, and the
+    /// caller fills it in from the sites' summary.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
-    /// <summary>The scripts' test metrics over all sites and those of the last round's training; filled in as <see cref="Metrics"/> is.</summary>
+    /// <summary>
+    /// The scripts' test metrics over all sites and the last round's training metrics. It is filled in like
+    /// <see cref="Metrics"/>.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
 
@@ -103,28 +124,31 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     public LeakWarning? Leak { get; init; }
 }
 
-/// <summary>A round that is under way.</summary>
-/// <param name="Wanted">With how many it closes at once.</param>
-/// <param name="Least">With how many it can be committed at its deadline.</param>
+/// <summary>A round in progress.</summary>
+/// <param name="Wanted">The number of updates at which the round closes immediately.</param>
+/// <param name="Least">The minimum number of updates for a commit at the deadline.</param>
 internal sealed record OpenRound(int Round, int Attempt, int Asked, int Counted, int Wanted, int Least, double SecondsLeft)
 {
-    /// <summary>Who was at work when that was counted; the seed's own.</summary>
+    /// <summary>The sites that were working when the counts were taken. Used only within the seed node.</summary>
     [JsonIgnore]
     public IReadOnlyCollection<ClientId> Working { get; init; } = [];
 }
 
-/// <summary>A member of the Akka.NET cluster, as the seed that answers sees it.</summary>
-/// <param name="Role">seed or centre.</param>
-/// <param name="Status">joining, up, away, leaving or down.</param>
+/// <summary>A member of the Akka.NET cluster, as seen by the responding seed node.</summary>
+/// <param name="Role">Either <c>seed</c> or <c>centre</c>.</param>
+/// <param name="Status">One of joining, up, away, leaving or down.</param>
 internal sealed record ClusterRow(string Name, string Role, string Status);
 
-/// <summary>Whether a seed can do its work.</summary>
-/// <param name="Status">ok; warning, where there are alarms and it works; trouble, with 503, where it cannot work.</param>
-/// <param name="Standing">leading, following or no-leader.</param>
-/// <param name="Alarms">What an operator should look at, as sentences; told to operators and seeds only.</param>
+/// <summary>The result of a seed node's health check.</summary>
+/// <param name="Status">One of ok, warning (working, but with alarms) or trouble (not working; HTTP 503).</param>
+/// <param name="Standing">One of leading, following or no-leader.</param>
+/// <param name="Alarms">Problems that need an operator's attention. Sent only to operators and seed nodes.</param>
 internal sealed record HealthReport(string Status, string Standing, IReadOnlyList<string> Alarms)
 {
-    /// <summary>The runs that the seed leads, for operators and seeds; null for none. A run that waits or fails does not change the status.</summary>
+    /// <summary>
+    /// The runs that the seed node leads, sent only to operators and seed nodes; null for none. A waiting or failing run does
+    /// not affect the status.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RunHealth>? Runs { get; init; }
 }

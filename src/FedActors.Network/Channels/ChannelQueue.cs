@@ -1,10 +1,11 @@
 namespace FedActors.Network.Channels;
 
 /// <summary>
-/// Frames of a connection's second channel that wait until the session's own are written. Urgent ones go first, and each of the two kinds has its own
-/// bound in bytes, so that a flood of messages leaves room for what keeps the channel alive. Safe for many threads.
+/// The outgoing frames of a connection's cluster channel, which are written after the session's own frames. Urgent frames go
+/// first and have a separate size limit, so a flood of messages cannot block the frames that keep the channel alive.
+/// Thread-safe.
 /// </summary>
-/// <param name="bytesMax">The most bytes that wait, of urgent frames and of others.</param>
+/// <param name="bytesMax">The maximum number of queued bytes, applied separately to urgent and other frames.</param>
 internal sealed class ChannelQueue(int bytesMax)
 {
     private readonly Lock _lock = new();
@@ -26,8 +27,8 @@ internal sealed class ChannelQueue(int bytesMax)
         }
     }
 
-    /// <summary>Names who takes the frames; it is called at once where some wait, and then whenever one is added.</summary>
-    /// <param name="wake">Must return soon, and may be called by several threads.</param>
+    /// <summary>Sets the consumer's callback. It is called immediately if frames are queued, and whenever one is added.</summary>
+    /// <param name="wake">Must not block, and may be called from several threads.</param>
     public void Attend(Action wake)
     {
         Volatile.Write(ref _wake, wake);
@@ -37,9 +38,9 @@ internal sealed class ChannelQueue(int bytesMax)
         }
     }
 
-    /// <summary>Adds a frame, unless there is no room for it or the connection is over.</summary>
-    /// <param name="frame">Its bytes, not changed afterwards.</param>
-    /// <param name="isUrgent">Whether it goes before others.</param>
+    /// <summary>Adds a frame. Returns false if the queue is full or closed.</summary>
+    /// <param name="frame">The frame's bytes, which must not be modified afterwards.</param>
+    /// <param name="isUrgent">Whether the frame takes priority.</param>
     public bool TryAdd(ReadOnlyMemory<byte> frame, bool isUrgent)
     {
         lock (_lock)
@@ -78,7 +79,7 @@ internal sealed class ChannelQueue(int bytesMax)
         }
     }
 
-    /// <summary>The connection is over: what waits is dropped, and nothing is added any more.</summary>
+    /// <summary>Closes the queue: drops the queued frames and rejects new ones.</summary>
     public void Close()
     {
         lock (_lock)
@@ -91,7 +92,7 @@ internal sealed class ChannelQueue(int bytesMax)
     }
 }
 
-/// <summary>Takes the frames of a queue whose other side is in the same process, one at a time, on whichever pool thread is free.</summary>
+/// <summary>Delivers a queue's frames to an in-process receiver, one at a time, on the thread pool.</summary>
 internal sealed class ChannelPump : IThreadPoolWorkItem
 {
     private readonly ChannelQueue _queue;
@@ -127,11 +128,11 @@ internal sealed class ChannelPump : IThreadPoolWorkItem
     }
 }
 
-/// <summary>Writes the frames of a queue to a connection that carries nothing else.</summary>
+/// <summary>Writes a queue's frames to a dedicated connection.</summary>
 internal static class ChannelWriter
 {
-    /// <summary>Writes until it is to end, and then what is left; or until the connection breaks.</summary>
-    /// <param name="cancellation">Gives up what is being written.</param>
+    /// <summary>Writes frames until asked to end, then drains the queue. Also ends if the connection breaks.</summary>
+    /// <param name="cancellation">Aborts the write in progress.</param>
     public static async Task RunAsync(ChannelQueue queue, Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> send, CancellationToken ending, CancellationToken cancellation)
     {
         using var waiting = new SemaphoreSlim(0);

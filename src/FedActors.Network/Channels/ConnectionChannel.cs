@@ -2,13 +2,17 @@ using System.Net.WebSockets;
 
 namespace FedActors.Network.Channels;
 
-/// <summary>The second channel of one connection: binary frames beside the session's text, which carry the messages of the cluster.</summary>
+/// <summary>
+/// A connection's cluster channel: binary frames that carry cluster messages alongside the session's text frames.
+/// </summary>
 internal sealed record ConnectionChannel(ChannelQueue Outgoing, IChannelEnd End)
 {
-    /// <summary>What both sides call it when a session begins; a side that does not know the name goes on without the channel.</summary>
+    /// <summary>
+    /// The channel's name in the session handshake. A peer that does not know it continues without the channel.
+    /// </summary>
     public const string Name = "akka-1";
 
-    /// <summary>The longest frame in bytes: a message of Akka.Remote and its head.</summary>
+    /// <summary>The maximum frame size in bytes: an Akka.Remote message plus the header.</summary>
     private const int FrameBytesMax = 1 << 17;
     private const int QueueBytesMax = 1 << 22, UsualBytes = 1024, EmptyPartsMax = 16, DroppedBytesMax = 1 << 24;
 
@@ -18,10 +22,12 @@ internal sealed record ConnectionChannel(ChannelQueue Outgoing, IChannelEnd End)
         return new ConnectionChannel(outgoing, attach(outgoing));
     }
 
-    /// <summary>Receives one frame, or the rest of one, and delivers it. One that is too long costs nothing but itself.</summary>
-    /// <param name="isWhole">Whether nothing is missing any more.</param>
-    /// <param name="begun">What has come of it already.</param>
-    /// <exception cref="WireException">It breaks off, or does not end.</exception>
+    /// <summary>
+    /// Receives a frame, or the rest of one, and delivers it. An oversized frame is discarded without closing the connection.
+    /// </summary>
+    /// <param name="isWhole">Whether the frame has already been received completely.</param>
+    /// <param name="begun">The bytes of the frame that were already received.</param>
+    /// <exception cref="WireException">The frame is truncated or never ends.</exception>
     public async ValueTask ReceiveAsync(WebSocket socket, CancellationToken cancellation, bool isWhole = false, ReadOnlyMemory<byte> begun = default)
     {
         int count = begun.Length;
@@ -43,12 +49,14 @@ internal sealed record ConnectionChannel(ChannelQueue Outgoing, IChannelEnd End)
             (count, isWhole, empty) = (count + part.Count, part.EndOfMessage, part.Count == 0 ? empty + 1 : empty);
             if (dropped > DroppedBytesMax)
             {
-                throw new WireException(Reasons.TooLarge, $"a frame of the cluster's channel goes on after {DroppedBytesMax} bytes; allowed are {FrameBytesMax}.");
+                throw new WireException(Reasons.TooLarge, $"a cluster channel frame has not ended after {DroppedBytesMax} "
+                    + $"bytes; the limit is {FrameBytesMax}.");
             }
 
             if (part.MessageType != WebSocketMessageType.Binary || empty > EmptyPartsMax)
             {
-                throw new WireException(Reasons.Malformed, "a frame of the cluster's channel breaks off, or comes in empty pieces.");
+                throw new WireException(Reasons.Malformed, "a cluster channel frame is truncated or has too many empty "
+                    + "fragments.");
             }
         }
 

@@ -1,26 +1,31 @@
 namespace FedActors.Network.Channels;
 
-/// <summary>What hears the other side of a connection's second channel.</summary>
+/// <summary>Receives the frames of a connection's cluster channel.</summary>
 internal interface IChannelEnd
 {
-    /// <summary>A frame has come. Called by one thread at a time; it must return soon.</summary>
-    /// <param name="frame">Its bytes, which belong to the receiver.</param>
+    /// <summary>Handles a received frame. Calls do not overlap, and must not block.</summary>
+    /// <param name="frame">The frame's bytes, which the receiver may keep.</param>
     void Receive(ReadOnlyMemory<byte> frame);
 
-    /// <summary>A frame has come that is longer than any may be; it was thrown away.</summary>
-    /// <param name="bytes">How long it was.</param>
+    /// <summary>Reports that an oversized frame was discarded.</summary>
+    /// <param name="bytes">The frame's size.</param>
     void ReceiveTooLong(long bytes);
 
-    /// <summary>Nothing is written any more. Called once; frames that were under way may still come.</summary>
+    /// <summary>
+    /// Signals that nothing more will be written. It is called once, and frames in flight may still arrive afterwards.
+    /// </summary>
     void End();
 }
 
-/// <summary>A data centre's part in the cluster, which outlives its sessions.</summary>
+/// <summary>A node's cluster membership, which outlives its sessions.</summary>
 internal interface IClusterMembership
 {
     IChannelEnd Attach(ChannelQueue outgoing);
 
-    /// <summary>Leaves the cluster in order, while there still is a connection.</summary>
-    /// <param name="timeMax">How long that may take, and some seconds more while a seed is connected; the seeds find out by themselves otherwise.</param>
+    /// <summary>Leaves the cluster gracefully. Call it while a connection is still open.</summary>
+    /// <param name="timeMax">
+    /// The timeout, which is extended by a few seconds while a seed node is connected. After it, the seed nodes detect the
+    /// departure themselves.
+    /// </param>
     void Leave(TimeSpan timeMax);
 }

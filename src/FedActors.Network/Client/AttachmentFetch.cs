@@ -2,8 +2,9 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Fetches the list that a message names instead of having it, and hands the message on as if it had. One at a time: a newer message ends the fetch for an
-/// older one. One that fails is not tried again, because the seed repeats what was not answered; what has come of it is kept for then. Safe for many threads.
+/// Downloads the attachment that a message references and delivers the completed message. A newer message cancels the download
+/// for an older one. A failed download is not retried, because the seed node resends unanswered messages, but its partial
+/// content is kept for that. Thread-safe.
 /// </summary>
 internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions options)
 {
@@ -11,11 +12,11 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
     private (TaskKey Key, AttachmentNote Note, CancellationTokenSource Cancellation)? _underWay;
     private (Sha256Digest Digest, byte[] Text)? _last;
 
-    // Given to one fetch at a time, which puts it back where it is cut.
+    // The partial download. One fetch at a time takes it, and puts it back if interrupted.
     private Begun? _begun;
 
-    /// <summary>Begins, unless the same is under way already.</summary>
-    /// <param name="failed">Gets a sentence saying why there is none.</param>
+    /// <summary>Starts a download unless the same one is already in progress.</summary>
+    /// <param name="failed">Called with the exception if the download fails.</param>
     public void Begin(Uri seed, ClientMessage.Secure message, AttachmentNote note, Action<ClientMessage.Secure> deliver, Action<Exception> failed, CancellationToken stopping)
     {
         CancellationTokenSource cancellation;
@@ -44,7 +45,7 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
             {
-                // Something newer is asked, or the node stops.
+                // A newer message superseded this one, or the node is stopping.
                 return;
             }
             catch (Exception error)
@@ -100,7 +101,8 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
         }
 
         return Sha256Digest.Of(begun.Text) == note.Digest ? begun.Text
-            : throw new WireException(Reasons.DigestMismatch, $"the letter has the digest {Sha256Digest.Of(begun.Text).Short}; the message said {note.Digest.Short}.");
+            : throw new WireException(Reasons.DigestMismatch, "the attachment has the digest "
+                + $"{Sha256Digest.Of(begun.Text).Short}; the message specified {note.Digest.Short}.");
     }
 
     private sealed class Begun(AttachmentNote note) : IBlobSink
@@ -112,7 +114,8 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
         public long Position { get; private set; }
 
         public void Begin(long length) => Position = length == note.Bytes ? 0
-            : throw new WireException(Reasons.Malformed, $"the letter {note.Digest.Short} has {length} bytes; the message said {note.Bytes}.");
+            : throw new WireException(Reasons.Malformed, $"the attachment {note.Digest.Short} has {length} bytes; the message "
+                + $"specified {note.Bytes}.");
 
         public void Add(ReadOnlySpan<byte> bytes)
         {

@@ -3,26 +3,26 @@ using System.Net.Http.Headers;
 
 namespace FedActors.Network.Client;
 
-/// <summary>What has come of a blob, wherever it is kept.</summary>
+/// <summary>The destination of a resumable blob download.</summary>
 internal interface IBlobSink
 {
-    /// <summary>How many bytes are here.</summary>
+    /// <summary>The number of bytes received so far.</summary>
     long Position { get; }
 
-    /// <summary>The first byte comes next; what was here is forgotten.</summary>
+    /// <summary>Restarts at the first byte and discards any earlier content.</summary>
     void Begin(long length);
 
     void Add(ReadOnlySpan<byte> bytes);
 }
 
-/// <summary>Gets a blob from a seed, from the first byte on that is not here yet.</summary>
+/// <summary>Downloads a blob from a seed node, resuming after the bytes already received.</summary>
 internal static class BlobTransfer
 {
     private const int BufferBytes = 1 << 17;
 
-    /// <summary>Asks for it.</summary>
-    /// <param name="before">A model that is here whose step to this one would do too.</param>
-    /// <exception cref="ProblemException">The seed refused in words.</exception>
+    /// <summary>Sends the request for a blob.</summary>
+    /// <param name="before">A cached model, from which the seed node may send a delta instead.</param>
+    /// <exception cref="ProblemException">The seed node refused the request.</exception>
     public static async Task<HttpResponseMessage> AskAsync(
         PeerTransport transport, Uri seed, Sha256Digest digest, IBlobSink sink, CancellationToken cancellation,
         Sha256Digest? before = null, string? lane = null)
@@ -48,16 +48,19 @@ internal static class BlobTransfer
         }
     }
 
-    /// <summary>Takes what comes. A seed that ignores the range sends everything: then everything is taken anew.</summary>
+    /// <summary>
+    /// Copies the response body to the sink. If the seed node ignored the range, the download restarts from the first byte.
+    /// </summary>
     public static async Task TakeAsync(HttpResponseMessage response, IBlobSink sink, TransferClock clock)
     {
         if (response.StatusCode == HttpStatusCode.OK)
         {
-            sink.Begin(response.Content.Headers.ContentLength ?? throw new WireException(Reasons.Malformed, "the answer does not say how long it is."));
+            sink.Begin(response.Content.Headers.ContentLength ?? throw new WireException(Reasons.Malformed,
+                "the response has no Content-Length."));
         }
         else if (response.Content.Headers.ContentRange?.From != sink.Position)
         {
-            throw new WireException(Reasons.Malformed, $"bytes from {sink.Position} on were asked for; others came.");
+            throw new WireException(Reasons.Malformed, $"the response does not start at the requested byte {sink.Position}.");
         }
 
         await using Stream body = await response.Content.ReadAsStreamAsync(clock.Token);

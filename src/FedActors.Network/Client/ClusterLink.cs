@@ -3,25 +3,25 @@ using System.Net.WebSockets;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// A connection for the cluster's messages and nothing else: of a seed that follows with the one that leads, or of a data centre that has no session. It is
-/// dialled again for as long as it is wanted. Safe for many threads.
+/// A dedicated connection for cluster messages, used by a standby to reach the leader and by a node that has no session. It
+/// reconnects until it is stopped. Thread-safe.
 /// </summary>
-/// <param name="transport">The identity's connections; not disposed.</param>
+/// <param name="transport">The connections of this identity; not disposed by this class.</param>
 internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
 {
     private static readonly TimeSpan FarewellMax = TimeSpan.FromSeconds(1);
 
-    // A seed of an earlier release does not have the address, or a seed has no place; either may change.
+    // The retry delay if a seed node is too old to have the route or has no capacity. Either can change later.
     private static readonly TimeSpan RefusedWait = TimeSpan.FromMinutes(5);
 
     private readonly string _query = $"?{WirePaths.ClusterProcess}={Guid.NewGuid():N}";
     private readonly LatestTask _holding = new();
 
-    /// <summary>Told why there will be no connection for a while.</summary>
+    /// <summary>Called with the reason when the connection is refused for a while.</summary>
     public Action<Refusal>? Refused { get; init; }
 
-    /// <summary>Connects with one of these seeds, the one that leads, and no longer with others.</summary>
-    /// <param name="after">How long to wait before; <see cref="Rest"/> may be called meanwhile.</param>
+    /// <summary>Connects to the leader among these seed nodes, replacing any earlier connection.</summary>
+    /// <param name="after">The delay before connecting, during which <see cref="Rest"/> can cancel the attempt.</param>
     public void Seek(IReadOnlyList<string> seeds, Func<ChannelQueue, IChannelEnd> attach, TimeSpan after = default)
     {
         var route = new SeedRoute(Random.Shared.NextDouble);
@@ -29,7 +29,7 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
         _holding.Begin(cancellation => HoldAsync(route, attach, after, cancellation));
     }
 
-    /// <summary>Connects with nobody.</summary>
+    /// <summary>Disconnects and stops reconnecting.</summary>
     public void Rest() => _holding.Rest();
 
     public ValueTask DisposeAsync() => _holding.DisposeAsync();
@@ -44,8 +44,8 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
         }
     }
 
-    /// <summary>Dials one seed and stays connected for as long as that lasts.</summary>
-    /// <returns>How much longer than usual to wait before the next one.</returns>
+    /// <summary>Connects to one seed node and stays until the connection ends.</summary>
+    /// <returns>The additional delay before the next attempt.</returns>
     private async Task<TimeSpan> VisitAsync(Uri seed, SeedRoute route, Func<ChannelQueue, IChannelEnd> attach, CancellationToken cancellation)
     {
         Refusal refusal;
@@ -61,7 +61,8 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
                 return TimeSpan.Zero;
             }
 
-            refusal = new Refusal(Reasons.Superseded, "a newer process of this site is connected, with the same kit.", Retryable: false);
+            refusal = new Refusal(Reasons.Superseded, "a newer process of this site has connected with the same "
+                + "kit.", Retryable: false);
         }
         catch (ProblemException error)
         {
@@ -74,7 +75,7 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
         {
-            // Whoever needs a seed for something else says so; here it only counts that there is no connection.
+            // Do not log the failure here. Other users of the seed node report it.
             route.Failed(isLate: error is OperationCanceledException);
             return TimeSpan.Zero;
         }
@@ -83,7 +84,9 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
         return RefusedWait;
     }
 
-    /// <summary>Carries frames until the connection breaks, or is not wanted any more: then what waits is written before its end.</summary>
+    /// <summary>
+    /// Exchanges frames until the connection breaks or is cancelled. On cancellation, queued frames are written before closing.
+    /// </summary>
     private static async Task ExchangeAsync(FrameSocket socket, Func<ChannelQueue, IChannelEnd> attach, CancellationToken cancellation)
     {
         using var over = new CancellationTokenSource();
@@ -93,12 +96,12 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
         Task writing = WriteAsync();
         try
         {
-            // Nothing but the channel's frames is said on it, and those do not come back from here.
+            // This connection carries only channel frames, which ReceiveAsync handles without returning.
             await socket.ReceiveAsync(over.Token);
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
         {
-            // The seed is gone, or does not take a farewell.
+            // The seed node is gone, or did not complete the close handshake.
         }
         finally
         {
@@ -114,7 +117,7 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
             }
             finally
             {
-                // Frames go another way from now on, while those of the seed may still come.
+                // Route outgoing frames elsewhere from now on. The seed node's frames may still arrive.
                 channel.End.End();
             }
 

@@ -5,22 +5,22 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Client;
 
-/// <summary>Turns what goes wrong while dialling or talking to a seed into a sentence that someone can act on.</summary>
+/// <summary>Turns failures of connections to a seed node into actionable messages.</summary>
 internal static class DialFailure
 {
-    /// <summary>Whether this is a failure of the connection or the other side, not a bug of ours.</summary>
+    /// <summary>Whether the exception is a connection or peer failure, as opposed to a bug.</summary>
     public static bool IsExpected(Exception error) =>
         error is HttpRequestException or IOException or SocketException or AuthenticationException or OperationCanceledException
             or System.Net.WebSockets.WebSocketException or ProblemException or Wire.WireException or Core.MalformedInputException
             or ObjectDisposedException;
 
-    /// <summary>What happened, for people.</summary>
+    /// <summary>Returns a human-readable explanation of a failure.</summary>
     public static string Explain(Exception error, Uri seed, Uri? proxy, X509Certificate2 own, DateTimeOffset now)
     {
         string at = $"{seed.Host}:{seed.Port}";
         return proxy is null ? Explain(error, at, own, now)
             : OfProxy(error, proxy.GetLeftPart(UriPartial.Authority), at)
-                ?? $"{Explain(error, at, own, now)} It is dialled through the proxy {proxy.GetLeftPart(UriPartial.Authority)}.";
+                ?? $"{Explain(error, at, own, now)} The connection uses the proxy {proxy.GetLeftPart(UriPartial.Authority)}.";
     }
 
     private static string Explain(Exception error, string at, X509Certificate2 own, DateTimeOffset now)
@@ -29,12 +29,15 @@ internal static class DialFailure
         {
             return socket.SocketErrorCode switch
             {
-                SocketError.ConnectionRefused => $"nothing listens at {at}: the seed is not running there, or its port is another.",
+                SocketError.ConnectionRefused => $"nothing listens at {at}: the seed node is not running there, or it uses "
+                    + "another port.",
                 SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain =>
-                    $"the name '{at[..at.LastIndexOf(':')]}' is not known here; check the list of seeds and the name service.",
+                    $"the host name '{at[..at.LastIndexOf(':')]}' cannot be resolved; check the list of seed nodes and the DNS "
+                    + "settings.",
                 SocketError.OperationAborted => Late(at),
-                SocketError.TimedOut => $"{at} does not answer; check that the network lets this machine through.",
-                SocketError.NetworkUnreachable or SocketError.HostUnreachable => $"there is no way from this machine to {at}: {socket.Message}.",
+                SocketError.TimedOut => $"{at} does not answer; check that firewalls allow connections from this machine.",
+                SocketError.NetworkUnreachable or SocketError.HostUnreachable => $"there is no route from this machine to {at}: "
+                    + $"{socket.Message}.",
                 _ => WasRefusedInTls(error) ? Distrusted(at, own, now) : $"the connection to {at} broke: {socket.Message}.",
             };
         }
@@ -45,34 +48,40 @@ internal static class DialFailure
             OperationCanceledException => Late(at),
             Core.MalformedInputException or Wire.WireException => $"{at} sent something that cannot be read: {error.Message}",
             _ when WasRefusedInTls(error) => Distrusted(at, own, now),
-            _ when Find<AuthenticationException>(error) is { } tls => $"{at} is not believed to be a seed: {tls.Message}",
+            _ when Find<AuthenticationException>(error) is { } tls => $"{at} is not trusted as a seed node: {tls.Message}",
             _ => $"the connection to {at} broke: {Innermost(error).Message.TrimEnd('.')}.",
         };
     }
 
-    /// <summary>What the proxy itself has to do with it; null where the tunnel stood.</summary>
+    /// <summary>Explains a failure caused by the proxy itself. Returns null if the tunnel was established.</summary>
     private static string? OfProxy(Exception error, string proxy, string at)
     {
         if (error is HttpRequestException { HttpRequestError: HttpRequestError.ProxyTunnelError } refused)
         {
             return refused.StatusCode switch
             {
-                // Some answer 401 to a password that is wrong.
+                // Some proxies answer a wrong password with 401.
                 HttpStatusCode.ProxyAuthenticationRequired or HttpStatusCode.Unauthorized =>
-                    $"the proxy {proxy} wants a user and a password that it knows ({(int)refused.StatusCode}): write them into its address, as in http://USER:PASSWORD@HOST:PORT.",
-                HttpStatusCode.Forbidden => $"the proxy {proxy} lets nobody through to {at} (403): whoever runs it must allow CONNECT to this host and port.",
-                _ => $"the proxy {proxy} did not get through to {at}: it answered {(int?)refused.StatusCode}.",
+                    $"the proxy {proxy} requires a valid user name and password ({(int)refused.StatusCode}): put them in its "
+                    + "address, as in http://USER:PASSWORD@HOST:PORT.",
+                HttpStatusCode.Forbidden => $"the proxy {proxy} denies access to {at} (403): its administrator must allow "
+                    + "CONNECT to this host and port.",
+                _ => $"the proxy {proxy} could not connect to {at}: it answered {(int?)refused.StatusCode}.",
             };
         }
 
-        // Beyond the proxy nobody is dialled from here, so that these are about the proxy.
+        // This machine connects only to the proxy, so these socket errors concern the proxy.
         return Find<SocketException>(error) is { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain
                 or SocketError.TimedOut or SocketError.NetworkUnreachable or SocketError.HostUnreachable } socket
-            ? $"the proxy {proxy} is not reached: {socket.Message}. Its address is that of the setting 'proxy', or of HTTPS_PROXY where there is none."
+            ? $"the proxy {proxy} is unreachable: {socket.Message}. Its address comes from the setting 'proxy', or else from "
+                + "HTTPS_PROXY."
             : null;
     }
 
-    /// <summary>With TLS 1.3 a client is through the handshake before the server looks at its certificate: the refusal is a closed connection.</summary>
+    /// <summary>
+    /// In TLS 1.3 the client finishes the handshake before the server checks its certificate, so a refusal appears as a closed
+    /// connection.
+    /// </summary>
     private static bool WasRefusedInTls(Exception error) =>
         Find<HttpIOException>(error) is { HttpRequestError: HttpRequestError.ResponseEnded }
         || (error is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError or HttpRequestError.ResponseEnded }
@@ -81,9 +90,10 @@ internal static class DialFailure
     private static string Late(string at) => $"{at} did not answer in time.";
 
     private static string Distrusted(string at, X509Certificate2 own, DateTimeOffset now) =>
-        $"{at} closed the connection during the TLS handshake: it does not trust this certificate ({own.Subject}, issued by {own.Issuer}, "
-        + $"valid {own.NotBefore.ToUniversalTime():u} to {own.NotAfter.ToUniversalTime():u}; the clock here says {now.UtcDateTime:u}), it "
-        + "is no seed, or the seed has just died. If this stays, check that both sides' kits come from the same authority.";
+        $"{at} closed the connection during the TLS handshake: it does not trust this certificate ({own.Subject}, issued by "
+        + $"{own.Issuer}, valid {own.NotBefore.ToUniversalTime():u} to {own.NotAfter.ToUniversalTime():u}; the clock here says "
+        + $"{now.UtcDateTime:u}), it is not a seed node, or it has just crashed. If this persists, check that both kits come "
+        + "from the same certificate authority.";
 
     private static T? Find<T>(Exception? error)
         where T : Exception

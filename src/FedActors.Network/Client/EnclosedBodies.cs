@@ -1,8 +1,8 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// A node's part in bodies that travel within messages: the model that comes with a task, and the present update while it waits for its
-/// answer. Safe for many threads.
+/// A node's handling of bodies that are sent inline in messages: the model in a task, and the current update until it is
+/// answered. Thread-safe.
 /// </summary>
 internal sealed class EnclosedBodies
 {
@@ -10,7 +10,9 @@ internal sealed class EnclosedBodies
     private (TaskKey Key, Sha256Digest Digest, EnclosedBody Body)? _update;
     private TaskKey? _missed;
 
-    /// <summary>The model that came with a task; null where it is not the one to train, which is then fetched.</summary>
+    /// <summary>
+    /// Parses the model enclosed in a task. Returns null if it is not the task's model, which must then be downloaded.
+    /// </summary>
     public static ModelVector? Read(ClientMessage.TrainTask task, EnclosedBody enclosed, ModelShape? shape)
     {
         if (Sha256Digest.Of(enclosed.File.Span) != task.Model)
@@ -31,13 +33,15 @@ internal sealed class EnclosedBodies
         }
         catch (MalformedInputException)
         {
-            // The same file fetched says what is wrong with it, to whoever waits for it.
+            // Fall back to downloading the file, which reports the error to the waiting task.
             return null;
         }
     }
 
-    /// <summary>Keeps an update to go out with its offer.</summary>
-    /// <returns>False where it is too long for that, or went out so before and was missed: it then goes by a request.</returns>
+    /// <summary>Stores an update so that it is sent inline with its offer.</summary>
+    /// <returns>
+    /// False if the update is too large, or if the seed node missed it inline before. It must then be uploaded separately.
+    /// </returns>
     public bool TryKeep(TaskKey key, LocalUpdate.Ready update, IUpdateFile file, WelcomeTerms terms)
     {
         if (file.Length > Math.Min(terms.EnclosedBytesMax, EnclosedBody.BytesMax) || _missed == key)

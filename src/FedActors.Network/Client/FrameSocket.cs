@@ -3,16 +3,16 @@ using System.Net.WebSockets;
 
 namespace FedActors.Network.Client;
 
-/// <summary>A dialled WebSocket that speaks the protocol's frames. One sender and one receiver at a time.</summary>
+/// <summary>A client WebSocket that exchanges protocol frames. It supports one sender and one receiver at a time.</summary>
 internal sealed class FrameSocket : IDisposable
 {
-    // Most frames are shorter; a longer one gets a longer buffer for as long as it takes.
+    // Most frames fit the usual buffer. A larger frame gets a larger buffer temporarily.
     private const int UsualBytes = 1024, TlsRecordBytes = 1 << 14;
 
-    // A seed that hangs must be noticed some time, whatever it asked for.
+    // Caps the ping interval that a seed node can request, so that a hung seed node is eventually detected.
     private const int PingAskedMax = 30_000;
 
-    // RFC 6455, section 5.5.1: of a control frame's 125 bytes the status takes two.
+    // RFC 6455, section 5.5.1: a control frame holds 125 bytes, of which the status takes two.
     private const int FarewellBytesMax = 123;
     private const string AcceptSuffix = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
@@ -29,26 +29,29 @@ internal sealed class FrameSocket : IDisposable
         connection.Begin(_socket.Abort);
     }
 
-    /// <summary>The channel beside the frames; null where there is none, and a binary frame is an error.</summary>
+    /// <summary>The cluster channel; null if there is none, in which case a binary frame is an error.</summary>
     public ConnectionChannel? Channel { get; set; }
 
-    /// <summary>Why the other side closed, once it has.</summary>
+    /// <summary>The reason for which the peer closed the connection.</summary>
     public string CloseReason => _socket.CloseStatus is { } status
         ? $"closed with code {(int)status}{(string.IsNullOrEmpty(_socket.CloseStatusDescription) ? "" : $" ({_socket.CloseStatusDescription})")}"
-        : "broken without a farewell";
+        : "broken without a close frame";
 
-    /// <summary>Whether it ended because the other side gave no sign of life.</summary>
+    /// <summary>Whether the connection ended because the peer stopped answering pings.</summary>
     public bool IsSilent => _frames.IsSilent;
 
-    /// <summary>Whether the other side has closed because its process goes away.</summary>
+    /// <summary>Whether the peer closed the connection because it is shutting down.</summary>
     public bool IsFarewell => _socket.CloseStatus == WebSocketCloseStatus.EndpointUnavailable;
 
-    /// <summary>Whether the other side has closed because it takes a newer process for this one.</summary>
+    /// <summary>Whether the peer closed the connection because a newer process has superseded this one.</summary>
     public bool IsReplaced => _socket.CloseStatusDescription == Reasons.Superseded;
 
-    /// <summary>Dials. The upgrade is made by hand because a refusal comes as an HTTP body, which ClientWebSocket does not show.</summary>
-    /// <param name="keepAlive">How often the other side is asked for a sign of life, unless it wants to be asked less often.</param>
-    /// <exception cref="ProblemException">The other side refused in words.</exception>
+    /// <summary>
+    /// Connects to a WebSocket. The upgrade is implemented here because refusals arrive as HTTP bodies, which ClientWebSocket
+    /// does not expose.
+    /// </summary>
+    /// <param name="keepAlive">The ping interval, unless the peer requests a longer one.</param>
+    /// <exception cref="ProblemException">The peer refused the connection.</exception>
     public static async Task<FrameSocket> DialAsync(
         HttpMessageInvoker invoker, Uri address, TimeSpan keepAlive, TimeSpan keepAliveTimeout, CancellationToken cancellation)
     {
@@ -81,7 +84,7 @@ internal sealed class FrameSocket : IDisposable
         }
     }
 
-    /// <summary>Dials a seed for a connection that is looked after each second.</summary>
+    /// <summary>Connects to a seed node with a ping interval of one second.</summary>
     public static async Task<FrameSocket> DialAsync(PeerTransport transport, Uri address, CancellationToken cancellation)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -90,7 +93,7 @@ internal sealed class FrameSocket : IDisposable
     }
 
     /// <summary>Sends one frame.</summary>
-    /// <param name="hasMore">Whether another one is sent at once, with which it may travel.</param>
+    /// <param name="hasMore">Whether another frame follows immediately, so that both can be written together.</param>
     public ValueTask SendAsync(WireMessage message, CancellationToken cancellation, bool hasMore = false)
     {
         _frames.HasMore = hasMore;
@@ -105,8 +108,11 @@ internal sealed class FrameSocket : IDisposable
         return _socket.SendAsync(frame, WebSocketMessageType.Binary, endOfMessage: true, cancellation);
     }
 
-    /// <summary>The next frame, or null where the other side has closed. Those of the channel go there.</summary>
-    /// <exception cref="WireException">It is no message of a seed.</exception>
+    /// <summary>
+    /// Returns the next message, or null if the peer has closed the connection. Cluster channel frames are passed to the
+    /// channel.
+    /// </summary>
+    /// <exception cref="WireException">The frame is not a valid message from a seed node.</exception>
     public async ValueTask<WireMessage?> ReceiveAsync(CancellationToken cancellation)
     {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(UsualBytes);
@@ -134,7 +140,7 @@ internal sealed class FrameSocket : IDisposable
                 {
                     throw part.MessageType == WebSocketMessageType.Text
                         ? new WireException(Reasons.TooLarge, $"a message has more than {WireLimits.MessageBytesMax} bytes.")
-                        : new WireException(Reasons.Malformed, "a frame is binary; messages are text.");
+                        : new WireException(Reasons.Malformed, "received a binary frame; messages must be text frames.");
                 }
 
                 if (part.EndOfMessage)
@@ -152,7 +158,7 @@ internal sealed class FrameSocket : IDisposable
         }
     }
 
-    /// <summary>Says why and closes; the other side's farewell is not awaited for ever.</summary>
+    /// <summary>Sends a close frame with the reason, without waiting for the peer's close frame.</summary>
     public async Task CloseAsync(WebSocketCloseStatus status, string reason, CancellationToken cancellation)
     {
         if (_socket.State is WebSocketState.Open or WebSocketState.CloseReceived)
@@ -178,8 +184,8 @@ internal sealed class FrameSocket : IDisposable
     }
 
     /// <summary>
-    /// How long the other side wants to be left alone: a seed with ten thousand nodes would do little else than answer them each second, and
-    /// those whom it then answers late would take it for dead and all dial anew.
+    /// Returns the ping interval that the peer requests. A seed node with ten thousand nodes could not answer each every
+    /// second, and late answers would make them all reconnect.
     /// </summary>
     private static TimeSpan PingAsked(HttpResponseMessage response) =>
         response.Headers.TryGetValues(WirePaths.PingMilliseconds, out IEnumerable<string>? values)
@@ -189,13 +195,14 @@ internal sealed class FrameSocket : IDisposable
 
     private static void RequireAccepted(HttpResponseMessage response, string key)
     {
-        // SHA-1 is what RFC 6455 asks for; it proves only that the other side speaks WebSocket.
+        // RFC 6455 requires SHA-1. It only proves that the peer implements WebSocket.
 #pragma warning disable CA5350
         string expected = Convert.ToBase64String(SHA1.HashData(Encoding.ASCII.GetBytes(key + AcceptSuffix)));
 #pragma warning restore CA5350
         if (!response.Headers.TryGetValues("Sec-WebSocket-Accept", out IEnumerable<string>? values) || values.FirstOrDefault() != expected)
         {
-            throw new WireException(Reasons.Malformed, "the answer to the WebSocket upgrade does not fit the request; is a proxy in between?");
+            throw new WireException(Reasons.Malformed, "the response to the WebSocket upgrade does not match the request; "
+                + "check for a proxy in between.");
         }
     }
 }

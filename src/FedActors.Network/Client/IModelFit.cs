@@ -1,16 +1,21 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Compares a run's model with one whose trainer knows more than its vector: roles, other names, a frozen base.
+/// Compares a run's model with a node's model whose trainer has extra information: tensor roles, alternative names or a frozen
+/// base.
 /// </summary>
 internal interface IModelFit
 {
-    /// <summary>Called if the run's vector is not the node's. True if the node now prepares again, for that vector.</summary>
+    /// <summary>
+    /// Called if the run's model shape differs from the node's. Returns true if the node will prepare again for that shape.
+    /// </summary>
     bool Follows(ModelShape run);
 
-    /// <summary>Why the node would train another model although the vectors agree, with the fix; null if it would not.</summary>
+    /// <summary>
+    /// Returns the reason and the fix if the node would train a different model despite equal shapes; otherwise null.
+    /// </summary>
     string? Validate(WelcomeTerms terms, ModelShape run);
 
-    /// <summary>What to change if the vectors differ; null if the usual advice holds.</summary>
+    /// <summary>Returns advice for a shape mismatch, or null to use the default advice.</summary>
     string? Advice(ModelShape run);
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Network.Client;
 
-/// <summary>Names a lane in a request.</summary>
+/// <summary>Adds a lane's name to a request's query string.</summary>
 internal static class LaneQuery
 {
     /// <param name="lane">See <see cref="NodeLinkOptions.Lane"/>.</param>

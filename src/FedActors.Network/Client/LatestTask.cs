@@ -1,13 +1,13 @@
 namespace FedActors.Network.Client;
 
-/// <summary>Work that goes on until something else takes its place. Safe for many threads.</summary>
+/// <summary>Runs one background task at a time. Starting a new one cancels the previous one. Thread-safe.</summary>
 internal sealed class LatestTask : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private CancellationTokenSource? _present;
     private Task _working = Task.CompletedTask;
 
-    /// <summary>Ends what is being done, and begins that.</summary>
+    /// <summary>Cancels the current work and starts the given work.</summary>
     public void Begin(Func<CancellationToken, Task> work)
     {
         lock (_lock)

@@ -3,14 +3,14 @@ using System.Net.Sockets;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// A following seed's eye on the leader: an idle WebSocket that breaks in the moment the leader's process dies. Only where that connection
-/// has existed, has broken, and its port then refuses, is the process known to be dead; of silence nothing is concluded, for that the
-/// lease's time is there. One leader is watched at a time. Safe for many threads.
+/// A standby's monitor of the leader: an idle WebSocket that breaks as soon as the leader's process dies. The leader counts as
+/// dead only if an established connection breaks and its port then refuses connections. An unresponsive leader is left to the
+/// lease timeout. Thread-safe.
 /// </summary>
-/// <param name="transport">The seed's own connections; not disposed.</param>
-/// <param name="gone">Told at most once for each call of <see cref="Follow"/>, with its epoch.</param>
-/// <param name="resigned">Told where the leader says itself that it stops, so that nobody need find out; null where nobody wants to know.</param>
-/// <param name="trouble">Told in a sentence of what nobody had expected; the watch goes on. Null where nobody wants to know.</param>
+/// <param name="transport">The seed node's connections; not disposed by this class.</param>
+/// <param name="gone">Called with the epoch when the leader is dead, at most once per call of <see cref="Follow"/>.</param>
+/// <param name="resigned">Called when the leader announces that it is stopping; may be null.</param>
+/// <param name="trouble">Called with a description of an unexpected error, after which monitoring continues; may be null.</param>
 internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, Action<Epoch>? resigned = null, Action<string>? trouble = null) : IAsyncDisposable
 {
     private const int ProbePauseMillisecondsMax = 32;
@@ -20,20 +20,22 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
     private readonly LatestTask _watching = new();
 
-    /// <summary>Told each time that the connection to the leader stands.</summary>
+    /// <summary>Called each time the connection to the leader is established.</summary>
     internal Action? Held { get; init; }
 
-    /// <summary>Watches that leader, and no longer another.</summary>
+    /// <summary>Starts monitoring the given leader instead of the previous one.</summary>
     public void Follow(Uri leader, Epoch epoch) => _watching.Begin(cancellation => WatchAsync(leader, epoch, cancellation));
 
-    /// <summary>Dials a seed as a watch does, and hangs up.</summary>
-    /// <exception cref="Exception">Where <see cref="DialFailure.IsExpected"/> holds, it was not reached.</exception>
+    /// <summary>Connects to a seed node as the monitor would, then disconnects.</summary>
+    /// <exception cref="Exception">
+    /// The seed node is unreachable, if <see cref="DialFailure.IsExpected"/> returns true.
+    /// </exception>
     public static async Task GreetAsync(PeerTransport transport, Uri seed)
     {
         using FrameSocket socket = await DialAsync(transport, seed, CancellationToken.None);
     }
 
-    /// <summary>Watches nobody: this seed leads itself, or nobody does.</summary>
+    /// <summary>Stops monitoring, because this seed node is the leader or there is no leader.</summary>
     public void Rest() => _watching.Rest();
 
     public ValueTask DisposeAsync() => _watching.DisposeAsync();
@@ -60,22 +62,24 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
             }
             catch (Exception error) when (!cancellation.IsCancellationRequested)
             {
-                // Whatever it is: a watch that ended silently would leave this seed to the lease's time without anybody knowing why.
-                trouble?.Invoke($"watching the leader at {leader.Authority} failed, which is a bug: {error.GetType().Name}: {error.Message}. It is tried again in {wait.TotalSeconds:0.0} s.");
+                // Report every exception. If monitoring ended silently, failover would wait for the lease timeout with no
+                // explanation.
+                trouble?.Invoke($"watching the leader at {leader.Authority} failed, which is a bug: {error.GetType().Name}: "
+                    + $"{error.Message}. Retrying in {wait.TotalSeconds:0.0} s.");
             }
             catch (Exception error) when (error is OperationCanceledException || DialFailure.IsExpected(error))
             {
-                // Another leader is watched now, or none; a socket in the middle of something reports that in its own way.
+                // Monitoring was cancelled. An interrupted socket operation can report that with various exceptions.
                 return;
             }
 
-            // Delays end with the watch; that is no failure.
+            // Cancellation of the delay is not a failure.
             await Task.Delay(wait, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             wait = wait * 2 < RedialMax ? wait * 2 : RedialMax;
         }
     }
 
-    /// <summary>Dials and stays until the connection breaks; false where it never came about.</summary>
+    /// <summary>Connects and waits until the connection breaks. Returns false if it was never established.</summary>
     private async Task<bool> HoldAsync(Uri leader, Epoch epoch, CancellationToken cancellation)
     {
         bool isHeld = false;
@@ -85,7 +89,7 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
             isHeld = true;
             Held?.Invoke();
 
-            // A seed says nothing on this connection; whatever it says, the end of it is what counts.
+            // The leader sends nothing on this connection. Only its closing matters.
             while (await socket.ReceiveAsync(cancellation) is not null)
             {
                 cancellation.ThrowIfCancellationRequested();
@@ -107,7 +111,9 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
     private static Task<FrameSocket> DialAsync(PeerTransport transport, Uri seed, CancellationToken cancellation) =>
         FrameSocket.DialAsync(transport, new Uri(seed, WirePaths.Peer), cancellation);
 
-    /// <summary>A dying process closes its sockets one after the other, so its port may accept a little longer than a connection lasts.</summary>
+    /// <summary>
+    /// A dying process closes its sockets one by one, so its port can accept connections briefly after this one broke.
+    /// </summary>
     private static async Task<bool> IsSoonRefusedAsync(Uri leader, CancellationToken cancellation)
     {
         for (int pause = 2; !await IsRefusedAsync(leader, cancellation); pause *= 2)

@@ -1,6 +1,8 @@
 namespace FedActors.Network.Client;
 
-/// <summary>What a link's owner is told; for logs, tables and exits, never for the protocol.</summary>
+/// <summary>
+/// An event reported to a link's owner for logging, display and exit decisions. The protocol does not depend on it.
+/// </summary>
 internal abstract record LinkEvent
 {
     private LinkEvent()
@@ -9,19 +11,22 @@ internal abstract record LinkEvent
 
     public sealed record Connected(Uri Seed, WelcomeTerms Terms) : LinkEvent;
 
-    /// <summary>The session is over; the link dials again.</summary>
-    /// <param name="Refusal">What the seed said when it ended the session; null where it said nothing.</param>
+    /// <summary>The session has ended, and the link reconnects.</summary>
+    /// <param name="Refusal">The refusal with which the seed node ended the session; null if it sent none.</param>
     public sealed record Lost(Uri Seed, string Reason, Refusal? Refusal = null) : LinkEvent;
 
-    /// <summary>A seed could not be reached or did not behave like one; the link dials on.</summary>
+    /// <summary>A seed node was unreachable or violated the protocol. The link keeps trying.</summary>
     public sealed record Failed(Uri Seed, string Reason) : LinkEvent;
 
-    /// <summary>A list that a message named could not be had; the seed repeats the message.</summary>
+    /// <summary>A message's attachment could not be downloaded. The seed node will resend the message.</summary>
     public sealed record AttachmentMissed(Uri Seed, string Reason) : LinkEvent;
 
-    /// <summary>A seed refused; the link goes where it was sent, or tries on. A refusal that ends it is <see cref="GaveUp"/> alone.</summary>
+    /// <summary>
+    /// A seed node refused the connection, and the link follows the redirect or retries. A final refusal is reported only as
+    /// <see cref="GaveUp"/>.
+    /// </summary>
     public sealed record Refused(Uri Seed, Refusal Refusal) : LinkEvent;
 
-    /// <summary>There is no point in dialling on; nothing follows.</summary>
+    /// <summary>The link has stopped permanently. No further events follow.</summary>
     public sealed record GaveUp(Uri Seed, Refusal Refusal) : LinkEvent;
 }

@@ -2,18 +2,18 @@ using static FedActors.Network.Client.LinkLine.Matters;
 
 namespace FedActors.Network.Client;
 
-/// <summary>Puts a link's news into words, and leaves out what has been told a moment ago. Called from one thread at a time.</summary>
+/// <summary>Formats link events as log lines and suppresses recent repeats. Not thread-safe.</summary>
 internal sealed class LinkWords(TimeProvider time)
 {
-    // While no seed answers, each is dialled up to every two seconds: the same news is told again only after this.
+    // Unreachable seed nodes are retried about every two seconds, but the same failure is logged at most once in this interval.
     private static readonly TimeSpan SayAgain = TimeSpan.FromSeconds(30);
 
-    private const string TryingAgain = "Trying again, every two seconds at least.";
+    private const string TryingAgain = "Retrying at least every two seconds.";
 
-    // Reasons name seeds, so there are a few for each; more than this, and some are told again too soon.
+    // The maximum number of remembered failures. Beyond it, some are logged again early.
     private const int ToldMax = 256;
 
-    // When each trouble was told last: several seeds that refuse in turn do not fill the log.
+    // When each failure was last logged, so that seed nodes that refuse in turn do not flood the log.
     private readonly Dictionary<string, long> _told = [];
     private string? _ending;
 
@@ -26,19 +26,24 @@ internal sealed class LinkWords(TimeProvider time)
                 _told.Clear();
                 WelcomeTerms terms = connected.Terms;
                 return new LinkLine(News, "connected",
-                    $"connected to {Address(connected.Seed)}: run {terms.RunId}, epoch {terms.Epoch}; this is {terms.Client}, life {terms.Incarnation}",
+                    $"connected to {Address(connected.Seed)}: run {terms.RunId}, epoch {terms.Epoch}; this is {terms.Client}, "
+                    + $"incarnation {terms.Incarnation}",
                     ("seed", Address(connected.Seed)), ("run", terms.RunId), ("epoch", terms.Epoch.Value), ("client", terms.Client.Value), ("incarnation", terms.Incarnation.Value));
-            case LinkEvent.Lost { Refusal.Reason: Reasons.RunEnded or Reasons.ScoresFirst }: return null; // Said by the refusal itself, which follows.
+            case LinkEvent.Lost { Refusal.Reason: Reasons.RunEnded or Reasons.ScoresFirst }: return null; // For the case above, the refusal event that follows is logged instead.
             case LinkEvent.Lost lost:
-                return new LinkLine(Trouble, "disconnected", $"the connection to {Address(lost.Seed)} is lost: {lost.Reason.TrimEnd('.')}. Connecting again; work goes on.",
+                return new LinkLine(Trouble, "disconnected", $"the connection to {Address(lost.Seed)} is lost: "
+                    + $"{lost.Reason.TrimEnd('.')}. Reconnecting; work continues.",
                     ("seed", Address(lost.Seed)), ("reason", lost.Reason));
             case LinkEvent.Failed failed: return OfTrouble(Address(failed.Seed), failed.Reason, failed.Reason);
             case LinkEvent.AttachmentMissed missed:
-                return new LinkLine(Trouble, "letter-missed", $"a list of {Address(missed.Seed)} could not be had: {missed.Reason.TrimEnd('.')}. It is asked for again when the seed repeats its message.",
+                return new LinkLine(Trouble, "letter-missed", "an attachment could not be downloaded from "
+                    + $"{Address(missed.Seed)}: {missed.Reason.TrimEnd('.')}. It is requested again when the seed node resends "
+                    + "its message.",
                     ("seed", Address(missed.Seed)), ("reason", missed.Reason));
             case LinkEvent.Refused { Refusal.Reason: Reasons.NotLeader } moved: return new LinkLine(Detail, "redirected", $"{Address(moved.Seed)}: {moved.Refusal.Detail}");
             case LinkEvent.Refused { Refusal.Reason: Reasons.RunEnded } ended: return OfEnd(ended.Refusal.Detail, $"the run has ended: {ended.Refusal.Detail.TrimEnd('.')}. Waiting for the next one.");
-            case LinkEvent.Refused { Refusal.Reason: Reasons.ScoresFirst } scored: return OfEnd(scored.Refusal.Detail, "the run has ended. Now its sites add up how good the last model is.");
+            case LinkEvent.Refused { Refusal.Reason: Reasons.ScoresFirst } scored: return OfEnd(scored.Refusal.Detail,
+                "the run has ended. Its sites now sum the test scores of the last model.");
             case LinkEvent.Refused refused: return OfTrouble(Address(refused.Seed), refused.Refusal.Detail, refused.Refusal.Reason, Advice(refused.Refusal));
             default: return null;
         }
@@ -57,7 +62,7 @@ internal sealed class LinkWords(TimeProvider time)
 
     private LinkLine? OfTrouble(string address, string trouble, string reason, string advice = TryingAgain)
     {
-        // Refusals are told apart by their words for programs: their sentences may have the time in them.
+        // Deduplicate by reason code, because the text can contain a timestamp.
         string key = $"{address} {reason}";
         if (_told.TryGetValue(key, out long said) && time.GetElapsedTime(said) < SayAgain)
         {
@@ -75,18 +80,19 @@ internal sealed class LinkWords(TimeProvider time)
     }
 
     private static string Advice(Refusal refusal) =>
-        refusal.Reason == Reasons.BadTensors ? "This node passes the run over, and asks again every half minute."
+        refusal.Reason == Reasons.BadTensors ? "This node skips the run and retries every 30 seconds."
         : refusal.Retryable ? TryingAgain
         : refusal.Reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid
-            ? "If this machine's clock is right and the certificate's time is not over, that seed's clock is wrong: set it. Else copy a renewed kit over this one's files, "
-                + "which are used without a restart. The node stays, asks the other seeds, and tries again within half a minute for each."
-        : "The node ends only when all its seeds say so; it asks the others.";
+            ? "If this machine's clock is right and the certificate is within its validity period, correct that seed node's "
+                + "clock. Otherwise copy a renewed kit over this one; no restart is needed. The node keeps running and retries "
+                + "each seed node within 30 seconds."
+        : "The node tries the other seed nodes and exits only if all of them refuse it.";
 
     private static string Address(Uri seed) => seed.GetLeftPart(UriPartial.Authority);
 }
 
-/// <summary>A line of the log about a link.</summary>
-/// <param name="Event">What happened, as a word for programs.</param>
+/// <summary>A log line about a link.</summary>
+/// <param name="Event">The stable event name.</param>
 internal sealed record LinkLine(LinkLine.Matters Weight, string Event, string Text, params (string Name, object? Value)[] Fields)
 {
     public enum Matters

@@ -1,22 +1,22 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// A data centre's way into the cluster for as long as its process runs: the channel of its session, and a connection of its own while it has none, as before a run, between two and
-/// after the last. Safe for many threads.
+/// A node's connection to the cluster for the lifetime of its process. It uses the session's channel, or a dedicated connection
+/// before, between and after runs. Thread-safe.
 /// </summary>
-/// <param name="membership">The data centre's part in the cluster; not disposed.</param>
-/// <param name="seeds">https addresses.</param>
-/// <param name="refused">Told why this data centre is not in the cluster for a while.</param>
+/// <param name="membership">The node's cluster membership; not disposed by this class.</param>
+/// <param name="seeds">The https addresses of the seed nodes.</param>
+/// <param name="refused">Called with the reason when this node is temporarily refused by the cluster.</param>
 internal sealed class MemberLink(IClusterMembership membership, IReadOnlyList<string> seeds, Action<Refusal> refused) : IClusterMembership, IAsyncDisposable
 {
-    // Where a run goes on, the next session begins sooner than that.
+    // During a run, the next session starts within this time, so no dedicated connection is opened.
     private static readonly TimeSpan SessionWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private ClusterLink? _link;
     private int _carrying;
 
-    /// <summary>Begins to connect, once.</summary>
+    /// <summary>Starts connecting. Call it only once.</summary>
     public void Begin(PeerTransport transport)
     {
         lock (_lock)
@@ -63,7 +63,9 @@ internal sealed class MemberLink(IClusterMembership membership, IReadOnlyList<st
 
     private void Seek() => _link?.Seek(seeds, membership.Attach, SessionWait);
 
-    /// <summary>The session's channel, which carries from the seed's first frame on: until then the connection that was there before goes on.</summary>
+    /// <summary>
+    /// The session's channel. It replaces the previous connection only once the seed node's first frame has arrived.
+    /// </summary>
     private sealed class SessionEnd(IChannelEnd end, MemberLink link) : IChannelEnd
     {
         private bool _isCarrying;

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace FedActors.Network.Client;
 
-/// <summary>A model in its stored form as a request's body, read from its file while it is sent.</summary>
+/// <summary>HTTP content that streams a stored model from its file.</summary>
 internal sealed class ModelContent(TensorFile model) : HttpContent
 {
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) => Task.Run(() => model.Write(stream.Write));

@@ -1,44 +1,44 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// What has come of one model so far. It outlives the fetch that was interrupted: the next one for the same model goes on from there, at any seed.
-/// Whoever holds <see cref="Turn"/> may use it.
+/// A partial download of one model. It survives an interrupted fetch, so that the next fetch can resume from any seed node.
+/// Callers must hold <see cref="Turn"/>.
 /// </summary>
-/// <param name="shape">Its tensors; null takes what comes.</param>
-/// <param name="directory">Where a large model is kept instead of in memory; null for nowhere.</param>
+/// <param name="shape">The expected tensors; null to accept any.</param>
+/// <param name="directory">The directory for memory-mapping a large model; null to keep it in memory.</param>
 internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape, string? directory = null) : IBlobSink
 {
-    /// <summary>From this size on a model is kept in a file, and costs the node no resident memory.</summary>
+    /// <summary>A model of at least this size is mapped from a file, so that it uses no resident memory.</summary>
     public const long MappedBytesMin = 1 << 27;
 
-    // Models from this size on are worth a collection of their own.
+    // A model of at least this size triggers a garbage collection before its download.
     private const long LongBytes = 1 << 24;
 
-    // Nobody knows who uses an abandoned download last: its handle is the finalizer's.
+    // An abandoned download has no clear last user, so the finalizer releases this handle.
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private SafetensorsIntake? _intake;
 
-    /// <summary>A fetch that was cancelled may still be about to let go.</summary>
+    /// <summary>Serialises access, because a cancelled fetch may still be using the download.</summary>
     public SemaphoreSlim Turn { get; } = new(1);
 
     public Sha256Digest Digest => digest;
 
     public ModelShape? Shape => shape;
 
-    /// <summary>A model whose step to this one a seed may send instead; null where there is none, or where it did not help.</summary>
+    /// <summary>The previous model, from which a seed node may send a delta; null if there is none or the delta failed.</summary>
     public (Sha256Digest Digest, ModelVector Model)? Before { get; set; }
 
     public ModelVector? Model { get; private set; }
 
     public long Position => _intake?.Position ?? 0;
 
-    /// <summary>Whether nothing is missing but the check of the digest.</summary>
+    /// <summary>Whether all bytes have arrived and only the digest check remains.</summary>
     public bool IsAllHere => Position > 0 && Position == Length;
 
-    /// <summary>How many bytes the whole file has; 0 before any has come.</summary>
+    /// <summary>The file's total length; 0 before the download starts.</summary>
     public long Length { get; private set; }
 
-    /// <summary>Begins with the first byte; what was here is forgotten.</summary>
+    /// <summary>Restarts at the first byte and discards any earlier content.</summary>
     public void Begin(long length)
     {
         Forget();
@@ -47,7 +47,7 @@ internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape, stri
         _intake = new SafetensorsIntake(length, shape, $"model {digest.Short}", length >= MappedBytesMin ? directory : null);
     }
 
-    /// <exception cref="MalformedInputException">They are not the model's; all that came is forgotten.</exception>
+    /// <exception cref="MalformedInputException">The bytes are not valid for the model. The download is discarded.</exception>
     public void Add(ReadOnlySpan<byte> bytes)
     {
         try
@@ -62,24 +62,24 @@ internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape, stri
         }
     }
 
-    /// <summary>Gives back what has come from that byte on, as it came; returns how much, 0 at the end.</summary>
+    /// <summary>Copies the received bytes from the given offset. Returns the number copied, or 0 at the end.</summary>
     public int CopyTo(long from, Span<byte> destination) => _intake?.CopyTo(from, destination) ?? 0;
 
-    /// <summary>Checks the whole.</summary>
-    /// <exception cref="IOException">It is not all here yet.</exception>
-    /// <exception cref="WireException">It is another model; all that came is forgotten.</exception>
+    /// <summary>Verifies the digest and returns the model.</summary>
+    /// <exception cref="IOException">The download is incomplete.</exception>
+    /// <exception cref="WireException">The digest does not match. The download is discarded.</exception>
     public ModelVector Finish()
     {
         if (_intake is not { IsComplete: true } intake)
         {
-            throw new IOException($"it ended after {Position} bytes");
+            throw new IOException($"the download ended after {Position} bytes");
         }
 
         var found = new Sha256Digest(_hash.GetHashAndReset());
         if (found != digest)
         {
             Forget();
-            throw new WireException(Reasons.DigestMismatch, $"the model has the digest {found.Short}; {digest.Short} was asked for.");
+            throw new WireException(Reasons.DigestMismatch, $"the model has the digest {found.Short}; expected {digest.Short}.");
         }
 
         return Complete(intake.Model);
@@ -92,8 +92,8 @@ internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape, stri
     }
 
     /// <summary>
-    /// The models of past rounds are let go by now, but left to itself the collector lets several of them pile up: a node then holds five times
-    /// what it needs, and the system clears new pages for each round's model, which takes longer than hashing it.
+    /// Forces a collection of earlier rounds' models. Otherwise several accumulate, the node uses five times the memory it
+    /// needs, and zeroing fresh pages for each model takes longer than hashing it.
     /// </summary>
     private static void MakeRoom(long length)
     {

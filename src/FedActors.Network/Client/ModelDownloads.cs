@@ -1,24 +1,26 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// The model that a link is fetching, or was when it was interrupted: one at a time, which gives way to the next. A process that stops leaves what has come in a
-/// directory for the one after it. Safe for many threads.
+/// A link's current or interrupted model download; a new one replaces it. On shutdown, the partial content is saved to a
+/// directory for the next process. Thread-safe.
 /// </summary>
-/// <param name="directory">Used by nothing else; null keeps nothing beyond the process.</param>
+/// <param name="directory">A dedicated directory; null to keep nothing across restarts.</param>
 internal sealed class ModelDownloads(string? directory)
 {
     private const int BufferBytes = 1 << 20;
 
-    // Less than this is fetched again sooner than it is kept.
+    // Downloading less than this again is faster than saving it.
     private const long KeptBytesMin = 1 << 20;
 
     private readonly Lock _lock = new();
     private ModelDownload? _present;
     private bool _hasLooked;
 
-    /// <summary>The download of that model: the one that was interrupted, or another that takes its place.</summary>
-    /// <param name="shape">Its tensors; null takes what comes.</param>
-    /// <param name="before">Asked for a model whose step to this one would do too, where nothing has come yet.</param>
+    /// <summary>Returns the interrupted download of the model, or replaces the current download with a new one.</summary>
+    /// <param name="shape">The expected tensors; null to accept any.</param>
+    /// <param name="before">
+    /// Returns a previous model to use as the base for a delta. Called only if no bytes have been received.
+    /// </param>
     public ModelDownload Of(Sha256Digest digest, ModelShape? shape, Func<(Sha256Digest Digest, ModelVector Model)?> before)
     {
         lock (_lock)
@@ -34,7 +36,7 @@ internal sealed class ModelDownloads(string? directory)
         }
     }
 
-    /// <summary>It is complete, or cannot be had any more.</summary>
+    /// <summary>Drops a download that is complete or no longer available.</summary>
     public void Forget(ModelDownload download)
     {
         lock (_lock)
@@ -43,7 +45,10 @@ internal sealed class ModelDownloads(string? directory)
         }
     }
 
-    /// <summary>The process stops: puts what has come where the next one finds it. Fetches have been cancelled; one that does not let go in time is left.</summary>
+    /// <summary>
+    /// Saves the partial download at shutdown. Fetches must already be cancelled; if one does not release the download in time,
+    /// nothing is saved.
+    /// </summary>
     public async Task KeepAsync(TimeSpan patience)
     {
         ModelDownload? present;
@@ -67,7 +72,7 @@ internal sealed class ModelDownloads(string? directory)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // It only saves time. What the disk took is a beginning too.
+            // Saving is only an optimisation, and a partly written file is still a usable prefix.
             return;
         }
         finally
@@ -78,7 +83,7 @@ internal sealed class ModelDownloads(string? directory)
 
     private static void Write(ModelDownload download, string path)
     {
-        // Not flushed to the disk: the digest tells what a power cut has done to it.
+        // No flush is needed, because the digest check detects damage from a power failure.
         using FileStream file = File.Create(path);
         var buffer = new byte[BufferBytes];
         int count;
@@ -88,7 +93,9 @@ internal sealed class ModelDownloads(string? directory)
         }
     }
 
-    /// <summary>Looks once what the process before has left. It is read or out of date, so the file goes in any case.</summary>
+    /// <summary>
+    /// Loads the previous process's partial download, once. Every file is deleted, because it is either consumed or obsolete.
+    /// </summary>
     private void TakeUp(ModelDownload download)
     {
         if (_hasLooked || directory is null || !Directory.Exists(directory))
@@ -109,7 +116,7 @@ internal sealed class ModelDownloads(string? directory)
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException or MalformedInputException)
             {
-                // Damaged or locked: what is missing comes from the seeds.
+                // The file is damaged or locked. The missing bytes are downloaded from the seed nodes.
                 continue;
             }
             finally

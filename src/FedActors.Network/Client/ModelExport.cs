@@ -2,14 +2,14 @@ using System.Net;
 
 namespace FedActors.Network.Client;
 
-/// <summary>One model on its way to a file, taken up again where an earlier try, or an earlier process, was cut off.</summary>
+/// <summary>Downloads one model to a file, resuming after an interrupted try or an earlier process.</summary>
 internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, string path)
 {
     private static readonly TransferOptions Patience = new();
 
     public async Task<long> RunAsync(IReadOnlyList<Uri> seeds, CancellationToken cancellation)
     {
-        // The digest is in the name, so that what is left of another model is never taken up.
+        // The name includes the digest, so that a partial file of another model is never resumed.
         string part = $"{path}.{digest.Short}.part";
         var reasons = new List<string>();
         List<Uri> left = [.. seeds];
@@ -27,7 +27,7 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
             }
             catch (ProblemException error) when (!error.Problem.Retryable)
             {
-                // This seed will say the same again, but another one may have it: each is asked once.
+                // The refusal is final for this seed node, but another one may have the model.
                 left.Remove(seed);
                 reasons.Add(transport.Explain(error, seed));
                 if (left.Count == 0)
@@ -64,7 +64,7 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
         }
         catch (ProblemException error) when (error.Problem.Status == (int)HttpStatusCode.RequestedRangeNotSatisfiable && sink.Position > 0)
         {
-            // All of it is there already, or too much: the digest tells.
+            // The file is already complete or too long. The digest check decides which.
             return;
         }
     }
@@ -81,7 +81,8 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
         }
 
         File.Delete(part);
-        throw new WireException(Reasons.DigestMismatch, $"the model's bytes do not have the digest {digest.Short}; they were thrown away.");
+        throw new WireException(Reasons.DigestMismatch, $"the downloaded model does not have the digest {digest.Short} and was "
+            + "discarded.");
     }
 
     private static long LengthOf(string part) => new FileInfo(part) is { Exists: true } file ? file.Length : 0;
@@ -94,7 +95,7 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
         }
     }
 
-    // What this machine's disk refuses, no other seed can mend.
+    // Whether the error comes from the local disk, so that trying another seed node cannot help.
     private static bool IsDiskTrouble(Exception error) =>
         error is DirectoryNotFoundException or PathTooLongException or FileNotFoundException || (error is IOException && (error.HResult & 0xFFFF) is 28 or 122);
 

@@ -4,8 +4,8 @@ using System.Net;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Fetches one model from any seed that has it, and goes on where the download was cut, be it by this fetch or one before. A seed that has the step from the model
-/// before may send only that.
+/// Downloads one model from any seed node that has it, resuming an interrupted download. A seed node may send only the delta
+/// from the previous model.
 /// </summary>
 internal sealed class ModelFetch(PeerTransport transport, ModelDownload download, TransferOptions options)
 {
@@ -14,12 +14,14 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
     private long _bytes;
     private TimeSpan _took;
 
-    /// <summary>How fast it came, over all tries, waits between them left out; null where it was too short to tell.</summary>
+    /// <summary>The download speed over all tries, excluding waits; null if the transfer was too short to measure.</summary>
     public double? BytesPerSecond => LinkSpeed.Of(_bytes, _took);
 
-    /// <summary>Fetches it.</summary>
-    /// <param name="sources">Where to ask, in this order; asked anew before each try, because leaders change.</param>
-    /// <exception cref="TransferException">No seed gave it within the tries.</exception>
+    /// <summary>Downloads the model.</summary>
+    /// <param name="sources">
+    /// Returns the seed nodes in order of preference. It is called before each try, because the leader can change.
+    /// </param>
+    /// <exception cref="TransferException">No seed node delivered the model within the allowed tries.</exception>
     public async Task<ModelVector> RunAsync(Func<IReadOnlyList<Uri>> sources, CancellationToken cancellation)
     {
         await download.Turn.WaitAsync(cancellation);
@@ -35,7 +37,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
 
     private async Task<ModelVector> TryAllAsync(Func<IReadOnlyList<Uri>> sources, CancellationToken cancellation)
     {
-        string model = download.Digest.Short, last = "no seed is known";
+        string model = download.Digest.Short, last = "no seed node is known";
         int failures = 0, unknown = 0;
         bool isMalformed = false;
         for (int turn = 0; failures < options.TriesMax; turn++)
@@ -56,7 +58,8 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
 
             if (unknown >= seeds.Count)
             {
-                throw new TransferException($"model {model} is in no store any more; the last answer: {last}") { IsGone = true };
+                throw new TransferException($"model {model} is no longer in the store; the last response: "
+                    + $"{last}") { IsGone = true };
             }
 
             failures = download.Position - before >= options.ProgressBytesMin ? 1 : failures + 1;
@@ -66,25 +69,28 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
             }
         }
 
-        throw new TransferException($"model {model} could not be had in {options.TriesMax} tries; the last: {last}") { IsMalformed = isMalformed };
+        throw new TransferException($"model {model} could not be downloaded in {options.TriesMax} tries; the last error: "
+            + $"{last}") { IsMalformed = isMalformed };
     }
 
     private async Task<ModelVector> TryAsync(Uri seed, CancellationToken cancellation)
     {
         if (download.IsAllHere)
         {
-            // The line broke, or the fetch was cancelled, behind the last byte.
+            // The previous fetch was interrupted after the last byte.
             return download.Finish();
         }
 
         using var clock = new TransferClock(options.IdleTimeout, cancellation);
         using HttpResponseMessage response = await BlobTransfer.AskAsync(
             transport, seed, download.Digest, download, clock.Token, download.Before?.Digest, options.Lane);
-        // Once only: where the step does not lead to the model, the next try takes it whole. That needs its room.
+        // Try the delta only once. If it fails, the next try downloads the whole model and needs the memory of the previous
+        // one.
         (ModelVector? before, download.Before) = (download.Before?.Model, null);
         if (response.StatusCode == HttpStatusCode.IMUsed && before is not null)
         {
-            return download.Complete(await TakeStepAsync(response, before, clock) ?? throw new IOException("the step that came does not lead to the model"));
+            return download.Complete(await TakeStepAsync(response, before, clock) ?? throw new IOException(
+                "the received delta does not produce the model"));
         }
 
         (long position, long began) = (response.StatusCode == HttpStatusCode.OK ? 0 : download.Position, Stopwatch.GetTimestamp());

@@ -4,12 +4,12 @@ using System.Net.WebSockets;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// A node's way to whichever seed leads: one session at a time, dialled again for as long as the process lives, and models and updates
-/// beside it on connections of their own. What is sent while there is no session is lost; machines repeat themselves.
+/// A node's link to the current leader. It holds one session at a time and reconnects indefinitely, and it transfers models and
+/// updates on separate connections. Messages sent without a session are dropped, because the state machines resend them.
 /// </summary>
 internal sealed class NodeLink : IClientPort, IAsyncDisposable
 {
-    // A client's mailbox is full only for moments; a transfer's answer must not be lost then, because nobody repeats it.
+    // A transfer's result is never resent, so delivery is retried while the client's mailbox is briefly full.
     private const int AnswerTriesMax = 200;
 
     private static readonly TimeSpan AnswerRetry = TimeSpan.FromMilliseconds(50);
@@ -33,15 +33,15 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     private CachedImage? _image;
     private Task _dialling = Task.CompletedTask;
 
-    /// <summary>A link that has not begun; <see cref="Start"/> begins it.</summary>
-    /// <param name="observe">Told what happens, in order, from one thread at a time; it must return soon.</param>
+    /// <summary>Creates a link that does not connect until <see cref="Start"/> is called.</summary>
+    /// <param name="observe">Receives the link's events in order, one at a time. It must not block.</param>
     public NodeLink(NodeLinkOptions options, PeerTransport transport, Action<LinkEvent> observe)
     {
         options = options with { Transfers = options.Transfers with { Lane = options.Lane } };
         (_options, _transport, _shape, _hasServed) = (options, transport, options.Shape, options.HasServed);
         _observe = happened =>
         {
-            // An attachment's fetch ends on a thread of its own.
+            // Lock, because attachment downloads report from other threads.
             lock (_attachments!)
             {
                 if (!options.IsConcurrent)
@@ -57,19 +57,20 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         _route.Learn(options.Seeds);
         if (_route.Seeds.Count == 0)
         {
-            throw new ArgumentException($"No seed can be dialled: '{string.Join("', '", options.Seeds)}' has no https address such as https://seed-1.example:7443.", nameof(options));
+            throw new ArgumentException($"No seed node is configured: '{string.Join("', '", options.Seeds)}' has no https "
+                + "address such as https://seed-1.example:7443.", nameof(options));
         }
     }
 
-    /// <summary>What the leading seed said when the present session began; null while there is none.</summary>
+    /// <summary>The terms from the current session's welcome; null while there is no session.</summary>
     public WelcomeTerms? Terms => _session?.Terms;
 
-    /// <summary>Completes when the link has given up or been disposed; never fails.</summary>
+    /// <summary>Completes when the link has given up or been disposed. It never faults.</summary>
     public Task Ended => _dialling;
 
     public IReadOnlyList<Uri> Seeds => _route.Seeds;
 
-    /// <summary>Begins to dial, once.</summary>
+    /// <summary>Starts connecting. Call it only once.</summary>
     public void Start(IInbox<ClientInput> client) => _dialling = Task.Run(() => DialAsync(client));
 
     public void Send(AggregatorMessage message) => _session?.Send(new WireMessage.FromNode(message, _enclosed.For(message)));
@@ -85,18 +86,19 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         Transfer(key, replyTo, cancellation => FetchAsync(key, model, cancellation), reason => new ClientInput.FetchFailed(key, reason));
     }
 
-    /// <summary>A model that is still here from the last task; null where it is not.</summary>
+    /// <summary>Returns a model that is still cached from the last task, or null if it is not.</summary>
     public ModelVector? Held(Sha256Digest model) => _options.Cache.Find(model);
 
-    /// <summary>Gets a model for no task, from any seed; fails where none gives it.</summary>
+    /// <summary>Downloads a model outside any task, from any seed node. Throws if none provides it.</summary>
     public async Task<ModelVector> ModelAsync(Sha256Digest model, CancellationToken cancellation) => Held(model)
-        ?? (await FetchAsync(default, model, cancellation) is ClientInput.Fetched fetched ? fetched.Model : throw new TransferException($"model {model.Short} is in no store any more"));
+        ?? (await FetchAsync(default, model, cancellation) is ClientInput.Fetched fetched ? fetched.Model : throw new TransferException(
+            $"model {model.Short} is no longer in the store"));
 
     public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
     {
         if (_session is { } session && IsShort(update, session.Terms) && FileOf(update) is { } file && _enclosed.TryKeep(key, update, file, session.Terms))
         {
-            // It goes with the offer that the machine makes now.
+            // The update is sent inline with the offer that the state machine makes next.
             _ = AnswerAsync(replyTo, new ClientInput.Uploaded(key));
             return;
         }
@@ -108,7 +110,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     {
         lock (_transfers)
         {
-            // A transfer that ends at this moment disposes its source under the same lock.
+            // A transfer that finishes concurrently disposes its token source under the same lock.
             if (_transfers.TryRemove(key, out CancellationTokenSource? transfer))
             {
                 transfer.Cancel();
@@ -116,7 +118,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         }
     }
 
-    /// <summary>Says goodbye and ends the present session and its transfers; the link then dials again.</summary>
+    /// <summary>Sends a goodbye message and ends the current session and its transfers. The link then reconnects.</summary>
     /// <returns>False if there is no session.</returns>
     public bool Interrupt()
     {
@@ -135,7 +137,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         return true;
     }
 
-    /// <summary>Sends what is queued, says farewell, ends transfers and dialling.</summary>
+    /// <summary>Sends the queued messages, closes the session, cancels transfers and stops reconnecting.</summary>
     public async ValueTask DisposeAsync()
     {
         _isLeaving = true;
@@ -175,12 +177,12 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         }
         catch (Exception error) when (_stopping.IsCancellationRequested && (error is OperationCanceledException || DialFailure.IsExpected(error)))
         {
-            // Disposed: the end that was asked for, which a socket in the middle of something reports in its own way.
+            // The link was disposed. An interrupted socket operation can report that with various exceptions.
             _session = null;
         }
     }
 
-    /// <summary>Dials one seed and stays as long as the session lasts; a refusal is returned where dialling on is in vain.</summary>
+    /// <summary>Connects to one seed node and serves the session until it ends. Returns the refusal if it is final.</summary>
     private async Task<Refusal?> VisitAsync(Uri seed, IInbox<ClientInput> client)
     {
         try
@@ -197,7 +199,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         }
         catch (Exception error) when (!_stopping.IsCancellationRequested)
         {
-            // Whatever it is: a node that stopped dialling would be a process that lives and does nothing.
+            // Catch every exception, because a node that stopped reconnecting would stay alive but do nothing.
             _route.Failed(isLate: error is OperationCanceledException);
             _observe(new LinkEvent.Failed(seed, DialFailure.IsExpected(error) ? _transport.Explain(error, seed) : $"unexpected {error.GetType().Name}: {error.Message}"));
             return null;
@@ -208,9 +210,10 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     {
         if (_options.RunId is { } wanted && session.Terms.RunId != wanted)
         {
-            // The next run has begun meanwhile, and nobody has done anything wrong.
+            // The next run has already started, which is not an error.
             await session.RejectAsync($"this session was for run {wanted}", FarewellMax, WebSocketCloseStatus.NormalClosure);
-            return new Refusal(Reasons.RunEnded, $"run {session.Terms.RunId} is led, and {wanted} no more.", Retryable: false);
+            return new Refusal(Reasons.RunEnded, $"the current run is {session.Terms.RunId}; run {wanted} is no longer "
+                + "active.", Retryable: false);
         }
 
         if (_options.Gate is { } gate && !await gate.AdmitsAsync(seed, session.Terms, _stopping.Token))
@@ -259,8 +262,9 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         }
         catch (Exception error) when (DialFailure.IsExpected(error) && !_stopping.IsCancellationRequested)
         {
-            // How a line breaks depends on the moment; it means the same.
-            reason = error is WebSocketException or IOException or SocketException ? "it broke without a farewell; the seed's process has died, or the way there is cut" : _transport.Explain(error, seed);
+            // The exception type depends on the timing of the break, so report all of them in the same way.
+            reason = error is WebSocketException or IOException or SocketException ? "it broke without a close frame; the seed "
+                + "node has crashed, or the network is down" : _transport.Explain(error, seed);
         }
         finally
         {
@@ -314,7 +318,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         return null;
     }
 
-    /// <summary>Runs a transfer beside the session; a newer one for the same task ends the older one.</summary>
+    /// <summary>Runs a transfer alongside the session. A new transfer for the same task cancels the previous one.</summary>
     private void Transfer(TaskKey key, IInbox<ClientInput> replyTo, Func<CancellationToken, Task<ClientInput>> transfer, Func<string, ClientInput> failed)
     {
         var cancellation = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
@@ -335,7 +339,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
             }
             catch (Exception error)
             {
-                // Whatever it is, the machine must hear of it: it waits for this answer and for nothing else.
+                // Report every exception, because the state machine would otherwise wait for this result forever.
                 answer = failed(error is TransferException ? error.Message : $"the transfer failed: {error.Message}");
             }
             finally
@@ -361,7 +365,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
 
     private async Task<ClientInput> FetchAsync(TaskKey key, Sha256Digest digest, CancellationToken cancellation)
     {
-        // On another thread, because it may read what the process before has left.
+        // Use another thread, because this may read the previous process's partial download from disk.
         ModelDownload download = await Task.Run(() => _downloads.Of(digest, _shape, _options.Cache.Take), cancellation);
         var fetch = new ModelFetch(_transport, download, _options.Transfers);
         ModelVector model;
@@ -383,7 +387,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
 
     private async Task<ClientInput> UploadAsync(TaskKey key, LocalUpdate.Ready update, CancellationToken cancellation)
     {
-        NodeSession session = _session ?? throw new TransferException("no seed leads at the moment; the update is kept and sent again.");
+        NodeSession session = _session ?? throw new TransferException("there is currently no leader; the update is kept and "
+            + "will be sent again.");
         IUpdateFile file = FileOf(update)
             ?? throw new TransferException($"the update has {update.Values.Length} values; "
                 + (_shape is null ? "the model's tensors are not known yet." : $"the run's model has {_shape.Dimension}."));
@@ -395,12 +400,15 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         return new ClientInput.Uploaded(key, send.BytesPerSecond);
     }
 
-    /// <summary>Whether it may be short enough to go with its offer; long ones are not looked at for that.</summary>
+    /// <summary>
+    /// Whether the update may be small enough to send inline with its offer. This check avoids encoding large updates.
+    /// </summary>
     private static bool IsShort(LocalUpdate.Ready update, WelcomeTerms terms) =>
         update.BodyBytes <= Math.Min(terms.EnclosedBytesMax, EnclosedBody.BytesMax);
 
     /// <summary>
-    /// The file of an update: compressed, of the model's tensors or, if it is hidden or the answer to a query, of its bits; null where it is none of them.
+    /// Returns an update's wire file: compressed, as the model's tensors, or as raw bits if it is masked or answers a query.
+    /// Returns null if none applies.
     /// </summary>
     private IUpdateFile? FileOf(LocalUpdate.Ready update) =>
         _shape is not { } shape ? null
@@ -410,7 +418,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         : update.Coded is { } coded ? coded
         : ImageOf(shape, update.Travels).Of(update.Values);
 
-    /// <summary>All updates of a run have the same head, which is written once.</summary>
+    /// <summary>Returns the cached safetensors header, which is the same for all updates of a run.</summary>
     private SafetensorsImage ImageOf(ModelShape shape, ValueCode values)
     {
         if (_image is not { } last || !ReferenceEquals(last.Shape, shape) || last.Values != values)
@@ -421,7 +429,9 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         return last.Image;
     }
 
-    /// <summary>The leader first, because it surely has the model; then every other seed.</summary>
+    /// <summary>
+    /// Returns the seed nodes to download from. The leader comes first, because it is certain to have the model.
+    /// </summary>
     private IReadOnlyList<Uri> Sources()
     {
         Uri? leader = _session?.Seed;

@@ -1,69 +1,77 @@
 namespace FedActors.Network.Client;
 
-/// <summary>How a node keeps in touch with the leading seed.</summary>
+/// <summary>The options of a node's link to the leader.</summary>
 internal sealed record NodeLinkOptions
 {
-    /// <summary>Seeds to begin with, as https addresses; one or more.</summary>
+    /// <summary>The https addresses of one or more initial seed nodes.</summary>
     public required IReadOnlyList<string> Seeds { get; init; }
 
-    /// <summary>Name and version of the program, for the seeds' logs.</summary>
+    /// <summary>The program's name and version, for the seed nodes' logs.</summary>
     public required string Software { get; init; }
 
-    /// <summary>Which process of the site this is. All links of a node share one; a seed lets the newer process replace the older.</summary>
+    /// <summary>
+    /// Identifies this process of the site. All of a node's links share the value, and a newer process supersedes an older one.
+    /// </summary>
     public Guid Boot { get; init; } = Guid.NewGuid();
 
-    /// <summary>The concurrent run whose lane is dialled; empty for the queue. Null lets the seed choose, as for older nodes.</summary>
+    /// <summary>
+    /// The concurrent run to connect to; empty for the run queue. Null lets the seed node choose, as it does for older nodes.
+    /// </summary>
     public string? Lane { get; init; }
 
-    /// <summary>Only the queue's link carries the cluster's messages and decides whether the node counts as connected.</summary>
+    /// <summary>
+    /// Whether the link serves a concurrent run. Only the run queue's link carries cluster messages and determines whether the
+    /// node counts as connected.
+    /// </summary>
     public bool IsConcurrent => Lane is { Length: > 0 };
 
-    /// <summary>The run that this link is for: where another one is led, it gives up. Null takes whichever is led.</summary>
+    /// <summary>The run that this link serves; it gives up if another run is active. Null accepts any run.</summary>
     public string? RunId { get; init; }
 
-    /// <summary>The model this node can train; a run with another one is refused in words. Null takes what the run has.</summary>
+    /// <summary>
+    /// The model shape that this node can train; a run with another shape is refused. Null accepts the run's shape.
+    /// </summary>
     public ModelShape? Shape { get; init; }
 
     /// <summary>
-    /// Whether this process has taken part in a run before. Then another model is no mistake of its settings: it passes that run over, and does not end. A link that has once been let in knows that by itself.
+    /// Whether this process has taken part in a run before. If so, a model mismatch is not a configuration error, and the node
+    /// skips the run instead of exiting. The link also sets this after its first session.
     /// </summary>
     public bool HasServed { get; init; }
 
-    /// <summary>The digest of the tensors that the node does not train, where it trains only some; null where it trains all.</summary>
+    /// <summary>The digest of the tensors that the node does not train; null if it trains all.</summary>
     public Sha256Digest? Rest { get; init; }
 
-    /// <summary>Takes the place of <see cref="Rest"/> if the node's trainer holds the other tensors; else null.</summary>
+    /// <summary>Replaces <see cref="Rest"/> if the node's trainer holds the untrained tensors; otherwise null.</summary>
     public IModelFit? Fit { get; init; }
 
-    /// <summary>What this node's model computes, as <see cref="WelcomeTerms.Design"/> has it; null to take any.</summary>
+    /// <summary>This node's model design, in the format of <see cref="WelcomeTerms.Design"/>; null to accept any.</summary>
     public string? Design { get; init; }
 
-    /// <summary>Decides on each welcome; null takes part in any run.</summary>
+    /// <summary>Decides whether to accept each welcome; null to take part in any run.</summary>
     public ISessionGate? Gate { get; init; }
 
-    /// <summary>How often the seed is asked for a sign of life.</summary>
+    /// <summary>The interval between pings to the seed node.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long that sign may take before the seed counts as gone.</summary>
+    /// <summary>How long to wait for a pong before the seed node is considered unreachable.</summary>
     public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a seed may take to answer the first frame.</summary>
+    /// <summary>How long a seed node may take to answer the first frame.</summary>
     public TimeSpan WelcomeTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     public TransferOptions Transfers { get; init; } = new();
 
-    /// <summary>
-    /// Where a process that stops leaves what has come of a model, for the one after it; used by nothing else. Null leaves nothing.
-    /// </summary>
+    /// <summary>A dedicated directory in which a stopping process saves a partial model download; null to save nothing.</summary>
     public string? Downloads { get; init; }
 
-    /// <summary>Where the last model is kept; links of one process may share one.</summary>
+    /// <summary>The cache for the last model. Links in one process may share it.</summary>
     public ModelCache Cache { get; init; } = new();
 }
 
 /// <summary>
-/// The last model fetched, so that a task repeated after a change of leader costs no second download, and the next model perhaps only the step to it. Safe for
-/// many threads.
+/// Caches the last downloaded model, so that a task repeated after a failover needs no download and the next model may need
+/// only a delta. Thread-safe.
 /// </summary>
 internal sealed class ModelCache
 {
@@ -79,7 +87,7 @@ internal sealed class ModelCache
         }
     }
 
-    /// <summary>The model that is here, which is let go: kept, it would only stand in the way of the next one.</summary>
+    /// <summary>Removes and returns the cached model, which frees its memory for the next one.</summary>
     internal (Sha256Digest Digest, ModelVector Model)? Take()
     {
         lock (_lock)

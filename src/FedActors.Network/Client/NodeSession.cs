@@ -3,18 +3,19 @@ using System.Threading.Channels;
 
 namespace FedActors.Network.Client;
 
-/// <summary>One session with a seed that leads, from its welcome to its end.</summary>
+/// <summary>One session with the leader, from its welcome to its end.</summary>
 internal sealed class NodeSession : IDisposable
 {
-    // A client has at most a handful of messages under way; more wait only where the connection hangs, and machines repeat themselves.
+    // A client normally has only a few messages in flight. More accumulate only on a stalled connection, and the state machines
+    // resend dropped ones.
     private const int OutboxMax = 256;
 
-    // In a short training the update is ready before, and says the same.
+    // The acknowledgement of a task is delayed by this much, because after a short training the update makes it redundant.
     private static readonly TimeSpan AcceptedWaitMax = TimeSpan.FromMilliseconds(50);
 
     private readonly FrameSocket _socket;
     private readonly Timer _accepted;
-    // Null wakes the writer for the cluster's frames.
+    // A null item wakes the writer to send cluster frames.
     private readonly Channel<WireMessage.FromNode?> _outbox = Channel.CreateBounded<WireMessage.FromNode?>(new BoundedChannelOptions(OutboxMax)
     {
         SingleReader = true,
@@ -36,8 +37,8 @@ internal sealed class NodeSession : IDisposable
 
     public bool IsSilent => _socket.IsSilent;
 
-    /// <summary>Dials and introduces itself: a session, or why there is none.</summary>
-    /// <param name="patienceFactor">How many times as patiently, 1 or more.</param>
+    /// <summary>Connects and performs the handshake. Returns either the session or the refusal.</summary>
+    /// <param name="patienceFactor">The multiplier for the timeouts; at least 1.</param>
     public static async Task<(NodeSession? Session, Refusal? Refusal)> OpenAsync(
         Uri seed, PeerTransport transport, NodeLinkOptions options, int patienceFactor, CancellationToken cancellation)
     {
@@ -66,7 +67,7 @@ internal sealed class NodeSession : IDisposable
                 case WireMessage.Refused refused:
                     return (null, refused.Refusal);
                 case null:
-                    throw new IOException($"it was {socket.CloseReason} before the welcome");
+                    throw new IOException($"the connection was {socket.CloseReason} before the welcome");
                 default:
                     throw new WireException(Reasons.Malformed, "the first frame is neither a welcome nor a refusal.");
             }
@@ -77,10 +78,12 @@ internal sealed class NodeSession : IDisposable
         }
     }
 
-    /// <summary>Queues a message; the oldest wait, the newest is dropped where the queue is full.</summary>
+    /// <summary>Queues a message, or drops it if the queue is full.</summary>
     public void Send(WireMessage.FromNode message) => _outbox.Writer.TryWrite(message);
 
-    /// <summary>Sends and receives until the session ends; says why, and with which refusal where the seed said one.</summary>
+    /// <summary>
+    /// Sends and receives until the session ends. Returns the reason, and the seed node's refusal if it sent one.
+    /// </summary>
     public async Task<(string Reason, Refusal? Refusal)> AttendAsync(Action<WireMessage.FromSeed> deliver, CancellationToken cancellation)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -99,7 +102,7 @@ internal sealed class NodeSession : IDisposable
         }
     }
 
-    /// <summary>Lets what is queued go out and says farewell.</summary>
+    /// <summary>Sends the queued messages and closes the session gracefully.</summary>
     public async Task LeaveAsync(TimeSpan timeMax)
     {
         using var patience = new CancellationTokenSource(timeMax);
@@ -109,17 +112,18 @@ internal sealed class NodeSession : IDisposable
             await _sent.Task.WaitAsync(patience.Token);
             await _socket.CloseAsync(WebSocketCloseStatus.NormalClosure, "leaving", patience.Token);
 
-            // What the seed has under way is read until it closes too: a connection that ends with unread bytes takes along what the seed has not read yet, the goodbye.
+            // Read until the seed node closes too. Closing with unread data resets the connection, which could discard the
+            // goodbye message.
             await _received.Task.WaitAsync(patience.Token);
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
         {
-            // A seed that does not take a farewell finds out by the broken connection.
+            // If the close handshake fails, the seed node detects the broken connection instead.
             _sent.TrySetResult();
         }
     }
 
-    /// <summary>Leaves with a reason, so that it is known at the seed too why this node does not take part.</summary>
+    /// <summary>Closes the session with a reason, so that the seed node knows why this node does not take part.</summary>
     public async Task RejectAsync(string reason, TimeSpan timeMax, WebSocketCloseStatus status = WebSocketCloseStatus.PolicyViolation)
     {
         using var patience = new CancellationTokenSource(timeMax);
@@ -128,7 +132,7 @@ internal sealed class NodeSession : IDisposable
             await _socket.CloseAsync(status, reason, patience.Token);
             while (await _socket.ReceiveAsync(patience.Token) is not null)
             {
-                // What was under way is read, or the connection's end would overtake the reason.
+                // Drain the incoming messages, or a connection reset could discard the close frame.
             }
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
@@ -149,7 +153,8 @@ internal sealed class NodeSession : IDisposable
     {
         if (!ProtocolVersion.Supported.Contains(terms.Version))
         {
-            throw new WireException(Reasons.UnsupportedVersion, $"the seed chose version {terms.Version}, which was not offered.");
+            throw new WireException(Reasons.UnsupportedVersion, $"the seed node chose protocol version {terms.Version}, which "
+                + "was not offered.");
         }
     }
 
@@ -184,7 +189,7 @@ internal sealed class NodeSession : IDisposable
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
         {
-            // The connection is broken, or over: whoever receives finds out why, at once.
+            // The connection is broken or closed. Wake the receiver, which reports the reason.
             await ending.CancelAsync();
         }
         finally
@@ -193,7 +198,7 @@ internal sealed class NodeSession : IDisposable
         }
     }
 
-    /// <summary>Sends the cluster's frames for as long as the session has none of its own.</summary>
+    /// <summary>Sends cluster frames as long as no session messages are queued.</summary>
     private async ValueTask SendChannelAsync(CancellationToken cancellation)
     {
         while (_outbox.Reader.Count == 0 && _socket.Channel is { } channel && channel.Outgoing.TryTake(out ReadOnlyMemory<byte> frame))
@@ -202,7 +207,9 @@ internal sealed class NodeSession : IDisposable
         }
     }
 
-    /// <summary>Whether the message is written as soon as it is its turn: only the word that a task is taken waits for what may say it too.</summary>
+    /// <summary>
+    /// Whether a message is sent without delay. Only a task acknowledgement is delayed, because the update may replace it.
+    /// </summary>
     private static bool IsSentAtOnce(WireMessage.FromNode? message) => message is { Message: not AggregatorMessage.TaskAccepted };
 
     private static bool Ends(WireMessage.FromNode? message, WireMessage.FromNode accepted) =>
@@ -210,10 +217,10 @@ internal sealed class NodeSession : IDisposable
 
     private void Wake()
     {
-        // One word is enough, and many would take the places of the session's own messages.
+        // Queue only one wake-up, because more would displace session messages.
         if (Interlocked.Exchange(ref _isWoken, 1) == 0)
         {
-            // On another thread: the writer goes on within this call otherwise, and whoever adds a frame may hold a lock.
+            // Use another thread. Otherwise the writer would run synchronously here, and the caller may hold a lock.
             ThreadPool.UnsafeQueueUserWorkItem(outbox => outbox.TryWrite(null), _outbox.Writer, preferLocal: false);
         }
     }
@@ -226,7 +233,8 @@ internal sealed class NodeSession : IDisposable
         }
         catch (WireException error) when (message.Message is AggregatorMessage.UpdateReady ready)
         {
-            // A diverged loss, most likely: the aggregator is told rather than left to wait.
+            // The message cannot be encoded, most likely because the loss is not finite. Decline the task so that the
+            // aggregator does not wait.
             _offers.Forget();
             await _socket.SendAsync(new WireMessage.FromNode(new AggregatorMessage.TaskDeclined(ready.Key, error.Detail)), cancellation, hasMore);
         }
@@ -251,7 +259,7 @@ internal sealed class NodeSession : IDisposable
                     case null:
                         return ($"the session was {_socket.CloseReason}", null);
                     default:
-                        throw new WireException(Reasons.Malformed, "a welcome came a second time.");
+                        throw new WireException(Reasons.Malformed, "the seed node sent a second welcome.");
                 }
             }
         }

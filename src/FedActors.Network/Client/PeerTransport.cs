@@ -6,19 +6,19 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// The connections of one identity to any seed, over mutual TLS. Control (WebSockets) and bulk (models and updates) have pools of their
-/// own and never share a connection. May be shared by any number of links of the same identity; safe for many threads.
+/// One identity's mutual TLS connections to the seed nodes. Control traffic (WebSockets) and bulk traffic (models and updates)
+/// use separate pools. Any number of links with the same identity can share an instance. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Bulk is HTTP/1.1 on purpose: one TCP connection per transfer whose windows the kernel sizes, where one HTTP/2 connection would be held
-/// to the server's stream window for each round trip (768 KiB by default: 15 MiB/s at 50 ms).
+/// Bulk traffic deliberately uses HTTP/1.1, with one TCP connection per transfer and kernel-sized windows. HTTP/2 would be
+/// limited to one stream window per round trip (768 KiB by default, or 15 MiB/s at 50 ms).
 /// </remarks>
 internal sealed class PeerTransport : IDisposable
 {
     private static readonly TimeSpan PooledLifetime = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PooledIdle = TimeSpan.FromMinutes(1);
 
-    // Whoever dials for control says by its token how long it waits, which is longer where seeds answer late.
+    // An upper bound only. Callers set the actual timeout with their token, and extend it if seed nodes respond slowly.
     private static readonly TimeSpan ControlConnectMax = TimeSpan.FromMinutes(1);
 
     private readonly Lock _renewing = new();
@@ -29,8 +29,8 @@ internal sealed class PeerTransport : IDisposable
     private readonly SeedProxy? _proxy;
     private Pools? _pools;
 
-    /// <summary>No connection is made yet.</summary>
-    /// <param name="bulkConnectionsMax">How many transfers may go to one seed at a time.</param>
+    /// <summary>Creates the transport without opening a connection.</summary>
+    /// <param name="bulkConnectionsMax">The maximum number of concurrent transfers to one seed node.</param>
     public PeerTransport(
         IPeerCredentials credentials, TimeSpan? connectTimeout = null, int bulkConnectionsMax = 8, TimeProvider? time = null,
         Func<string, CancellationToken, Task<IPAddress[]>>? resolve = null, SeedProxy? proxy = null)
@@ -45,18 +45,18 @@ internal sealed class PeerTransport : IDisposable
 
     public IPeerCredentials Credentials { get; }
 
-    /// <summary>Takes a node's sessions into the cluster, where the seed is in one; null for a guest.</summary>
+    /// <summary>The cluster membership that a node's sessions attach to; null for a non-member node.</summary>
     public IClusterMembership? Cluster { get; init; }
 
-    /// <summary>Told by a node's links and questions whether a seed answers them.</summary>
+    /// <summary>Tracks whether a seed node responds to this node's links and requests.</summary>
     public SeedContact Contact { get; init; } = new();
 
     internal TimeSpan ConnectTimeout => _connectTimeout;
 
-    /// <summary>For WebSockets; each takes a connection of its own.</summary>
+    /// <summary>The invoker for WebSockets, each of which has its own connection.</summary>
     internal HttpMessageInvoker Control => Current().Control;
 
-    /// <summary>For everything else; connections are kept and used again.</summary>
+    /// <summary>The invoker for all other requests, with pooled connections.</summary>
     internal HttpMessageInvoker Bulk => Current().Bulk;
 
     internal string Explain(Exception error, Uri seed) =>
@@ -84,7 +84,8 @@ internal sealed class PeerTransport : IDisposable
         {
             if (_pools is null || !ReferenceEquals(_pools.Context, context))
             {
-                // Pools of a certificate that was renewed are left to the transfers that still use them; they idle out by themselves.
+                // After a certificate renewal, the old pools are not disposed. Running transfers still use them, and they close
+                // when idle.
                 _pools = new Pools(context, Pool(context, int.MaxValue, ControlConnectMax), Pool(context, _bulkConnectionsMax, _connectTimeout));
             }
 
@@ -116,12 +117,15 @@ internal sealed class PeerTransport : IDisposable
         ActivityHeadersPropagator = null,
     });
 
-    /// <summary>A refusal is thrown rather than returned, because only so its sentence reaches whoever dialled.</summary>
+    /// <summary>
+    /// Validates the server's certificate. It throws instead of returning false, because only an exception carries the reason
+    /// to the caller.
+    /// </summary>
     private bool RequireSeed(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (certificate is not X509Certificate2 seed)
         {
-            throw new AuthenticationException("it showed no certificate; a seed shows one with the role 'seed'.");
+            throw new AuthenticationException("it presented no certificate; a seed node must present one with the role 'seed'.");
         }
 
         if (Credentials.SeedFlaw(seed, _time.GetUtcNow()) is { } flaw)
@@ -132,8 +136,9 @@ internal sealed class PeerTransport : IDisposable
         if ((errors & SslPolicyErrors.RemoteCertificateNameMismatch) != 0)
         {
             string host = sender is SslStream tls ? tls.TargetHostName : "this host";
-            throw new AuthenticationException($"its certificate ({seed.Subject}) does not name the host '{host}' that was dialled; it names "
-                + $"{SeedNames.Of(seed)}. Dial it by one of these, or issue it with '{host}' among its hosts.");
+            throw new AuthenticationException($"its certificate ({seed.Subject}) does not name the host '{host}' that was used "
+                + $"to connect; it names {SeedNames.Of(seed)}. Connect with one of these names, or reissue the certificate with "
+                + $"'{host}' among its hosts.");
         }
 
         return true;

@@ -1,15 +1,15 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// The connection below a WebSocket that is dialled. It asks the other side for a sign of life, and gives up where none comes. .NET's own pings look at the clock four times
-/// for each ping, and so wake up an idle node's process four times as often.
+/// The stream under a client WebSocket, which pings the peer and aborts if it stops responding. It replaces .NET's keep-alive,
+/// which checks the clock four times per ping and so wakes an idle node four times as often.
 /// </summary>
-/// <param name="inner">The connection; disposed with this.</param>
-/// <param name="interval">How often it asks.</param>
-/// <param name="timeout">How long the other side may be silent after that.</param>
+/// <param name="inner">The underlying connection; disposed with this instance.</param>
+/// <param name="interval">The interval between pings.</param>
+/// <param name="timeout">How long the peer may take to respond to a ping.</param>
 internal sealed class PingedConnection(Stream inner, TimeSpan interval, TimeSpan timeout) : FrameBatch(inner)
 {
-    // RFC 6455, section 5.2: the last frame of a message, a ping; masked, of no bytes; the mask.
+    // RFC 6455, section 5.2: a final ping frame, masked, with an empty payload, followed by the masking key.
     private static readonly byte[] s_ping = [0x89, 0x80, 0, 0, 0, 0];
 
     private readonly SemaphoreSlim _turn = new(1);
@@ -20,14 +20,14 @@ internal sealed class PingedConnection(Stream inner, TimeSpan interval, TimeSpan
     private int _seen = -1;
     private TimeSpan _silent;
 
-    /// <summary>Whether somebody waits for what the other side says. While nobody does, its answers lie unread, and it is not judged.</summary>
+    /// <summary>Whether a receive is pending. Otherwise pongs stay unread, so the timeout does not apply.</summary>
     public bool IsAwaited { get => _isAwaited; set => _isAwaited = value; }
 
-    /// <summary>Whether the other side was given up for its silence.</summary>
+    /// <summary>Whether the connection was aborted because the peer stopped responding.</summary>
     public bool IsSilent { get; private set; }
 
-    /// <summary>Begins to ask.</summary>
-    /// <param name="abort">Ends the WebSocket, from another thread than its own.</param>
+    /// <summary>Starts sending pings.</summary>
+    /// <param name="abort">Aborts the WebSocket. It is called from a timer thread.</param>
     public void Begin(Action abort)
     {
         _abort = abort;
@@ -36,7 +36,7 @@ internal sealed class PingedConnection(Stream inner, TimeSpan interval, TimeSpan
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // The WebSocket reads on when something has come, a pong among it. One reader at a time.
+        // The WebSocket starts a new read after any data, including a pong, has arrived. Reads never overlap.
         _reads++;
         return base.ReadAsync(buffer, cancellationToken);
     }
@@ -87,7 +87,7 @@ internal sealed class PingedConnection(Stream inner, TimeSpan interval, TimeSpan
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
         {
-            // Whoever reads from a broken connection finds out too.
+            // The reader detects the broken connection too.
             _timer?.Dispose();
         }
     }

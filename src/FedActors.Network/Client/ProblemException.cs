@@ -1,11 +1,11 @@
 namespace FedActors.Network.Client;
 
-/// <summary>A seed answered a request with a refusal.</summary>
+/// <summary>A seed node refused a request.</summary>
 internal sealed class ProblemException(Problem problem) : Exception($"{problem.Reason}: {problem.Detail}")
 {
     public Problem Problem { get; } = problem;
 
-    /// <summary>Reads the refusal out of an HTTP answer, whatever the answer is.</summary>
+    /// <summary>Creates the exception from any HTTP error response.</summary>
     public static async Task<ProblemException> ReadAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
         int status = (int)response.StatusCode;
@@ -20,7 +20,7 @@ internal sealed class ProblemException(Problem problem) : Exception($"{problem.R
             }
             catch (WireException error)
             {
-                return Plain(status, $"the seed answered {status} with a refusal that cannot be read: {error.Detail}");
+                return Plain(status, $"the seed node answered {status} with a refusal that cannot be read: {error.Detail}");
             }
             finally
             {
@@ -28,9 +28,10 @@ internal sealed class ProblemException(Problem problem) : Exception($"{problem.R
             }
         }
 
-        return Plain(status, $"the answer was {status} {response.ReasonPhrase}, which is not how a seed refuses: a proxy in between does not reach it, or something else is at this address");
+        return Plain(status, $"the response was {status} {response.ReasonPhrase}, which did not come from a seed node: a proxy "
+            + "in between cannot reach it, or another service is at this address");
     }
 
-    // Whatever answers in words that are not a seed's may be gone in a minute, and must not end a node.
+    // A response that is not from a seed node may be temporary, so it is retryable and must not stop a node.
     private static ProblemException Plain(int status, string detail) => new(new Problem(status, Reasons.InternalError, detail, Retryable: true));
 }

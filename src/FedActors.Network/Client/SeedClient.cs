@@ -5,14 +5,15 @@ using System.Text.Json.Serialization.Metadata;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// An operator's questions and wishes, and what a node may ask and say beside its session. Any seed answers them, so the list is asked in turn until one does. Safe for many threads.
+/// The HTTP client for operator requests and for a node's requests outside its session. Any seed node can answer, so they are
+/// tried in turn. Thread-safe.
 /// </summary>
 internal sealed class SeedClient
 {
-    // A thousand rounds or ten thousand members with their words.
+    // Large enough for a thousand rounds or ten thousand members.
     private const int AnswerBytesMax = 1 << 24;
 
-    // The second for each mebibyte that is sent.
+    // UploadTimeout is added for each mebibyte of the request body.
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10), UploadTimeout = TimeSpan.FromSeconds(10);
 
     private readonly PeerTransport _transport;
@@ -21,21 +22,24 @@ internal sealed class SeedClient
     {
         _transport = transport;
         Seeds = [.. seeds.Select(seed => SeedRoute.Parse(seed)
-            ?? throw new ArgumentException($"'{seed}' is no address of a seed; write it like https://seed-1.example:7443.", nameof(seeds)))];
+            ?? throw new ArgumentException($"'{seed}' is not a valid seed node address; use the form "
+                + "https://seed-1.example:7443.", nameof(seeds)))];
         ArgumentOutOfRangeException.ThrowIfZero(Seeds.Count, nameof(seeds));
     }
 
     public IReadOnlyList<Uri> Seeds { get; }
 
-    /// <summary>The lane whose briefs are asked for; see <see cref="NodeLinkOptions.Lane"/>.</summary>
+    /// <summary>The lane whose briefs are requested. See <see cref="NodeLinkOptions.Lane"/>.</summary>
     public string? Lane { get; init; }
 
-    /// <summary>The seed that leads, as far as known; questions that only it answers go there first. It need not be listed.</summary>
+    /// <summary>
+    /// The last known leader, which is tried first for requests that only the leader answers. It need not be in the list.
+    /// </summary>
     public Uri? Leader { get; set; }
 
-    /// <summary>How the cluster stands, as the first seed that answers sees it.</summary>
-    /// <exception cref="NoSeedException">None answered.</exception>
-    /// <exception cref="ProblemException">One refused in words.</exception>
+    /// <summary>Returns the cluster's status as seen by the first seed node that responds.</summary>
+    /// <exception cref="NoSeedException">No seed node responded.</exception>
+    /// <exception cref="ProblemException">A seed node refused the request.</exception>
     public Task<SeedStatus> StatusAsync(CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.Status, AdminJson.Default.SeedStatus, cancellation);
 
@@ -57,7 +61,9 @@ internal sealed class SeedClient
     public Task<ModelPlace> ModelAsync(string run, int? round = null, CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.Model(run, round), AdminJson.Default.ModelPlace, cancellation);
 
-    /// <summary>Which model a run has, and which update of the site that asks has counted last; a seed of an earlier release leaves that out.</summary>
+    /// <summary>
+    /// Returns a run's model and the last round that counted this site's update. Seed nodes of earlier releases omit the round.
+    /// </summary>
     public Task<ModelPlace> LastModelAsync(string run, CancellationToken cancellation) =>
         AskAsync(AdminPaths.Model(run, counted: true), AdminJson.Default.ModelPlace, cancellation);
 
@@ -67,14 +73,14 @@ internal sealed class SeedClient
     public Task<CentreReport> ReportAsync(string run, CentreReport report, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Put, AdminPaths.Centres(run), JsonSerializer.SerializeToUtf8Bytes(report, AdminJson.Default.CentreReport), AdminJson.Default.CentreReport, cancellation);
 
-    /// <summary>How a run reads tables; its JSON is the caller's to know.</summary>
+    /// <summary>Returns a run's schema, deserialised as the caller's type.</summary>
     public Task<T> SchemaAsync<T>(string run, JsonTypeInfo<T> type, CancellationToken cancellation = default) => AskAsync(AdminPaths.Schema(run), type, cancellation);
 
-    /// <summary>What the rows of all sites of a run are like; as above.</summary>
+    /// <summary>Returns the column statistics over all of a run's sites, deserialised as the caller's type.</summary>
     public Task<T> StatisticsAsync<T>(string run, JsonTypeInfo<T> type, CancellationToken cancellation = default) => AskAsync(AdminPaths.Statistics(run), type, cancellation);
 
-    /// <summary>The result of a run of analyses; as above.</summary>
-    /// <param name="waits">Whether the seed waits a moment for a run that has not ended.</param>
+    /// <summary>Returns the result of a run of analyses, deserialised as the caller's type.</summary>
+    /// <param name="waits">Whether the seed node waits briefly if the run has not ended.</param>
     public Task<T> ResultAsync<T>(string? run, bool waits, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.ResultOf(run, waits), type, cancellation);
 
@@ -83,29 +89,31 @@ internal sealed class SeedClient
         Seeds, HttpMethod.Post, AdminPaths.Restart(run), JsonSerializer.SerializeToUtf8Bytes(order, AdminJson.Default.RestartOrder),
         AdminJson.Default.RunRow, cancellation);
 
-    /// <summary>Tells the seed that leads what this node's table is like, or asks what it wants of the node.</summary>
-    /// <param name="table">JSON of the node's; null to ask only.</param>
-    /// <param name="after">The version of the last answer: a later one is waited for, for a moment. -1 takes what there is.</param>
+    /// <summary>Requests the brief from the leader, optionally sending this node's table description.</summary>
+    /// <param name="table">The JSON to send; null to only request the brief.</param>
+    /// <param name="after">
+    /// The version of the last response, which makes the seed node wait briefly for a newer one; -1 to return immediately.
+    /// </param>
     public Task<T> BriefAsync<T>(byte[]? table, int after, JsonTypeInfo<T> answer, CancellationToken cancellation = default) =>
         AskLeaderAsync(
             LaneQuery.Add($"{After(AdminPaths.Brief, after)}{(after < 0 ? '?' : '&')}{WirePaths.ProtocolQuery}={ProtocolVersion.Current}", Lane),
             table, answer, cancellation);
 
-    /// <summary>The runs that are led beside the queue.</summary>
+    /// <summary>Returns the active concurrent runs.</summary>
     /// <param name="after">As for <see cref="BriefAsync"/>.</param>
     public Task<ConcurrentRunList> ConcurrentRunsAsync(int after, CancellationToken cancellation = default) =>
         AskLeaderAsync(After(WirePaths.ConcurrentRuns, after), null, AdminJson.Default.ConcurrentRunList, cancellation);
 
-    /// <summary>Has a run led when the present one has ended.</summary>
+    /// <summary>Queues a run, which starts after the current one has ended.</summary>
     public Task<RunRow> StartAsync(string settings, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Post, AdminPaths.Runs, JsonSerializer.SerializeToUtf8Bytes(new RunOrder(settings), AdminJson.Default.RunOrder), AdminJson.Default.RunRow, cancellation);
 
-    /// <summary>Has a run led now, beside the others.</summary>
+    /// <summary>Starts a concurrent run immediately.</summary>
     public Task<RunRow> StartNowAsync(string settings, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Post, AdminPaths.StartNow, JsonSerializer.SerializeToUtf8Bytes(new RunOrder(settings), AdminJson.Default.RunOrder),
         AdminJson.Default.RunRow, cancellation);
 
-    /// <summary>Gives the cluster the weights that a run is to start from.</summary>
+    /// <summary>Uploads the initial weights for a run.</summary>
     public Task<KeptModel> KeepAsync(Sha256Digest digest, TensorFile model, CancellationToken cancellation = default) =>
         AskEachAsync(Seeds, seed => AskOneAsync(
             seed, HttpMethod.Put, $"{AdminPaths.FirstModels}/{digest}", () => new ModelContent(model), AdminJson.Default.KeptModel, cancellation),
@@ -121,9 +129,11 @@ internal sealed class SeedClient
     }
 
     /// <summary>
-    /// Writes a model to a file, by way of a file beside it with the ending .part; a later call goes on where an earlier one was cut off.
+    /// Downloads a model to a file through a temporary .part file. A later call resumes an interrupted download.
     /// </summary>
-    /// <param name="path">The file; replaced where it exists, and only once the whole model is there and has its digest.</param>
+    /// <param name="path">
+    /// The destination. An existing file is replaced only after the whole model is downloaded and verified.
+    /// </param>
     /// <returns>The file's length in bytes.</returns>
     public async Task<long> ExportAsync(ModelPlace model, string path, CancellationToken cancellation = default)
     {
@@ -131,7 +141,7 @@ internal sealed class SeedClient
         return await export.RunAsync(Seeds, cancellation);
     }
 
-    /// <summary>Passes a request on to the first seed that can be reached, and gives its answer as it is, a refusal too.</summary>
+    /// <summary>Forwards a request to the first reachable seed node and returns its response unchanged, even a refusal.</summary>
     public Task<SeedAnswer> PassOnAsync(HttpMethod method, string path, byte[]? body, CancellationToken cancellation = default) =>
         AskEachAsync(Seeds, seed => SendAsync(seed, method, path, Json(body), isRefusalPassedOn: true, cancellation), cancellation);
 
@@ -144,7 +154,7 @@ internal sealed class SeedClient
 
     private static string After(string path, int version) => version < 0 ? path : $"{path}?after={version}";
 
-    /// <summary>A leader that a refusal names is asked first the next time.</summary>
+    /// <summary>Sends a request to the leader. If a refusal names the leader, that seed node is tried first next time.</summary>
     private Task<T> AskLeaderAsync<T>(string path, byte[]? body, JsonTypeInfo<T> type, CancellationToken cancellation) =>
         AskEachAsync(Leader is { } leader ? [.. Seeds.Prepend(leader).Distinct()] : Seeds, async seed =>
         {
@@ -176,7 +186,7 @@ internal sealed class SeedClient
             }
             catch (ProblemException error) when (error.Problem.Retryable)
             {
-                // Another seed may be able to.
+                // Another seed node may be able to serve the request.
                 refused = error;
                 reasons.Add(_transport.Explain(error, seed));
             }
@@ -195,11 +205,13 @@ internal sealed class SeedClient
         SeedAnswer answer = await SendAsync(seed, method, path, body, isRefusalPassedOn: false, cancellation);
         try
         {
-            return JsonSerializer.Deserialize(answer.Body, type) ?? throw new WireException(Reasons.Malformed, "the answer is null.");
+            return JsonSerializer.Deserialize(answer.Body, type) ?? throw new WireException(Reasons.Malformed,
+                "the response is null.");
         }
         catch (JsonException error)
         {
-            throw new WireException(Reasons.Malformed, $"the answer to {path} is not what this release knows: {error.Message}");
+            throw new WireException(Reasons.Malformed, $"the response to {path} has a format that this release does not "
+                + $"support: {error.Message}");
         }
     }
 
@@ -223,7 +235,7 @@ internal sealed class SeedClient
             answer.Advance(read);
             if (answer.WrittenCount > AnswerBytesMax)
             {
-                throw new WireException(Reasons.TooLarge, $"the answer has more than {AnswerBytesMax} bytes.");
+                throw new WireException(Reasons.TooLarge, $"the response has more than {AnswerBytesMax} bytes.");
             }
         }
 
@@ -232,10 +244,10 @@ internal sealed class SeedClient
     }
 }
 
-/// <summary>What a seed has answered, as it came.</summary>
-/// <param name="Policy">The content security policy of a page; null for anything else.</param>
+/// <summary>A seed node's unmodified response.</summary>
+/// <param name="Policy">The content security policy of an HTML page; null for other content.</param>
 internal sealed record SeedAnswer(int Status, string? ContentType, string? Policy, byte[] Body);
 
-/// <summary>No seed of the list answered; the message says of each why.</summary>
+/// <summary>No seed node responded. The message gives the reason for each.</summary>
 internal sealed class NoSeedException(IReadOnlyList<string> reasons)
-    : Exception($"no seed answered: {string.Join(" ", reasons.Distinct(StringComparer.Ordinal))}");
+    : Exception($"no seed node answered: {string.Join(" ", reasons.Distinct(StringComparer.Ordinal))}");

@@ -1,16 +1,18 @@
 namespace FedActors.Network.Client;
 
-/// <summary>Whether a node is in touch with the seed that leads, by the last thing that its dials and questions have met. Safe for many threads.</summary>
+/// <summary>
+/// Tracks whether a node is in contact with the leader, based on its latest connection attempts and requests. Thread-safe.
+/// </summary>
 internal sealed class SeedContact
 {
     private readonly Lock _gate = new();
     private Uri? _answering;
-    private volatile string? _trouble = "no seed has answered yet";
+    private volatile string? _trouble = "no seed node has answered yet";
 
-    /// <summary>Why the node is not in touch; null while it is.</summary>
+    /// <summary>The reason why the node has no contact; null while it has.</summary>
     public string? Trouble => _trouble;
 
-    /// <summary>Rises each time that the seed which leads is found to be away.</summary>
+    /// <summary>Incremented each time the leader is found to be unreachable.</summary>
     public int Misses { get; private set; }
 
     public void Hear(LinkEvent happened)
@@ -25,7 +27,7 @@ internal sealed class SeedContact
         }
     }
 
-    /// <param name="seed">Null where it is not known which one.</param>
+    /// <param name="seed">The seed node that responded; null if unknown.</param>
     public void Answered(Uri? seed = null)
     {
         lock (_gate)
@@ -34,12 +36,13 @@ internal sealed class SeedContact
         }
     }
 
-    /// <param name="seed">Null where all were asked.</param>
+    /// <param name="seed">The seed node that failed; null if all were tried.</param>
     public void Missed(Uri? seed, string reason)
     {
         lock (_gate)
         {
-            // Between two runs a node dials all seeds in turn: one that is down says nothing of the one that answers.
+            // Between runs, a node tries all seed nodes in turn. The failure of another one does not affect contact with the
+            // one that responds.
             if (seed is null || _answering is null || seed == _answering)
             {
                 Misses++;
@@ -50,7 +53,7 @@ internal sealed class SeedContact
 
     private void Refused(Uri seed, Refusal refusal)
     {
-        // With these the leader says that it has no round for the node now.
+        // These refusals come from a healthy leader that currently has no round for the node.
         if (refusal.Reason is Reasons.RunEnded or Reasons.ScoresFirst or Reasons.ColumnsFirst)
         {
             Answered(seed);

@@ -3,14 +3,14 @@ using System.Net;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// The page on which people watch a run, for browsers, which have no certificate of the federation: it is asked for with a member's or operator's, at the seed that leads.
-/// Safe for many threads.
+/// Proxies the dashboard for browsers, which have no federation certificate. It requests the dashboard from the leader with a
+/// site's or an operator's certificate. Thread-safe.
 /// </summary>
 internal sealed class SeedPage(PeerTransport transport, IReadOnlyList<string> seeds)
 {
     private volatile SeedClient _seeds = new(transport, seeds);
 
-    /// <summary>The page itself; where no seed gives it, one that says why and loads itself again.</summary>
+    /// <summary>Returns the dashboard page, or a self-refreshing error page if no seed node provides it.</summary>
     public async Task<SeedAnswer> ShowAsync(CancellationToken cancellation)
     {
         SeedAnswer answer = await AskAsync(HttpMethod.Get, AdminPaths.Page, null, cancellation);
@@ -22,19 +22,19 @@ internal sealed class SeedPage(PeerTransport transport, IReadOnlyList<string> se
             <meta http-equiv="refresh" content="2">
             <link rel="icon" href="data:,">
             <title>⚠ FedActors</title>
-            <h1>No seed shows the run</h1>
+            <h1>The dashboard is unavailable</h1>
             <p>{WebUtility.HtmlEncode(char.ToUpperInvariant(trouble[0]) + trouble[1..])}</p>
-            <p>The run appears here as soon as one does.</p>
+            <p>This page reloads until a seed node serves the dashboard.</p>
             </html>
             """));
     }
 
-    /// <summary>Dials the leader and has it read the run, so that the first visit waits for neither.</summary>
-    /// <returns>Why there is no page now; null where there is one.</returns>
+    /// <summary>Connects to the leader and makes it load the run, so that the first page view is fast.</summary>
+    /// <returns>The reason why the dashboard is unavailable; null if it is available.</returns>
     public async Task<string?> PrepareAsync(CancellationToken cancellation) => TroubleOf(await AskAsync(HttpMethod.Get, AdminPaths.PageData, null, cancellation));
 
-    /// <summary>Passes on what the page asks.</summary>
-    /// <returns>The seed's answer as it came, or a problem that says why there is none.</returns>
+    /// <summary>Forwards a request from the dashboard.</summary>
+    /// <returns>The seed node's unmodified response, or a problem response that explains the failure.</returns>
     public async Task<SeedAnswer> AskAsync(HttpMethod method, string target, byte[]? body, CancellationToken cancellation)
     {
         try
@@ -60,11 +60,12 @@ internal sealed class SeedPage(PeerTransport transport, IReadOnlyList<string> se
     {
         try
         {
-            return answer.Status == 200 ? null : Problem.Read(answer.Body).Detail is { Length: > 0 } detail ? detail : $"the seed has answered {answer.Status}.";
+            return answer.Status == 200 ? null : Problem.Read(answer.Body).Detail is { Length: > 0 } detail ? detail :
+                $"the seed node answered {answer.Status}.";
         }
         catch (WireException)
         {
-            return $"the answer was {answer.Status}, which is not how a seed refuses.";
+            return $"the response was {answer.Status} and did not come from a seed node.";
         }
     }
 

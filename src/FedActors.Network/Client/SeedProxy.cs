@@ -3,15 +3,15 @@ using System.Net;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// The HTTP proxy through which seeds are dialled. It is asked for a tunnel (CONNECT) and sees who is dialled, but only ciphertext: TLS ends
-/// at the seed, and both sides show their certificates as without it.
+/// The HTTP proxy for connections to seed nodes. It tunnels them with CONNECT, so it sees the destination but only ciphertext.
+/// Mutual TLS remains end to end.
 /// </summary>
 internal sealed class SeedProxy : IWebProxy
 {
-    /// <summary>The word for what the environment says.</summary>
+    /// <summary>The setting value that takes the proxy from the environment.</summary>
     public const string Environment = "environment";
 
-    /// <summary>The word for no proxy, whatever the environment says.</summary>
+    /// <summary>The setting value that disables the proxy, regardless of the environment.</summary>
     public const string None = "none";
     private const int PortDefault = 1080;
 
@@ -27,12 +27,15 @@ internal sealed class SeedProxy : IWebProxy
 
     public ICredentials? Credentials { get; set; }
 
-    /// <summary>The proxy that a setting means; null where seeds are dialled directly.</summary>
-    /// <param name="setting"><see cref="Environment"/>, <see cref="None"/>, or the address of a proxy for all seeds, those on this machine too.</param>
-    /// <param name="variable">The process's environment variables.</param>
+    /// <summary>Returns the proxy for a setting, or null for direct connections.</summary>
+    /// <param name="setting">
+    /// <see cref="Environment"/>, <see cref="None"/>, or the address of a proxy to use for all seed nodes, including local
+    /// ones.
+    /// </param>
+    /// <param name="variable">Reads an environment variable.</param>
     /// <remarks>
-    /// The environment is read as by curl: https_proxy, then all_proxy, but for what no_proxy names, each in small or capital letters.
-    /// Seeds on this machine are dialled directly.
+    /// The environment is interpreted as curl does: https_proxy, then all_proxy, except for hosts in no_proxy, each in lower or
+    /// upper case. Local seed nodes are connected directly.
     /// </remarks>
     public static SeedProxy? Of(string setting, Func<string, string?> variable)
     {
@@ -47,7 +50,10 @@ internal sealed class SeedProxy : IWebProxy
         string? Either(string name) => variable(name) is { Length: > 0 } small ? small : variable(name.ToUpperInvariant()) is { Length: > 0 } large ? large : null;
     }
 
-    /// <summary>The address of a proxy as the environment names it, where it is one: the scheme may be left out, and the port, which is 1080 then.</summary>
+    /// <summary>
+    /// Parses a proxy address from the environment, or returns null if it is invalid. The scheme is optional, and the port
+    /// defaults to 1080.
+    /// </summary>
     public static Uri? Parse(string? written)
     {
         if (!Uri.TryCreate(written?.Contains("://", StringComparison.Ordinal) == false ? $"http://{written}" : written, UriKind.Absolute, out Uri? address)
@@ -60,12 +66,15 @@ internal sealed class SeedProxy : IWebProxy
         return hasPort || address.Scheme != Uri.UriSchemeHttp ? address : new UriBuilder(address) { Port = PortDefault }.Uri;
     }
 
-    /// <summary>The proxy's address, without user and password; null where that seed is dialled directly.</summary>
+    /// <summary>Returns the proxy's address without credentials, or null if the seed node is connected directly.</summary>
     public Uri? GetProxy(Uri destination) => IsBypassed(destination) ? null : _address;
 
     public bool IsBypassed(Uri host) => _except is not null && (host.IsLoopback || _except.Any(entry => Covers(entry, host)));
 
-    /// <summary>Whether an entry of no_proxy means that seed: *, a domain with all below it, an address or a range of them; a port may follow.</summary>
+    /// <summary>
+    /// Whether a no_proxy entry matches the seed node. An entry is *, a domain with its subdomains, an IP address or a range,
+    /// with an optional port.
+    /// </summary>
     private static bool Covers(string entry, Uri seed)
     {
         string host = seed.IdnHost;

@@ -1,40 +1,41 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Which seed to dial next and how long to wait before: around the list with waits that double with each round, and at once where a seed
-/// names the leader.
+/// Chooses the next seed node to connect to and the delay before it. It cycles through the list with exponential backoff, and
+/// follows a redirect to the leader immediately.
 /// </summary>
-/// <param name="jitter">Numbers in [0, 1), so that a thousand nodes do not dial at the same moment.</param>
+/// <param name="jitter">Returns random numbers in [0, 1), so that many nodes do not reconnect at the same moment.</param>
 internal sealed class SeedRoute(Func<double> jitter)
 {
-    /// <summary>The most seeds remembered; more that are learned are passed over.</summary>
+    /// <summary>The maximum number of known seed nodes. Further addresses are ignored.</summary>
     public const int SeedsMax = 64;
 
     /// <summary>
-    /// How long to wait where no seed lets the node in and one of them because of the certificate's time: until a renewed kit lies on the
-    /// disk, or that seed's clock is set.
+    /// The retry delay if all seed nodes refuse the node and one cites the certificate's validity period. It allows time to
+    /// renew the kit or correct the clock.
     /// </summary>
     public static readonly TimeSpan CertificateWait = TimeSpan.FromSeconds(30);
 
-    // Two seeds that each call the other leader must not be dialled in a tight loop.
+    // Limits redirects, so that two seed nodes that name each other as leader do not cause a tight loop.
     private const int HopsMax = 3;
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AskedWaitMax = TimeSpan.FromSeconds(30);
 
-    // Eight times the usual patience: a seed that ten thousand nodes dial at once has answered them all within that time.
+    // Timeouts grow to at most eight times their default, which lets a seed node answer ten thousand simultaneous connections.
     private const int DoublingsMax = 3;
 
-    // A session shorter than this does not make the waits short again: a seed that dies of each welcome is not to be hammered.
+    // A shorter session does not reset the backoff, which protects a seed node that crashes after every welcome.
     private static readonly TimeSpan LastingSession = TimeSpan.FromSeconds(0.5);
 
-    // Longer than a leader's lease lasts: then another seed leads, and names itself.
+    // How long a hung seed node is avoided. It exceeds the lease duration, so another seed node has taken over by then.
     private static readonly TimeSpan HangingMax = TimeSpan.FromSeconds(5);
 
     private readonly List<Uri> _seeds = [];
 
-    // Who has refused in a way that it will not change by itself, and why; until it says something else, or any seed lets the node in.
+    // The seed nodes that gave a non-retryable refusal, with the reason. An entry is cleared by a retryable response or by any
+    // welcome.
     private readonly Dictionary<Uri, string> _against = [];
     private (Uri Seed, long Until)? _hanging;
     private Uri? _named;
@@ -56,8 +57,8 @@ internal sealed class SeedRoute(Func<double> jitter)
     }
 
     /// <summary>
-    /// How many times the usual a seed may take to answer. It doubles each time that no seed has answered at all: where thousands dial a seed at once, each is
-    /// answered late, and if all gave up and began anew, none would ever be let in.
+    /// The multiplier for timeouts. It doubles whenever all seed nodes time out. Otherwise, thousands of nodes that connect at
+    /// once would all time out and retry, and none would be admitted.
     /// </summary>
     public int Patience
     {
@@ -70,7 +71,7 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>Adds seeds; what is no https address or already known is passed over.</summary>
+    /// <summary>Adds seed nodes, ignoring duplicates and invalid https addresses.</summary>
     public void Learn(IEnumerable<string> addresses)
     {
         lock (_seeds)
@@ -105,8 +106,8 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>A dial has ended without a welcome or a refusal.</summary>
-    /// <param name="isLate">Whether the seed took longer than it may, rather than being gone.</param>
+    /// <summary>Records a connection attempt that ended without a welcome or a refusal.</summary>
+    /// <param name="isLate">Whether the seed node timed out, as opposed to being down.</param>
     public void Failed(bool isLate)
     {
         lock (_seeds)
@@ -115,7 +116,7 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>A seed refused and said who leads, or how long to wait.</summary>
+    /// <summary>Records a refusal, with the leader or the retry delay that it specifies.</summary>
     public void Refused(string? leader, int? retryAfterMilliseconds)
     {
         Failed(isLate: false);
@@ -124,9 +125,9 @@ internal sealed class SeedRoute(Func<double> jitter)
     }
 
     /// <summary>
-    /// Whether dialling on is in vain: no retry changes the refusal, and it is no single seed's opinion. One seed may have a clock that is
-    /// wrong, an older or a wrong list of revoked certificates, or another release during an upgrade: what such things decide is final only
-    /// when all seeds say so, and what the certificate's time decides is never final, because a kit can be renewed and a clock be set.
+    /// Whether a refusal is final. One seed node can have a wrong clock, an outdated revocation list or another release, so
+    /// such a refusal is final only if all seed nodes refuse. A refusal about the certificate's validity period is never final,
+    /// because a kit can be renewed and a clock corrected.
     /// </summary>
     public bool IsFinal(Uri seed, Refusal refusal)
     {
@@ -163,10 +164,10 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>Whether a refusal is about the certificate's time, by the seed's clock.</summary>
+    /// <summary>Whether a refusal concerns the certificate's validity period, by the seed node's clock.</summary>
     public static bool IsOfTime(string reason) => reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid;
 
-    /// <summary>A seed has let the node in: what others said before is to be asked anew.</summary>
+    /// <summary>Records a successful welcome, which clears all earlier refusals.</summary>
     public void Welcomed()
     {
         lock (_seeds)
@@ -176,9 +177,15 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>A session ended: begin behind its seed, which is probably gone.</summary>
-    /// <param name="isFarewell">Whether the seed has said that it stops: another one takes over at this moment, and is dialled at once.</param>
-    /// <param name="isSilent">Whether the seed's process hangs: the others may name it the leader for as long as its lease lasts, and it would take a dial that nobody answers.</param>
+    /// <summary>
+    /// Records the end of a session. The next attempt starts with the following seed node, because this one is probably down.
+    /// </summary>
+    /// <param name="isFarewell">
+    /// Whether the seed node announced its shutdown. Another one is taking over, so the next attempt is immediate.
+    /// </param>
+    /// <param name="isSilent">
+    /// Whether the seed node hangs. It is then avoided, because the others still name it as leader until its lease expires.
+    /// </param>
     public void Lost(Uri seed, TimeSpan lasted, bool isFarewell = false, bool isSilent = false)
     {
         lock (_seeds)
@@ -188,7 +195,8 @@ internal sealed class SeedRoute(Func<double> jitter)
             _hops = 0;
             if (lasted >= LastingSession)
             {
-                // The first dial after a session waits the first wait, not none, unless it goes to another seed that is known to be needed.
+                // The first attempt after a session uses the initial delay, unless another seed node is known to be taking
+                // over.
                 _dials = isFarewell && _seeds.Count > 1 ? 0 : 1;
             }
         }
@@ -201,7 +209,7 @@ internal sealed class SeedRoute(Func<double> jitter)
             ? new Uri(seed.GetLeftPart(UriPartial.Authority))
             : null;
 
-    /// <summary>What the store that all seeds share has decided, and not one seed by its own files or clock.</summary>
+    /// <summary>Whether the refusal is based on the shared store, and not on one seed node's files or clock.</summary>
     private static bool IsOfTheRun(string reason) =>
         reason is Reasons.Superseded or Reasons.RunEnded or Reasons.UnknownRun or Reasons.SiteNumberTaken;
 
@@ -212,7 +220,7 @@ internal sealed class SeedRoute(Func<double> jitter)
             return TimeSpan.Zero;
         }
 
-        // One round around the list, then twice the wait: with three seeds the third is asked after three short waits.
+        // The delay doubles after each full pass through the list, so every seed node is tried once at each delay.
         int rounds = Math.Min((_dials - 1) / _seeds.Count, 16);
         TimeSpan wait = FirstWait * (1 << rounds);
         wait = (wait < WaitMax ? wait : WaitMax) * Patience * (0.5 + jitter());

@@ -1,15 +1,18 @@
 namespace FedActors.Network.Client;
 
-/// <summary>What a node has offered in one session, so that receipts need not repeat it. Offers are written by one thread and receipts read by another.</summary>
+/// <summary>
+/// Remembers a node's offers in one session, so that receipts need not repeat their content. One thread writes offers and
+/// another reads receipts.
+/// </summary>
 internal sealed class SessionOffers(WelcomeTerms terms)
 {
-    // A receipt is under way for the last offer that the seed has seen; few can have followed it meanwhile.
+    // A receipt belongs to the last offer that the seed node has seen, and only a few more can have been sent since.
     private const int KeptMax = 8;
 
     private readonly SaidOnce _node = new(), _seed = new();
     private readonly List<AggregatorMessage.UpdateReady> _offered = new();
 
-    /// <summary>Leaves out of an offer what the seed knows from the one before.</summary>
+    /// <summary>Omits the certificate from an offer if the seed node already has it from an earlier offer.</summary>
     public WireMessage.FromNode Shorten(WireMessage.FromNode message)
     {
         if (terms.Version < ProtocolVersion.ShortReceipts || message.Message is not AggregatorMessage.UpdateReady { Note.Seal: { } seal } offer)
@@ -30,11 +33,11 @@ internal sealed class SessionOffers(WelcomeTerms terms)
         return message with { Message = offer with { Note = offer.Note with { Seal = seal with { Certificate = _node.Say(seal.Certificate) } } } };
     }
 
-    /// <summary>An offer has not left: the next one says everything.</summary>
+    /// <summary>Called if an offer was not sent, so that the next offer includes the certificate again.</summary>
     public void Forget() => _node.Forget();
 
-    /// <summary>The whole receipt.</summary>
-    /// <exception cref="WireException">It is for no update that was offered in this session.</exception>
+    /// <summary>Reconstructs the full receipt from its short form.</summary>
+    /// <exception cref="WireException">The receipt matches no update offered in this session.</exception>
     public ClientMessage.Receipted Complete(ShortReceipt receipt)
     {
         AggregatorMessage.UpdateReady? offer;

@@ -4,16 +4,20 @@ using System.Net.Sockets;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Opens a TCP connection to a host with several addresses: the next one is tried a moment after the one before, without waiting for its
-/// failure, and the first to answer is taken (RFC 8305). A dead address thus costs a quarter of a second and not the whole patience.
+/// Connects to a host with several addresses using Happy Eyeballs (RFC 8305): attempts are staggered, and the first to succeed
+/// wins. A dead address therefore costs 250 ms instead of the whole timeout.
 /// </summary>
-/// <param name="resolve">Looks a name up; asked anew for each connection, so that a seed may move.</param>
+/// <param name="resolve">
+/// Resolves a host name. It is called for each connection, so that a seed node can change its address.
+/// </param>
 internal sealed class TcpDialer(Func<string, CancellationToken, Task<IPAddress[]>> resolve)
 {
     private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Connects.</summary>
-    /// <exception cref="SocketException">The name is not known, or no address took the connection; it is that of the first address.</exception>
+    /// <summary>Opens a TCP connection to the endpoint.</summary>
+    /// <exception cref="SocketException">
+    /// The name cannot be resolved, or all addresses failed. In that case it is the first address's error.
+    /// </exception>
     public async ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, CancellationToken cancellation)
     {
         IPAddress[] addresses = IPAddress.TryParse(endpoint.Host, out IPAddress? literal) ? [literal] : Interleaved(await resolve(endpoint.Host, cancellation));
@@ -46,7 +50,10 @@ internal sealed class TcpDialer(Func<string, CancellationToken, Task<IPAddress[]
         }
     }
 
-    /// <summary>A connection that stands, as soon as there is one; null where the next address is due, because one has failed or taken long.</summary>
+    /// <summary>
+    /// Returns the first established connection, or null if the next address should be tried because the attempts failed or are
+    /// slow.
+    /// </summary>
     private static async Task<Socket?> FirstOf(List<Task<Socket>> tries, bool isLast, CancellationToken cancellation)
     {
         Task due = isLast ? Task.Delay(Timeout.InfiniteTimeSpan, cancellation) : Task.Delay(Stagger, cancellation);
@@ -60,7 +67,7 @@ internal sealed class TcpDialer(Func<string, CancellationToken, Task<IPAddress[]
             List<Task<Socket>> open = tries.FindAll(attempt => !attempt.IsCompleted);
             if (open.Count == 0)
             {
-                // All have failed: the next one at once, or the first one's reason.
+                // All attempts have failed. Try the next address immediately, or rethrow the first error if none is left.
                 return isLast ? await tries[0] : null;
             }
 
@@ -96,7 +103,7 @@ internal sealed class TcpDialer(Func<string, CancellationToken, Task<IPAddress[]
         }
     }
 
-    /// <summary>The families in turn, beginning with that of the first address, which the system prefers.</summary>
+    /// <summary>Alternates the address families, starting with that of the first address, which the system prefers.</summary>
     private static IPAddress[] Interleaved(IPAddress[] addresses)
     {
         if (addresses.Length < 2)

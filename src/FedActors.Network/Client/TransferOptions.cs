@@ -1,26 +1,28 @@
 namespace FedActors.Network.Client;
 
-/// <summary>How often and how patiently a model or an update is tried again before its machine is told that it failed.</summary>
+/// <summary>The retry limits and timeouts for transferring a model or an update.</summary>
 internal sealed record TransferOptions
 {
-    /// <summary>The lane that the requests name; <see cref="NodeLink"/> sets it from <see cref="NodeLinkOptions.Lane"/>.</summary>
+    /// <summary>The lane that requests specify. <see cref="NodeLink"/> sets it from <see cref="NodeLinkOptions.Lane"/>.</summary>
     public string? Lane { get; init; }
 
-    /// <summary>Tries in a row that move the transfer less than <see cref="ProgressBytesMin"/> before it fails.</summary>
+    /// <summary>
+    /// The transfer fails after this many consecutive tries that each move less than <see cref="ProgressBytesMin"/>.
+    /// </summary>
     public int TriesMax { get; init; } = 5;
 
-    /// <summary>A try that moves this much counts as progress: the tries are counted from the beginning again.</summary>
+    /// <summary>A try that moves this many bytes counts as progress and resets the retry count.</summary>
     public long ProgressBytesMin { get; init; } = 1 << 16;
 
-    /// <summary>The wait before the second try; doubled with each further one, with jitter.</summary>
+    /// <summary>The delay before the second try. It doubles for each further try, with jitter.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(100);
 
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a transfer may stand still before its connection is given up.</summary>
+    /// <summary>How long a transfer may stall before its connection is closed.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>The wait after that many tries without progress.</summary>
+    /// <summary>Returns the delay after the given number of tries without progress.</summary>
     internal TimeSpan DelayAfter(int tries)
     {
         TimeSpan delay = RetryDelay * (1 << Math.Clamp(tries - 1, 0, 16));
@@ -28,7 +30,7 @@ internal sealed record TransferOptions
     }
 }
 
-/// <summary>Ends a transfer that stands still: every byte that moves winds it up again.</summary>
+/// <summary>An idle timeout for a transfer, which is reset whenever data moves.</summary>
 internal sealed class TransferClock : IDisposable
 {
     private readonly CancellationTokenSource _source;
@@ -48,12 +50,12 @@ internal sealed class TransferClock : IDisposable
     public void Dispose() => _source.Dispose();
 }
 
-/// <summary>A transfer failed for good; the message is a sentence for the machine's log and the other side.</summary>
+/// <summary>A transfer has failed permanently. The message is logged and also sent to the peer.</summary>
 internal sealed class TransferException(string message) : Exception(message)
 {
-    /// <summary>Whether every seed said that it does not have what was asked for.</summary>
+    /// <summary>Whether every seed node reported that it does not have the requested blob.</summary>
     public bool IsGone { get; init; }
 
-    /// <summary>Whether the last try brought a file that is no model with the expected tensors.</summary>
+    /// <summary>Whether the last try returned a file that is not a model with the expected tensors.</summary>
     public bool IsMalformed { get; init; }
 }

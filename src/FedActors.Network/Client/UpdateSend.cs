@@ -4,10 +4,11 @@ using System.Net;
 
 namespace FedActors.Network.Client;
 
-/// <summary>One update on its way to the leading seed, in pieces, taken up again where it was cut.</summary>
+/// <summary>Uploads one update to the leader in chunks, resuming after interruptions.</summary>
 internal sealed class UpdateSend
 {
-    // Before a long body the seed is asked whether it wants it at all: that costs a round trip, a refused body costs more.
+    // Bodies of at least this size are sent with Expect: 100-continue. The round trip costs less than sending a body that is
+    // refused.
     private const long AskFirstBytes = 1 << 20;
 
     private readonly PeerTransport _transport;
@@ -29,16 +30,17 @@ internal sealed class UpdateSend
         _path = LaneQuery.Add(WirePaths.Update(key, body), options.Lane);
     }
 
-    /// <summary>How fast the pieces went that arrived; null where they were too short to tell.</summary>
+    /// <summary>The upload speed of the delivered chunks; null if they were too small to measure.</summary>
     public double? BytesPerSecond => LinkSpeed.Of(_bytes, _took);
 
-    /// <summary>Sends it; returns when the seed has all of it and has checked it.</summary>
-    /// <exception cref="TransferException">It was refused, or did not get through within the tries.</exception>
+    /// <summary>Uploads the update, and returns when the seed node has received and verified all of it.</summary>
+    /// <exception cref="TransferException">The update was refused or could not be delivered within the allowed tries.</exception>
     public async Task RunAsync(Func<Uri> leader, CancellationToken cancellation)
     {
         if (_file.Length > _terms.UploadBytesMax)
         {
-            throw new TransferException($"the update takes {_file.Length} bytes; the seed takes at most {_terms.UploadBytesMax}. Ask its operator to raise the limit.");
+            throw new TransferException($"the update has {_file.Length} bytes; the seed node accepts at most "
+                + $"{_terms.UploadBytesMax}. Ask its operator to raise the limit.");
         }
 
         string last = "";
@@ -49,7 +51,7 @@ internal sealed class UpdateSend
             long before = _offset;
             TimeSpan wait;
 
-            // What was sent to one seed says nothing about another.
+            // The offset at one seed node is not valid for another.
             _isOffsetKnown &= asked is null || asked == seed;
             asked = seed;
             try
@@ -89,10 +91,10 @@ internal sealed class UpdateSend
             }
         }
 
-        throw new TransferException($"the update did not get through in {_options.TriesMax} tries; the last: {last}");
+        throw new TransferException($"the update could not be uploaded in {_options.TriesMax} tries; the last error: {last}");
     }
 
-    /// <summary>Sends the next piece; true when that was the last one.</summary>
+    /// <summary>Sends the next chunk. Returns true if it was the last one.</summary>
     private async Task<bool> TryAsync(Uri seed, CancellationToken cancellation)
     {
         using var clock = new TransferClock(_options.IdleTimeout, cancellation);
@@ -137,7 +139,7 @@ internal sealed class UpdateSend
         _isOffsetKnown = true;
     }
 
-    /// <summary>What the refusal means for the next try; false where there is none.</summary>
+    /// <summary>Adjusts the offset after a refusal. Returns false if the upload must not be retried.</summary>
     private bool CanGoOn(Problem problem)
     {
         switch (problem.Reason)
@@ -146,7 +148,7 @@ internal sealed class UpdateSend
                 (_offset, _isOffsetKnown) = (Math.Min(problem.Offset ?? 0, _file.Length), problem.Offset is not null);
                 return true;
             case Reasons.DigestMismatch:
-                // Bytes were damaged on the way or in the spool; the seed has forgotten them.
+                // The bytes were damaged in transit or in the spool, and the seed node has discarded them.
                 (_offset, _isOffsetKnown) = (0, true);
                 return true;
             case Reasons.Truncated:
@@ -165,7 +167,7 @@ internal sealed class UpdateSend
             : null;
 }
 
-/// <summary>A piece of an update's file as a request's body, made while it is sent.</summary>
+/// <summary>HTTP content for one chunk of an update's file, generated while it is sent.</summary>
 internal sealed class UpdateContent : HttpContent
 {
     private const int BufferBytes = 1 << 17;
@@ -180,7 +182,7 @@ internal sealed class UpdateContent : HttpContent
         (_file, _from, _length, _moved) = (file, from, length, moved);
         Headers.ContentType = new MediaTypeHeaderValue("application/octet-stream");
 
-        // A body without bytes asks whether all is there: "bytes */total".
+        // An empty body with "bytes */total" asks whether the upload is complete.
         Headers.ContentRange = length == 0
             ? new ContentRangeHeaderValue(file.Length)
             : new ContentRangeHeaderValue(from, from + length - 1, file.Length);

@@ -1,16 +1,16 @@
 namespace FedActors.Network.Client;
 
-/// <summary>The model as a welcome describes it, held against the one a node can train.</summary>
+/// <summary>Compares the model described in a welcome with the model that a node can train.</summary>
 internal static class WelcomeShape
 {
     public const string OtherRest = "the node's model has other values in the tensors that the run does not train";
 
-    /// <summary>Why the two do not go together, as a sentence; null where they do.</summary>
-    /// <param name="terms">What the seed said; no tensors where they are too many for one message.</param>
-    /// <param name="own">What the node trains; null where it takes anything.</param>
-    /// <param name="rest">The digest of what it does not train of its model; null where it trains all.</param>
-    /// <param name="fit">If given, it compares the rest instead.</param>
-    /// <param name="shape">The model; null where neither side says.</param>
+    /// <summary>Returns the reason why the models do not match, or null if they do.</summary>
+    /// <param name="terms">The seed node's welcome. It lists no tensors if they do not fit in one message.</param>
+    /// <param name="own">The shape that the node trains; null if it accepts any.</param>
+    /// <param name="rest">The digest of the tensors that the node does not train; null if it trains all.</param>
+    /// <param name="fit">If given, it compares the untrained tensors instead.</param>
+    /// <param name="shape">The run's shape; null if neither side specifies one.</param>
     public static string? Validate(WelcomeTerms terms, ModelShape? own, Sha256Digest? rest, out ModelShape? shape, IModelFit? fit = null)
     {
         shape = own;
@@ -28,34 +28,44 @@ internal static class WelcomeShape
         }
         catch (Exception error) when (error is ArgumentException or OverflowException)
         {
-            return $"the seed describes a model that cannot be: {error.Message}";
+            return $"the seed node describes an invalid model: {error.Message}";
         }
 
         if (terms.Outline is { } expected && ShapeOutline.DigestOf(run) != expected.Digest)
         {
-            return $"run '{terms.RunId}' trains other tensors than this node, which is set up for {Short(own ?? run)}. They are too many "
-                + "to be listed here; compare with \"fedactors model show\" of the run's first model.";
+            return $"run '{terms.RunId}' trains other tensors than this node, which is set up for {Short(own ?? run)}. There "
+                + "are too many to list here; compare with the output of \"fedactors model show\" for the run's first model.";
         }
 
-        // A strategy may share more than the model: the node trains the model, and sends a change for all of it.
+        // A strategy can share additional tensors. The node trains only the model, but its update covers all of them.
         shape = run;
         return own is null || own.Equals(SharedLayout.ModelOf(run)) ? own is null || fit is not null || rest == terms.Rest ? null
-                : $"run '{terms.RunId}' trains some tensors, and the others are not the same here: they have the digest {rest?.Short ?? "none"}, and {terms.Rest?.Short ?? "none"} at the seeds. "
-                    + "Give the node the first model of the seeds: the same seed where it is drawn, or the same file in model.from."
-            : $"run '{terms.RunId}' trains a model of the tensors {Short(run)}; this node is set up for {Short(own)}. "
+                : $"run '{terms.RunId}' trains only some tensors, and the other tensors differ: their digest is "
+                    + $"{rest?.Short ?? "none"} here and {terms.Rest?.Short ?? "none"} on the seed nodes. Give the node the "
+                    + "same first model as the seed nodes: the same random seed if it is generated, or the same file in "
+                    + "model.from."
+            : $"run '{terms.RunId}' trains a model with the tensors {Short(run)}; this node is set up for {Short(own)}. "
                 + (fit?.Advice(SharedLayout.ModelOf(run))
-                ?? "Give the node the same model section as the seed; a seed whose data are declared has to declare the features that the nodes' data have "
-                + "(the last number of the first tensor) and their classes (the length of the last).");
+                ?? "Give the node the same model section as the seed node. A seed node with declared data must declare the "
+                    + "same number of features (the last dimension of the first tensor) and classes (the length of the last "
+                    + "tensor) as the nodes' data.");
     }
 
-    /// <summary>Why a node whose model has the run's tensors would still train another one; null if it would not, or one side does not say.</summary>
+    /// <summary>
+    /// Returns the reason why a node with matching tensors would still train a different model, or null if the designs match or
+    /// one is unspecified.
+    /// </summary>
     public static string? ValidateDesign(WelcomeTerms terms, string? own) => own is null || terms.Design is not { } run || run == own ? null
-        : $"run '{terms.RunId}' trains the model {ShownText.Shorten(run, 300, " ...")}; this node is set up for {own}. Give the node the same model section as the seed.";
+        : $"run '{terms.RunId}' trains the model {ShownText.Shorten(run, 300, " ...")}; this node is set up for {own}. Give the "
+            + "node the same model section as the seed node.";
 
-    /// <summary>Tells the seed why <see cref="Validate"/> failed. A close frame holds 123 bytes, so it names only the first tensor that differs.</summary>
+    /// <summary>
+    /// Returns the reason for a failed <see cref="Validate"/> to send to the seed node. A close frame holds 123 bytes, so it
+    /// names only the first tensor that differs.
+    /// </summary>
     public static string Objection(ModelShape? own, ModelShape? run)
     {
-        // Validate gives the node's own shape back where it cannot read the run's.
+        // Validate returns the node's own shape if it cannot read the run's.
         if (own is null || run is null || ReferenceEquals(own, run))
         {
             return "the node's model differs from the run's, or it cannot read the run's tensors";

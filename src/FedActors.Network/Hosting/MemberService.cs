@@ -2,7 +2,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace FedActors.Network.Hosting;
 
-/// <summary>What lasts as long as a .NET host, on a thread of its own: the host stops it, and stops when it ends.</summary>
+/// <summary>
+/// A hosted service that runs on its own thread. Stopping the host stops the service, and the host stops when the service ends.
+/// </summary>
 internal abstract class MemberService(IHostApplicationLifetime host) : IHostedService
 {
     private Task _ended = Task.CompletedTask;
@@ -21,7 +23,7 @@ internal abstract class MemberService(IHostApplicationLifetime host) : IHostedSe
 
     protected abstract void Run();
 
-    /// <summary>Asks it to end; also where it has.</summary>
+    /// <summary>Requests a stop. It may also be called after the service has ended.</summary>
     protected abstract void AskToStop();
 
     private void Work()

@@ -5,19 +5,19 @@ using Microsoft.Extensions.Hosting;
 namespace FedActors.Network.Hosting;
 
 /// <summary>
-/// A seed's or node's process, as a .NET host: systemd hears when it has started and when it stops (<c>Type=notify</c>), and Windows runs it as a service.
+/// Runs a seed node or node in a .NET host, which supports systemd notifications (<c>Type=notify</c>) and Windows services.
 /// </summary>
 internal static class ServiceProcess
 {
     /// <summary>Runs until the work ends, or the service manager stops it.</summary>
-    /// <param name="work">The work. What it throws comes out here.</param>
-    /// <param name="askToStop">Asks it to end, with the reason.</param>
+    /// <param name="work">The work to run. Its exceptions are rethrown here.</param>
+    /// <param name="askToStop">Asks the work to stop, with the reason.</param>
     public static T Run<T>(Func<T> work, Action<string> askToStop)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>().AddSystemd().AddWindowsService();
 
-        // The work has a bound of its own for how long it stops.
+        // The work enforces its own shutdown timeout.
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = Timeout.InfiniteTimeSpan);
         Work<T>? member = null;
         builder.Services.AddSingleton<IHostedService>(services => member = new Work<T>(services.GetRequiredService<IHostApplicationLifetime>(), work, askToStop));
@@ -52,10 +52,10 @@ internal static class ServiceProcess
             }
         }
 
-        protected override void AskToStop() => askToStop("the service manager stops it");
+        protected override void AskToStop() => askToStop("the service manager requested a stop");
     }
 
-    /// <summary>Signals are the work's, which tells a first from a second one.</summary>
+    /// <summary>Leaves signal handling to the work, which distinguishes the first signal from the second.</summary>
     private sealed class NoLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -3,14 +3,16 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>The URIs among a certificate's alternative names, which .NET does not read itself.</summary>
+/// <summary>Reads the URIs among a certificate's subject alternative names, which .NET does not expose.</summary>
 internal static class AlternativeNames
 {
     private const string Extension = "2.5.29.17";
 
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
 
-    /// <summary>The URIs in order; empty where there are none, where the extension is there twice, or where it cannot be decoded.</summary>
+    /// <summary>
+    /// Returns the URIs in order, or an empty list if there are none or the extension is duplicated or malformed.
+    /// </summary>
     public static IReadOnlyList<string> Uris(X509Certificate2 certificate)
     {
         X509Extension[] extensions = [.. certificate.Extensions.Where(extension => extension.Oid?.Value == Extension)];
@@ -41,7 +43,7 @@ internal static class AlternativeNames
         }
         catch (AsnContentException)
         {
-            // Half a list is no list: who writes malformed names has none.
+            // Discard the partial list: a certificate with malformed names is treated as having none.
             return [];
         }
     }

@@ -2,12 +2,16 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>The files of an authority that follow from its index: the bundle of roots and the revocation lists.</summary>
+/// <summary>
+/// The certificate authority's files that are derived from its index: the root bundle and the revocation lists.
+/// </summary>
 internal static class AuthorityFiles
 {
     public static string Roots(AuthorityIndex index) => string.Concat(index.Trusted.Select(root => root.Certificate));
 
-    /// <summary>Writes a new index, and then the files that follow from it. The lists are signed first: a wrong passphrase changes nothing.</summary>
+    /// <summary>
+    /// Writes a new index, then the derived files. The lists are signed first, so a wrong passphrase changes nothing.
+    /// </summary>
     public static void Save(string directory, AuthorityIndex index, string? passphrase, DateTimeOffset now)
     {
         string? lists = NewLists(directory, index, passphrase, now);
@@ -15,7 +19,7 @@ internal static class AuthorityFiles
         Write(directory, index, lists);
     }
 
-    /// <summary>Writes what is missing or behind the index; touches nothing that is as it should be.</summary>
+    /// <summary>Rewrites the derived files that are missing or outdated, and leaves the others untouched.</summary>
     public static void Repair(string directory, AuthorityIndex index, string? passphrase, DateTimeOffset now) =>
         Write(directory, index, NewLists(directory, index, passphrase, now));
 

@@ -1,6 +1,9 @@
 namespace FedActors.Network.Identity;
 
-/// <summary>All that an authority has done: the one file that counts, from which the others are written again where a crash has lost them.</summary>
+/// <summary>
+/// The authoritative record of everything that a certificate authority has issued and revoked. Its other files are regenerated
+/// from it after a crash.
+/// </summary>
 internal sealed record AuthorityIndex
 {
     internal const string FileName = "index.json";
@@ -30,14 +33,18 @@ internal sealed record AuthorityIndex
         string path = Path.Combine(directory, FileName);
         try
         {
-            AuthorityIndex index = JsonSerializer.Deserialize(File.ReadAllBytes(path), IndexJson.Default.AuthorityIndex) ?? throw new JsonException("it is null");
-            return index.Version != KnownVersion ? throw new MalformedInputException(path, $"it is of version {index.Version}; this program knows version {KnownVersion}. Use the program that wrote it.")
-                : index.Roots.Count == 0 ? throw new JsonException("it has no root")
+            AuthorityIndex index = JsonSerializer.Deserialize(File.ReadAllBytes(path), IndexJson.Default.AuthorityIndex) ?? throw new JsonException(
+                "the content is null");
+            return index.Version != KnownVersion ? throw new MalformedInputException(path,
+                $"the file has version {index.Version}; this program supports version {KnownVersion}. Use the release that "
+                + "wrote it.")
+                : index.Roots.Count == 0 ? throw new JsonException("it has no root certificate")
                 : index;
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new MalformedInputException(directory, "no certificate authority is here. Make one with `fedactors provision init`, or name its directory with --ca.");
+            throw new MalformedInputException(directory, "no certificate authority is here. Create one with `fedactors "
+                + "provision init`, or name its directory with --ca.");
         }
         catch (JsonException error)
         {
@@ -49,10 +56,10 @@ internal sealed record AuthorityIndex
         SecretFile.WritePublic(Path.Combine(directory, FileName), JsonSerializer.Serialize(this, IndexJson.Default.AuthorityIndex) + "\n", isDurable: true);
 }
 
-/// <summary>A root of the authority as its index keeps it.</summary>
+/// <summary>A root certificate's entry in the authority's index.</summary>
 internal sealed record IssuedRoot
 {
-    /// <summary>1 for the first root, one more with each roll-over.</summary>
+    /// <summary>The root's number: 1 for the first, incremented with each roll-over.</summary>
     public required int Number { get; init; }
 
     public required string KeyFile { get; init; }
@@ -61,14 +68,14 @@ internal sealed record IssuedRoot
 
     public required DateTimeOffset NotBefore { get; init; }
 
-    /// <summary>Until when it is good; what it has signed is good no longer.</summary>
+    /// <summary>The expiry time. No certificate that the root has signed is valid beyond it.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>When it was taken out of the bundle; null while it is trusted.</summary>
+    /// <summary>When the root was removed from the bundle; null while it is trusted.</summary>
     public DateTimeOffset? RetiredAt { get; init; }
 }
 
-/// <summary>A certificate as the authority's index keeps it.</summary>
+/// <summary>A certificate's entry in the authority's index.</summary>
 internal sealed record IssuedCertificate
 {
     public required string Serial { get; init; }
@@ -78,28 +85,28 @@ internal sealed record IssuedCertificate
 
     public required string Name { get; init; }
 
-    /// <summary>A node's number; null for others.</summary>
+    /// <summary>A node's number; null for other roles.</summary>
     public int? Number { get; init; }
 
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
     public required DateTimeOffset NotBefore { get; init; }
 
-    /// <summary>Until when it is good.</summary>
+    /// <summary>The expiry time.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>The SHA-1 of the certificate, hexadecimal, by which other tools show it.</summary>
+    /// <summary>The certificate's SHA-1 thumbprint in hexadecimal, as other tools display it.</summary>
     public required string Thumbprint { get; init; }
 
-    /// <summary>The public key (SubjectPublicKeyInfo, base64): a renewal for the same key needs no new key at the site.</summary>
+    /// <summary>The public key (SubjectPublicKeyInfo, base64), which allows a renewal without a new key at the site.</summary>
     public required string PublicKey { get; init; }
 
     public required int Root { get; init; }
 
-    /// <summary>When it was withdrawn; null while it is not.</summary>
+    /// <summary>When the certificate was revoked; null if it was not.</summary>
     public DateTimeOffset? RevokedAt { get; init; }
 
-    /// <summary>Why it was withdrawn, in the operator's words.</summary>
+    /// <summary>The operator's reason for the revocation.</summary>
     public string? RevocationReason { get; init; }
 
     public bool IsInForce(DateTimeOffset now) => RevokedAt is null && now <= NotAfter;

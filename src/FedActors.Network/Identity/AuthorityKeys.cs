@@ -2,23 +2,23 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>The authority's private keys on disk, plain or under a passphrase.</summary>
+/// <summary>Reads and writes the authority's private keys, optionally encrypted with a passphrase.</summary>
 internal static class AuthorityKeys
 {
-    // What OWASP asks of PBKDF2 with SHA-256: a quarter of a second for us, years for who guesses.
+    // The OWASP recommendation for PBKDF2 with SHA-256. One derivation takes about a quarter of a second.
     private const int Iterations = 600_000;
     private const string Encrypted = "ENCRYPTED PRIVATE KEY";
 
     private static readonly PbeParameters Protection = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, Iterations);
 
-    /// <summary>The file of a root's key: ca.key for the first.</summary>
+    /// <summary>Returns the file name of a root's key; ca.key for the first root.</summary>
     public static string FileOf(int root) => root == 1 ? "ca.key" : $"ca-{root}.key";
 
     public static void Write(string path, ECDsa key, string? passphrase) => SecretFile.WriteSecret(
         path, passphrase is null ? PrivateKeys.Pem(key) : $"{key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, Protection)}\n");
 
-    /// <summary>A root of the index with its private key.</summary>
-    /// <exception cref="MalformedInputException">It is not there, not to be opened, or another's.</exception>
+    /// <summary>Loads a root certificate from the index together with its private key.</summary>
+    /// <exception cref="MalformedInputException">The key is missing, cannot be decrypted, or belongs to another root.</exception>
     public static X509Certificate2 Open(string directory, IssuedRoot root, string? passphrase)
     {
         using X509Certificate2 certificate = X509Certificate2.CreateFromPem(root.Certificate);
@@ -32,7 +32,8 @@ internal static class AuthorityKeys
         bool isEncrypted = text.Contains(Encrypted, StringComparison.Ordinal);
         if (isEncrypted && passphrase is null)
         {
-            throw new MalformedInputException(path, $"the key is under a passphrase. Put it into the environment variable {CertificateAuthority.PassphraseVariable}.");
+            throw new MalformedInputException(path, "the key is protected by a passphrase. Set it in the environment variable "
+                + $"{CertificateAuthority.PassphraseVariable}.");
         }
 
         ECDsa key = ECDsa.Create();
@@ -54,8 +55,8 @@ internal static class AuthorityKeys
         {
             key.Dispose();
             throw new MalformedInputException(path, isEncrypted
-                ? $"the passphrase in {CertificateAuthority.PassphraseVariable} does not open the key."
-                : "this is no private key. Restore the authority's directory from a backup.");
+                ? $"the passphrase in {CertificateAuthority.PassphraseVariable} does not decrypt the key."
+                : "this is not a private key. Restore the authority's directory from a backup.");
         }
     }
 

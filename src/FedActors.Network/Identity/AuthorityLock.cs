@@ -1,11 +1,11 @@
 namespace FedActors.Network.Identity;
 
-/// <summary>Keeps two commands from working in one authority at a time.</summary>
+/// <summary>A file lock that prevents two commands from modifying one certificate authority concurrently.</summary>
 internal sealed class AuthorityLock : IDisposable
 {
     public const string FileName = "ca.lock";
 
-    // A command takes well under a second, a passphrase included.
+    // A command takes well under a second, including the passphrase's key derivation.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15), Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly FileStream _file;
@@ -13,7 +13,9 @@ internal sealed class AuthorityLock : IDisposable
     private AuthorityLock(FileStream file) => _file = file;
 
     /// <summary>Waits for the lock.</summary>
-    /// <exception cref="MalformedInputException">Another command holds it for too long, or the directory cannot be written.</exception>
+    /// <exception cref="MalformedInputException">
+    /// Another command holds the lock for too long, or the directory is not writable.
+    /// </exception>
     public static AuthorityLock Take(string directory)
     {
         string path = Path.Combine(directory, FileName);
@@ -30,15 +32,18 @@ internal sealed class AuthorityLock : IDisposable
             }
             catch (DirectoryNotFoundException)
             {
-                throw new MalformedInputException(directory, "no certificate authority is here. Make one with `fedactors provision init`, or name its directory with --ca.");
+                throw new MalformedInputException(directory, "no certificate authority is here. Create one with `fedactors "
+                    + "provision init`, or name its directory with --ca.");
             }
             catch (IOException error)
             {
-                throw new MalformedInputException(path, $"another `fedactors provision` is at work here for more than {Patience.TotalSeconds} s ({error.Message}). Try again when it is done.");
+                throw new MalformedInputException(path, "another `fedactors provision` command has held the lock for more than "
+                    + $"{Patience.TotalSeconds} s ({error.Message}). Try again when it has finished.");
             }
             catch (UnauthorizedAccessException)
             {
-                throw new MalformedInputException(path, "it cannot be written. Only the user who owns the authority can use it.");
+                throw new MalformedInputException(path, "the file cannot be written. Only the user who owns the certificate "
+                    + "authority can use it.");
             }
         }
     }

@@ -3,8 +3,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Network.Identity;
 
 /// <summary>
-/// A federation's certificate authority: a directory that the operator keeps, best on a machine that is no seed. Each member works under a
-/// lock on the files as they are; the index is written first and everything else follows from it, so a crash leaves nothing half done.
+/// A federation's certificate authority, stored in a directory that the operator should keep away from the seed nodes. Each
+/// operation locks the directory and reads the current files. The index is written first and the other files are derived from
+/// it, so a crash leaves a consistent state.
 /// </summary>
 internal sealed class CertificateAuthority
 {
@@ -28,12 +29,12 @@ internal sealed class CertificateAuthority
 
     public string Directory { get; }
 
-    // Certificates know no fractions of seconds.
+    // The current time in whole seconds, the resolution of certificates.
     private DateTimeOffset Now => DateTimeOffset.FromUnixTimeSeconds(_time.GetUtcNow().ToUnixTimeSeconds());
 
-    /// <summary>Makes an authority.</summary>
-    /// <param name="passphrase">Keeps the key; null leaves it plain, readable by its owner only.</param>
-    /// <exception cref="ArgumentException">The directory is taken, or the name or the lifetime will not do.</exception>
+    /// <summary>Creates a certificate authority.</summary>
+    /// <param name="passphrase">Encrypts the key. If null, the key is stored unencrypted and readable only by its owner.</param>
+    /// <exception cref="ArgumentException">The directory is in use, or the name or lifetime is invalid.</exception>
     public static CertificateAuthority Init(string directory, string federation, TimeSpan lifetime, string? passphrase = null, TimeProvider? time = null)
     {
         SiteNames.Require("--federation", federation);
@@ -63,16 +64,18 @@ internal sealed class CertificateAuthority
     public AuthorityIndex Read() => AuthorityIndex.Read(Directory);
 
     /// <summary>Issues a certificate.</summary>
-    /// <exception cref="ArgumentException">The order cannot be fulfilled.</exception>
+    /// <exception cref="ArgumentException">The order is invalid.</exception>
     /// <exception cref="MalformedInputException">The authority or the signing request is damaged, or the passphrase is wrong.</exception>
     public IssuedKit Issue(IssueOrder order) => Issue([order])[0];
 
-    /// <summary>Issues several certificates at one go: all or, where one order is refused, none.</summary>
+    /// <summary>Issues several certificates atomically. If one order is refused, none is issued.</summary>
     /// <inheritdoc cref="Issue(IssueOrder)"/>
     public IReadOnlyList<IssuedKit> Issue(IReadOnlyList<IssueOrder> orders) =>
         Sign(orders, (index, order) => (IssueRules.Accept(index, order, Now), order.SigningRequest is { } request ? (SigningRequest.Read(request), null) : NewKey()));
 
-    /// <summary>Issues the next certificate of a member: same name, same number, same hosts, and the same key unless a new one is wanted.</summary>
+    /// <summary>
+    /// Renews a member's certificate with the same name, number and hosts. The key is reused unless a new one is requested.
+    /// </summary>
     /// <inheritdoc cref="Issue(IssueOrder)"/>
     public IssuedKit Renew(RenewOrder order) => Sign([order], (index, renewal) =>
     {
@@ -82,9 +85,9 @@ internal sealed class CertificateAuthority
             : (PublicKey.CreateFromSubjectPublicKeyInfo(Convert.FromBase64String(earlier.PublicKey), out _), null));
     })[0];
 
-    /// <summary>Withdraws every certificate of a name, or the one with a serial number, and writes new revocation lists.</summary>
-    /// <returns>What was withdrawn.</returns>
-    /// <exception cref="ArgumentException">Nothing of that name or number is there, or it was withdrawn before.</exception>
+    /// <summary>Revokes all certificates with a name, or the one with a serial number, and writes new revocation lists.</summary>
+    /// <returns>The revoked certificates.</returns>
+    /// <exception cref="ArgumentException">No certificate has that name or serial number, or it is already revoked.</exception>
     public IReadOnlyList<IssuedCertificate> Revoke(string nameOrSerial, string reason)
     {
         using AuthorityLock held = AuthorityLock.Take(Directory);
@@ -98,7 +101,9 @@ internal sealed class CertificateAuthority
 
         if (meant.All(certificate => certificate.RevokedAt is not null))
         {
-            throw new ArgumentException($"'{meant[^1].Name}' was revoked already, at {meant[^1].RevokedAt:u} ({meant[^1].RevocationReason}). Copy {TrustAnchors.RevocationsFile} to the seeds if they still let it in.");
+            throw new ArgumentException($"'{meant[^1].Name}' was revoked already, at {meant[^1].RevokedAt:u} "
+                + $"({meant[^1].RevocationReason}). Copy {TrustAnchors.RevocationsFile} to the seed nodes if they still accept "
+                + "it.");
         }
 
         DateTimeOffset now = Now;
@@ -113,7 +118,7 @@ internal sealed class CertificateAuthority
     }
 
     /// <summary>Begins a roll-over: a new root signs from now on, and the old one stays trusted until it is retired.</summary>
-    /// <exception cref="ArgumentException">A roll-over is under way already.</exception>
+    /// <exception cref="ArgumentException">A roll-over is already in progress.</exception>
     public IssuedRoot Rotate(TimeSpan lifetime)
     {
         RequireRootLifetime(lifetime);
@@ -121,19 +126,23 @@ internal sealed class CertificateAuthority
         AuthorityIndex index = ReadWhole();
         if (index.Trusted.Count() >= TrustedRootsMax)
         {
-            throw new ArgumentException($"a roll-over is under way: roots {string.Join(" and ", index.Trusted.Select(root => root.Number))} are trusted. End it first with `fedactors provision retire-root`.");
+            throw new ArgumentException("a roll-over is in progress: roots "
+                + $"{string.Join(" and ", index.Trusted.Select(root => root.Number))} are trusted. Finish it first with "
+                + "`fedactors provision retire-root`.");
         }
 
-        // The passphrase that is right for the old key is the one for the new.
+        // Verify the passphrase against the old key, because the new key uses the same one.
         OpenRoot(index, mayBeExpired: true).Dispose();
         IssuedRoot root = NewRoot(index.Federation, index.Roots.Max(root => root.Number) + 1, lifetime);
         Save(index with { Roots = [root, .. index.Roots], RevocationNumber = index.RevocationNumber + 1 });
         return root;
     }
 
-    /// <summary>Ends a roll-over: the old root is trusted no longer, and its key is deleted.</summary>
-    /// <param name="isForced">Even if certificates that it has signed are in force: for a root whose key is lost or stolen.</param>
-    /// <exception cref="ArgumentException">No roll-over is under way, or members still depend on the old root.</exception>
+    /// <summary>Finishes a roll-over: the old root is no longer trusted, and its key is deleted.</summary>
+    /// <param name="isForced">
+    /// Retires the root even if certificates that it signed are still valid, for example because its key was lost or stolen.
+    /// </param>
+    /// <exception cref="ArgumentException">No roll-over is in progress, or members still depend on the old root.</exception>
     public IssuedRoot RetireRoot(bool isForced)
     {
         using AuthorityLock held = AuthorityLock.Take(Directory);
@@ -141,14 +150,16 @@ internal sealed class CertificateAuthority
         IssuedRoot old = index.Trusted.Last();
         if (old.Number == index.Current.Number)
         {
-            throw new ArgumentException("there is one root only, and it is needed. Begin a roll-over with `fedactors provision rotate`.");
+            throw new ArgumentException("there is only one root, so it cannot be retired. Begin a roll-over with `fedactors "
+                + "provision rotate`.");
         }
 
         string[] dependent = [.. index.Certificates.GroupBy(certificate => certificate.Name).Select(group => group.Last())
             .Where(certificate => certificate.Root == old.Number && certificate.IsInForce(Now)).Select(certificate => certificate.Name).Order(StringComparer.Ordinal)];
         if (dependent.Length > 0 && !isForced)
         {
-            throw new ArgumentException($"the newest certificates of {string.Join(", ", dependent)} are signed by root {old.Number}. Renew them with `fedactors provision renew` first, or say --force to shut them out.");
+            throw new ArgumentException($"the newest certificates of {string.Join(", ", dependent)} are signed by root "
+                + $"{old.Number}. Renew them with `fedactors provision renew` first, or pass --force to invalidate them.");
         }
 
         old = old with { RetiredAt = Now };
@@ -157,7 +168,7 @@ internal sealed class CertificateAuthority
         return old;
     }
 
-    /// <summary>What the operator should hear, as sentences: keys that others can read, a root that soon ends.</summary>
+    /// <summary>Returns warnings for the operator: keys that other users can read, and a root that expires soon.</summary>
     public IReadOnlyList<string> Warnings()
     {
         const int DaysToAct = 90;
@@ -180,12 +191,15 @@ internal sealed class CertificateAuthority
 
         if (File.Exists(Path.Combine(directory, AuthorityIndex.FileName)))
         {
-            throw new ArgumentException($"{directory} holds the authority of '{AuthorityIndex.Read(directory).Federation}' already. Name a new directory; a new root for that one comes from `fedactors provision rotate`.");
+            throw new ArgumentException($"{directory} already holds the certificate authority of "
+                + $"'{AuthorityIndex.Read(directory).Federation}'. Name a new directory, or use `fedactors provision rotate` to "
+                + "give that authority a new root.");
         }
 
         if (System.IO.Directory.Exists(directory) && System.IO.Directory.EnumerateFileSystemEntries(directory).FirstOrDefault(entry => Path.GetFileName(entry) != AuthorityLock.FileName) is { } entry)
         {
-            throw new ArgumentException($"{directory} is not empty ({Path.GetFileName(entry)} is there). Name a new or empty directory for the authority.");
+            throw new ArgumentException($"{directory} is not empty (it contains {Path.GetFileName(entry)}). Name a new or empty "
+                + "directory for the authority.");
         }
     }
 
@@ -193,7 +207,8 @@ internal sealed class CertificateAuthority
     {
         if (lifetime < RootLifetimeMin || lifetime > RootLifetimeMax)
         {
-            throw new ArgumentException($"the root is to be good for {lifetime.TotalDays:0.###} days; allowed: {RootLifetimeMin.TotalDays} to {RootLifetimeMax.TotalDays}.");
+            throw new ArgumentException($"the root's lifetime is {lifetime.TotalDays:0.###} days; allowed: "
+                + $"{RootLifetimeMin.TotalDays} to {RootLifetimeMax.TotalDays}.");
         }
     }
 
@@ -213,18 +228,22 @@ internal sealed class CertificateAuthority
         DateTimeOffset now = Now;
         if (now < current.NotBefore)
         {
-            throw new MalformedInputException(Directory, $"the authority was made at {current.NotBefore:u} or later, and this machine's clock says {now:u}. Set the clock.");
+            throw new MalformedInputException(Directory, $"the authority was created at {current.NotBefore:u} or later, but "
+                + $"this machine's clock says {now:u}. Set the clock.");
         }
 
         if (now >= current.NotAfter && !mayBeExpired)
         {
-            throw new MalformedInputException(Directory, $"root {current.Number} expired at {current.NotAfter:u} (this machine's clock says {now:u}). Make a new one with `fedactors provision rotate`.");
+            throw new MalformedInputException(Directory, $"root {current.Number} expired at {current.NotAfter:u} (this "
+                + $"machine's clock says {now:u}). Create a new one with `fedactors provision rotate`.");
         }
 
         return AuthorityKeys.Open(Directory, current, _passphrase);
     }
 
-    /// <summary>A key that is made here: its public half, and the whole as PEM. Of a site's own key nobody has the whole but the site.</summary>
+    /// <summary>
+    /// Generates a key and returns its public key and its private key as PEM. Not used for sites that generate their own key.
+    /// </summary>
     private static (PublicKey Public, string? Whole) NewKey()
     {
         using ECDsa key = PrivateKeys.New();
@@ -257,7 +276,7 @@ internal sealed class CertificateAuthority
         return [.. made.Select(kit => new IssuedKit(index.Federation, kit.Entry, kit.Certificate, kit.Key, roots, revocations))];
     }
 
-    /// <summary>The index, with what a crash may have left behind it brought up to it.</summary>
+    /// <summary>Reads the index and repairs any derived files that a crash left outdated.</summary>
     private AuthorityIndex ReadWhole()
     {
         AuthorityIndex index = Read();

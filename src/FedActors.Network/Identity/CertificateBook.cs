@@ -1,6 +1,6 @@
 namespace FedActors.Network.Identity;
 
-/// <summary>Who sits in which slot of one cohort, by certificates of the federation's nodes.</summary>
+/// <summary>Maps the slots of one cohort to the validated certificates of the federation's nodes.</summary>
 internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time) : ISiteBook
 {
     private readonly Dictionary<int, Seat> _seats = [];
@@ -17,12 +17,12 @@ internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time) :
         }
         catch (CryptographicException error)
         {
-            // Some parts are only looked at when they are asked for.
-            refusal = $"what was shown for it is no certificate: {error.Message.TrimEnd('.')}";
+            // Some parts of a certificate are parsed lazily, so parsing can fail this late.
+            refusal = $"the presented certificate is invalid: {error.Message.TrimEnd('.')}";
             return default;
         }
 
-        refusal = $"what was shown for it is no certificate of at most {WireLimits.CertificateBytesMax} bytes";
+        refusal = $"the presented certificate is invalid or larger than {WireLimits.CertificateBytesMax} bytes";
         return default;
     }
 
@@ -38,9 +38,10 @@ internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time) :
             return default;
         }
 
-        refusal = _slots.TryGetValue(client, out int known) && known != slot ? $"{verdict.Identity} sits in slot {known} already"
+        refusal = _slots.TryGetValue(client, out int known) && known != slot ? $"{verdict.Identity} already has slot {known}"
             : _seats.TryGetValue(slot, out Seat? seat) && seat.Client != client ? $"slot {slot} belongs to client {seat.Client.Value}, not to {verdict.Identity}"
-            : !shown.IsOnCurve ? $"the key of {verdict.Identity} is on no elliptic curve and cannot sign in secure aggregation"
+            : !shown.IsOnCurve ? $"the key of {verdict.Identity} is not an elliptic curve key and cannot sign in secure "
+                + "aggregation"
             : null;
         if (refusal is not null)
         {
@@ -52,6 +53,6 @@ internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time) :
         return client;
     }
 
-    /// <summary>A renewed certificate takes the place of the one before it.</summary>
+    /// <summary>The holder of a slot. A renewed certificate replaces the previous one.</summary>
     private sealed record Seat(ClientId Client, ExaminedCertificate Certificate);
 }

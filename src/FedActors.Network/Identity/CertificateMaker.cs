@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>Puts certificates and revocation lists together. Decides nothing.</summary>
+/// <summary>Builds certificates and revocation lists. It contains no policy.</summary>
 internal static class CertificateMaker
 {
     private const int SerialBytes = 16;
@@ -43,7 +43,8 @@ internal static class CertificateMaker
             list.AddEntry(Convert.FromHexString(certificate.Serial), certificate.RevokedAt);
         }
 
-        // A list holds until the next: it is the operator who carries a new one to the seeds, and a date would stop a federation whose operator is away.
+        // The list is valid until the root expires. The operator distributes new lists manually, so an earlier expiry could
+        // stop the federation.
         DateTimeOffset ends = new(root.NotAfter.ToUniversalTime());
         byte[] der = list.Build(root, new BigInteger(number), ends > now ? ends : now.AddDays(1), HashAlgorithmName.SHA256, thisUpdate: now);
         return PemEncoding.WriteString("X509 CRL", der) + "\n";
@@ -76,7 +77,9 @@ internal static class CertificateMaker
         return names.Build();
     }
 
-    /// <summary>A positive number of 16 bytes whose first is neither 0 nor above 127: it has one way of being written.</summary>
+    /// <summary>
+    /// Returns a positive 16-byte serial number whose first byte is from 64 to 127, so that it has exactly one encoding.
+    /// </summary>
     private static byte[] NewSerial()
     {
         byte[] serial = RandomNumberGenerator.GetBytes(SerialBytes);

@@ -3,8 +3,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Network.Identity;
 
 /// <summary>
-/// A node's identity in secure aggregation: that of its kit's certificate, and the other sites' by theirs. A certificate that is renewed with a new key in
-/// the middle of a round costs the site its place in that round.
+/// A node's identity for secure aggregation, based on its kit's certificate. Other sites are verified by their certificates. If
+/// the key is renewed during a round, the site drops out of that round.
 /// </summary>
 internal sealed class CertificateTrust : ISiteTrust
 {
@@ -18,30 +18,33 @@ internal sealed class CertificateTrust : ISiteTrust
 
     public byte[] Certificate => _kit.Certificate.RawData;
 
-    /// <summary>The identity of a kit.</summary>
-    /// <param name="flaw">Why there is none, as a sentence; null where there is.</param>
-    /// <returns>Null where the kit cannot sign as secure aggregation wants it.</returns>
+    /// <summary>Creates the identity for a kit.</summary>
+    /// <param name="flaw">The reason why the kit cannot be used; null if it can.</param>
+    /// <returns>Null if the kit cannot produce the signatures that secure aggregation requires.</returns>
     public static CertificateTrust? Of(SiteKit kit, TimeProvider time, out string? flaw)
     {
         ArgumentNullException.ThrowIfNull(kit);
         using ECDsa? key = kit.Certificate.GetECDsaPrivateKey();
-        flaw = key is null ? $"the key of {kit.Identity} is on no elliptic curve: it cannot take part in runs with secure aggregation. Have the kit issued anew with a key on P-256."
+        flaw = key is null ? $"the key of {kit.Identity} is not an elliptic curve key, so it cannot take part in runs with "
+            + "secure aggregation. Have the kit reissued with a P-256 key."
             : kit.Certificate.RawDataMemory.Length > WireLimits.CertificateBytesMax
-                ? $"the certificate of {kit.Identity} has {kit.Certificate.RawDataMemory.Length} bytes; in secure aggregation at most {WireLimits.CertificateBytesMax} are allowed. Have the kit issued anew."
+                ? $"the certificate of {kit.Identity} has {kit.Certificate.RawDataMemory.Length} bytes; secure aggregation "
+                    + $"allows at most {WireLimits.CertificateBytesMax}. Have the kit reissued."
             : null;
         return flaw is null ? new CertificateTrust(kit, time) : null;
     }
 
     public byte[] Sign(ReadOnlySpan<byte> text)
     {
-        // Opening the key takes half as long as a signature, and the library promises nothing about two threads with one key.
+        // The key is cached because loading it takes half as long as signing, and locked because it is not thread-safe.
         lock (_signing)
         {
             X509Certificate2 certificate = _kit.Certificate;
             if (!ReferenceEquals(certificate, _opened))
             {
                 _key = certificate.GetECDsaPrivateKey()
-                    ?? throw new InvalidOperationException($"The renewed key of {_kit.Identity} is on no elliptic curve and cannot sign in secure aggregation.");
+                    ?? throw new InvalidOperationException($"The renewed key of {_kit.Identity} is not an elliptic curve key "
+                        + "and cannot sign in secure aggregation.");
                 _opened = certificate;
             }
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>All that can be said of a certificate without looking at the clock: worked out once, used on every request.</summary>
+/// <summary>The time-independent validation results for a certificate, computed once and reused for every request.</summary>
 internal sealed class ExaminedCertificate
 {
     private const string ServerPurpose = "1.3.6.1.5.5.7.3.1", ClientPurpose = "1.3.6.1.5.5.7.3.2";
@@ -21,38 +21,42 @@ internal sealed class ExaminedCertificate
     private readonly PublicKey _publicKey;
     private ECDsa? _key;
 
-    /// <summary>Does all the work that needs cryptography, but for signatures by its key.</summary>
+    /// <summary>Performs all cryptographic checks on the certificate itself.</summary>
     public ExaminedCertificate(X509Certificate2 certificate, TrustBundle bundle)
     {
         Identity = PeerIdentity.Read(certificate);
         (_federation, _publicKey) = (bundle.Federation, certificate.PublicKey);
         (_notBefore, _notAfter) = (new DateTimeOffset(certificate.NotBefore.ToUniversalTime()), new DateTimeOffset(certificate.NotAfter.ToUniversalTime()));
         (_root, _chainFault) = Issuer(certificate, bundle);
-        _serverFault = _chainFault ?? PurposeFault(certificate, ServerPurpose, "to serve (serverAuth)");
-        _clientFault = _chainFault ?? PurposeFault(certificate, ClientPurpose, "to call (clientAuth)");
+        _serverFault = _chainFault ?? PurposeFault(certificate, ServerPurpose, "for server authentication (serverAuth)");
+        _clientFault = _chainFault ?? PurposeFault(certificate, ClientPurpose, "for client authentication (clientAuth)");
         if (_root is not null && bundle.Lists.TryGetValue(_root.Thumbprint, out RevocationList? list) && list.Revoked.TryGetValue(certificate.SerialNumber, out DateTimeOffset at))
         {
             _revokedAt = at;
         }
 
-        _trusted = Identity is null ? null : new CertificateVerdict(CertificateVerdict.Trusted, $"The certificate of {Identity} is in order.", Identity);
+        _trusted = Identity is null ? null : new CertificateVerdict(CertificateVerdict.Trusted,
+            $"The certificate of {Identity} is valid.", Identity);
     }
 
     public PeerIdentity? Identity { get; }
 
-    /// <summary>Whether a trusted root has signed it for some purpose: what is worth remembering.</summary>
+    /// <summary>Whether a trusted root has signed the certificate. Only such certificates are cached.</summary>
     public bool HasTrustedChain => _chainFault is null;
 
-    /// <summary>Whether its key can sign as sites do.</summary>
+    /// <summary>Whether the key is an elliptic curve key, which sites need for signing.</summary>
     public bool IsOnCurve => _publicKey.Oid.Value == KeyStrength.EllipticCurve;
 
-    /// <summary>Why a connection with this certificate must not come about; null where it may.</summary>
+    /// <summary>Returns the reason why a TLS handshake with this certificate must fail, or null if it may proceed.</summary>
     public string? HandshakeFault(bool forServer) => forServer ? _serverFault : _clientFault;
 
-    /// <summary>Whether its key, one on a curve, signed exactly these bytes. The key is made ready once: that takes longer than a signature.</summary>
+    /// <summary>
+    /// Verifies an ECDSA signature by the certificate's key. The key is cached, because loading it takes longer than a
+    /// verification.
+    /// </summary>
     public bool Verifies(ReadOnlySpan<byte> text, ReadOnlySpan<byte> signature)
     {
-        // The library promises nothing about two threads with one key.
+        // ECDsa instances are not guaranteed to be thread-safe.
         lock (_publicKey)
         {
             _key ??= _publicKey.GetECDsaPublicKey();
@@ -69,20 +73,23 @@ internal sealed class ExaminedCertificate
 
         if (Identity is not { } identity)
         {
-            return new CertificateVerdict(CertificateVerdict.Untrusted, "The certificate is signed by a trusted root but carries no identity of ours " +
-                "(one alternative name urn:fedactors:FEDERATION:ROLE:NAME[:NUMBER], the common name equal to NAME). Issue it with `fedactors provision issue`.", null);
+            return new CertificateVerdict(CertificateVerdict.Untrusted, "The certificate is signed by a trusted root but "
+                + "carries no FedActors identity (one alternative name urn:fedactors:FEDERATION:ROLE:NAME[:NUMBER], the common "
+                + "name equal to NAME). Issue it with `fedactors provision issue`.", null);
         }
 
         if (identity.Federation != _federation)
         {
             return new CertificateVerdict(Reasons.WrongFederation,
-                $"The certificate of {identity} is of the federation '{identity.Federation}'; this is '{_federation}'. Use the kit that this federation's operator issued.", identity);
+                $"The certificate of {identity} belongs to the federation '{identity.Federation}'; this is '{_federation}'. Use "
+                + "the kit that this federation's operator issued.", identity);
         }
 
         return Dated(identity, now)
             ?? (expected is { } role && role != identity.Role
                 ? new CertificateVerdict(Reasons.WrongRole,
-                    $"The certificate is that of {identity}; here one of the role {PeerUrn.Word(role)} is wanted. Use the kit that was issued for that role.", identity)
+                    $"The certificate belongs to {identity}, but the role {PeerUrn.Word(role)} is required here. Use the kit "
+                    + "that was issued for that role.", identity)
                 : _trusted!);
     }
 
@@ -108,10 +115,11 @@ internal sealed class ExaminedCertificate
 
         DateTimeOffset rootEnds = new(_root!.NotAfter.ToUniversalTime());
         return now <= rootEnds ? null : new CertificateVerdict(Reasons.CertificateExpired,
-            $"The authority '{_root.Subject}' that issued the certificate of {identity} expired at {rootEnds:u}. Make a new root with `fedactors provision rotate` and renew the kits.", identity);
+            $"The authority '{_root.Subject}' that issued the certificate of {identity} expired at {rootEnds:u}. Create a new "
+            + "root with `fedactors provision rotate` and renew the kits.", identity);
     }
 
-    private string Who() => Identity is null ? "" : $"(it says {Identity} of the federation '{Identity.Federation}') ";
+    private string Who() => Identity is null ? "" : $"(it claims to be {Identity} of the federation '{Identity.Federation}') ";
 
     private static (X509Certificate2? Root, string? Fault) Issuer(X509Certificate2 certificate, TrustBundle bundle)
     {
@@ -122,7 +130,8 @@ internal sealed class ExaminedCertificate
 
         if (!Signatures.Contains(certificate.SignatureAlgorithm.Value))
         {
-            return (null, $"it is signed by {certificate.SignatureAlgorithm.FriendlyName ?? "an algorithm that is not known"}, which no root of this federation uses");
+            return (null, $"it is signed with {certificate.SignatureAlgorithm.FriendlyName ?? "an unknown algorithm"}, which no "
+                + "root of this federation uses");
         }
 
         if (certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(extension => extension.CertificateAuthority))
@@ -137,7 +146,7 @@ internal sealed class ExaminedCertificate
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
                 RevocationMode = X509RevocationMode.NoCheck,
                 DisableCertificateDownloads = true,
-                // The times are judged by Judge, on each request, so that the peer can be told in words.
+                // Judge checks the validity period on each request instead, so that the peer can be sent the reason.
                 VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
             },
         };
@@ -145,7 +154,8 @@ internal sealed class ExaminedCertificate
         try
         {
             bool isBuilt = chain.Build(certificate);
-            // Exactly two: roots sign members directly, and the machine's own stores must not lend a link in between.
+            // Require exactly two elements. Roots sign members directly, so the machine's certificate stores must not supply an
+            // intermediate.
             X509Certificate2? root = isBuilt && chain.ChainElements.Count == 2
                 ? bundle.Roots.FirstOrDefault(root => root.RawDataMemory.Span.SequenceEqual(chain.ChainElements[1].Certificate.RawDataMemory.Span))
                 : null;
@@ -173,6 +183,6 @@ internal sealed class ExaminedCertificate
         X509EnhancedKeyUsageExtension[] purposes = [.. certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()];
         bool mayDoIt = purposes is [{ } only] && only.EnhancedKeyUsages.Cast<Oid>().Any(oid => oid.Value == purpose);
         bool maySign = certificate.Extensions.OfType<X509KeyUsageExtension>().All(usage => usage.KeyUsages.HasFlag(X509KeyUsageFlags.DigitalSignature));
-        return !mayDoIt ? $"it is not issued {words}" : maySign ? null : "its key may not sign";
+        return !mayDoIt ? $"it is not issued {words}" : maySign ? null : "its key usage does not allow signatures";
     }
 }

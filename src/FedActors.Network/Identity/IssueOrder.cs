@@ -1,43 +1,45 @@
 namespace FedActors.Network.Identity;
 
-/// <summary>What the operator wants a certificate to say. Everything is checked when it is issued.</summary>
+/// <summary>An operator's request for a certificate. It is validated when the certificate is issued.</summary>
 internal sealed record IssueOrder
 {
-    /// <summary>How long a certificate is good unless asked otherwise: short, so that a lost kit is worth little.</summary>
+    /// <summary>The default lifetime of a certificate. It is short to limit the damage from a lost kit.</summary>
     public static readonly TimeSpan DefaultLifetime = TimeSpan.FromDays(30);
 
     public required PeerRole Role { get; init; }
 
     public required string Name { get; init; }
 
-    /// <summary>A node's number, 0 or more; null lets the authority allot the lowest that no node has had.</summary>
+    /// <summary>A node's number, 0 or more; null to assign the lowest number that was never used.</summary>
     public int? Number { get; init; }
 
-    /// <summary>Host names and addresses under which nodes dial a seed; empty for nodes and operators, which nobody dials.</summary>
+    /// <summary>The host names and IP addresses by which nodes connect to a seed node; empty for nodes and operators.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
     public TimeSpan Lifetime { get; init; } = DefaultLifetime;
 
-    /// <summary>A request made at the site (PEM), whose key stays there; null makes a key here.</summary>
+    /// <summary>A PEM signing request from the site, which keeps its private key; null to generate a key here.</summary>
     public string? SigningRequest { get; init; }
 }
 
-/// <summary>What the operator wants renewed.</summary>
+/// <summary>An operator's request to renew a certificate.</summary>
 internal sealed record RenewOrder
 {
     public required string Name { get; init; }
 
     public TimeSpan Lifetime { get; init; } = IssueOrder.DefaultLifetime;
 
-    /// <summary>A request with a new key made at the site (PEM); null keeps the key.</summary>
+    /// <summary>A PEM signing request for a new key generated at the site; null to keep the key.</summary>
     public string? SigningRequest { get; init; }
 
-    /// <summary>Make a new key here; otherwise the key stays what it is and the renewed kit holds no secret.</summary>
+    /// <summary>
+    /// Whether to generate a new key here. Otherwise the key is unchanged and the renewed kit contains no secret.
+    /// </summary>
     public bool WantsNewKey { get; init; }
 }
 
-/// <summary>What an issue or a renewal hands out.</summary>
-/// <param name="Key">The private key, PEM; null where the site has it.</param>
+/// <summary>The result of issuing or renewing a certificate.</summary>
+/// <param name="Key">The private key as PEM; null if only the site has it.</param>
 internal sealed record IssuedKit(string Federation, IssuedCertificate Entry, string Certificate, string? Key, string Roots, string Revocations);
 
 internal sealed record MemberTerms(

@@ -3,17 +3,19 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>What may be issued to whom, given everything issued so far.</summary>
+/// <summary>The rules for issuing certificates, based on those already issued.</summary>
 internal static class IssueRules
 {
-    // Longer than a browser takes one; revocation is no excuse for certificates that never end.
+    // The maximum is the 398-day limit of browsers. Certificates must expire even though they can be revoked.
     private static readonly TimeSpan LifetimeMin = TimeSpan.FromMinutes(1), LifetimeMax = TimeSpan.FromDays(398);
 
-    // A site whose clock runs behind can use its kit at once.
+    // Certificates are backdated by this much, so that a site with a slow clock can use its kit immediately.
     public static readonly TimeSpan ClockSlack = TimeSpan.FromHours(1);
 
-    /// <summary>The terms of a first certificate, or of the first after revocation or expiry.</summary>
-    /// <exception cref="ArgumentException">The order cannot be fulfilled; the message says why and what can.</exception>
+    /// <summary>
+    /// Validates an order for a first certificate, or the first after revocation or expiry, and returns its terms.
+    /// </summary>
+    /// <exception cref="ArgumentException">The order is invalid. The message gives the reason and the alternative.</exception>
     public static MemberTerms Accept(AuthorityIndex index, IssueOrder order, DateTimeOffset now)
     {
         SiteNames.Require("--name", order.Name);
@@ -32,7 +34,7 @@ internal static class IssueRules
         return Terms(index, order.Role, order.Name, Number(index, order, earlier), Hosts(order.Role, order.Hosts, order.Name), order.Lifetime, now);
     }
 
-    /// <summary>The terms of a renewal: everything as before but the times.</summary>
+    /// <summary>Returns the terms of a renewal, which change only the validity period.</summary>
     public static (MemberTerms Terms, IssuedCertificate Earlier) Renew(AuthorityIndex index, string name, TimeSpan lifetime, DateTimeOffset now)
     {
         RequireLifetime(lifetime);
@@ -42,38 +44,41 @@ internal static class IssueRules
         }
 
         return last.RevokedAt is { } at
-            ? throw new ArgumentException($"the certificate of '{name}' was revoked at {at:u} and is not renewed. Issue a new one with `fedactors provision issue`; {Kept(last)}.")
+            ? throw new ArgumentException($"the certificate of '{name}' was revoked at {at:u} and cannot be renewed. Issue a "
+                + $"new one with `fedactors provision issue`; {Kept(last)}.")
             : (Terms(index, last.Role, last.Name, last.Number, last.Hosts, lifetime, now), last);
     }
 
-    /// <summary>Refuses a key that another member has.</summary>
+    /// <summary>Rejects a key that belongs to another member or was revoked.</summary>
     public static void RequireOwnKey(AuthorityIndex index, string name, string publicKey)
     {
         if (index.Certificates.FirstOrDefault(certificate => certificate.PublicKey == publicKey && certificate.Name != name) is { } other)
         {
-            throw new ArgumentException($"the key in the request is that of '{other.Name}'; every site makes its own with `fedactors provision request`.");
+            throw new ArgumentException($"the key in the request belongs to '{other.Name}'; every site must create its own with "
+                + "`fedactors provision request`.");
         }
 
         if (index.Certificates.FirstOrDefault(certificate => certificate.PublicKey == publicKey && certificate.RevokedAt is not null) is { } revoked)
         {
-            throw new ArgumentException($"the key in the request was revoked at {revoked.RevokedAt:u} and is not certified again; make a new one with `fedactors provision request`.");
+            throw new ArgumentException($"the key in the request was revoked at {revoked.RevokedAt:u} and cannot be certified "
+                + "again; create a new one with `fedactors provision request`.");
         }
     }
 
-    /// <summary>What is said of a name that nobody has.</summary>
+    /// <summary>Returns the error message for an unknown name.</summary>
     public static string Unknown(AuthorityIndex index, string name)
     {
         const int NamesShown = 12;
         string[] names = [.. index.Certificates.Select(certificate => certificate.Name).Distinct().Order(StringComparer.Ordinal)];
         string known = names.Length == 0 ? "nothing has been issued yet"
             : $"issued so far: {string.Join(", ", names.Take(NamesShown))}{(names.Length > NamesShown ? $" and {names.Length - NamesShown} more (`fedactors provision list`)" : "")}";
-        return $"nobody here is called '{ShownText.Shorten(name, 80)}'; {known}.";
+        return $"no certificate has the name '{ShownText.Shorten(name, 80)}'; {known}.";
     }
 
     private static MemberTerms Terms(
         AuthorityIndex index, PeerRole role, string name, int? number, IReadOnlyList<string> hosts, TimeSpan lifetime, DateTimeOffset now)
     {
-        // A certificate does not outlive its root: it would be shown as good and be refused.
+        // Cap the expiry at the root's. Otherwise the certificate would be listed as valid but be refused.
         DateTimeOffset ends = now + lifetime < index.Current.NotAfter ? now + lifetime : index.Current.NotAfter;
         return new MemberTerms(index.Federation, role, name, number, hosts, now - ClockSlack, ends);
     }
@@ -82,20 +87,23 @@ internal static class IssueRules
     {
         if (order.Role != PeerRole.Node)
         {
-            return order.Number is null ? null : throw new ArgumentException($"--number is {order.Number}; only nodes have numbers, and '{order.Name}' is to be a {PeerUrn.Word(order.Role)}.");
+            return order.Number is null ? null : throw new ArgumentException($"--number is {order.Number}; only nodes have "
+                + $"numbers, and '{order.Name}' has the role {PeerUrn.Word(order.Role)}.");
         }
 
         if (earlier is [.., { Number: { } own }])
         {
             return order.Number is null || order.Number == own ? own
-                : throw new ArgumentException($"--number is {order.Number}; '{order.Name}' has had the number {own} from its first certificate and keeps it.");
+                : throw new ArgumentException($"--number is {order.Number}; '{order.Name}' has had the number {own} since its "
+                    + "first certificate and keeps it.");
         }
 
         var taken = index.Certificates.Where(certificate => certificate.Number is not null).GroupBy(certificate => certificate.Number!.Value).ToDictionary(group => group.Key, group => group.First().Name);
         if (order.Number is { } wanted)
         {
-            return wanted < 0 ? throw new ArgumentException($"--number is {wanted}; 0 or more is wanted.")
-                : taken.TryGetValue(wanted, out string? owner) ? throw new ArgumentException($"--number is {wanted}, which is the number of '{owner}'. Leave --number out to be given a free one.")
+            return wanted < 0 ? throw new ArgumentException($"--number is {wanted}; it must be 0 or more.")
+                : taken.TryGetValue(wanted, out string? owner) ? throw new ArgumentException(
+                    $"--number is {wanted}, which is the number of '{owner}'. Omit --number to get a free one.")
                 : wanted;
         }
 
@@ -106,18 +114,21 @@ internal static class IssueRules
     {
         if (role != PeerRole.Seed)
         {
-            return hosts.Count == 0 ? [] : throw new ArgumentException($"--host is {hosts[0]}; only seeds have hosts, and '{name}' is to be a {PeerUrn.Word(role)}: nobody dials it.");
+            return hosts.Count == 0 ? [] : throw new ArgumentException($"--host is {hosts[0]}; only seed nodes have hosts, and "
+                + $"'{name}' has the role {PeerUrn.Word(role)}, which accepts no connections.");
         }
 
         return hosts.Count > 0 ? [.. hosts.Select(HostName.Require).Distinct()]
-            : throw new ArgumentException("--host is not given; a seed's certificate names the hosts and addresses under which nodes reach it, for example --host seed-1.example.org --host 10.0.0.5.");
+            : throw new ArgumentException("--host is missing; a seed node's certificate must name the hosts and addresses at "
+                + "which nodes reach it, for example --host seed-1.example.org --host 10.0.0.5.");
     }
 
     private static void RequireLifetime(TimeSpan lifetime)
     {
         if (lifetime < LifetimeMin || lifetime > LifetimeMax)
         {
-            throw new ArgumentException($"the certificate is to be good for {lifetime.TotalDays:0.###} days; allowed: up to {LifetimeMax.TotalDays} (30 unless given).");
+            throw new ArgumentException($"the certificate's lifetime is {lifetime.TotalDays:0.###} days; allowed: up to "
+                + $"{LifetimeMax.TotalDays} (the default is 30).");
         }
     }
 
@@ -128,8 +139,8 @@ internal static partial class HostName
 {
     private const int LengthMax = 253;
 
-    /// <summary>The host in the one form in which it is written into certificates.</summary>
-    /// <exception cref="ArgumentException">It is neither a host name nor an address.</exception>
+    /// <summary>Returns the host in the canonical form used in certificates.</summary>
+    /// <exception cref="ArgumentException">The text is neither a host name nor an IP address.</exception>
     public static string Require(string host)
     {
         if (host.Contains('.') || host.Contains(':'))
@@ -142,10 +153,11 @@ internal static partial class HostName
 
         string lower = host.ToLowerInvariant();
         return lower.Length <= LengthMax && Pattern().IsMatch(lower) ? lower : throw new ArgumentException(
-            $"'{host}' is no host: a DNS name such as seed-1.example.org or an address such as 10.0.0.5 is wanted, without scheme, port and wildcard.");
+            $"'{host}' is not a valid host. Use a DNS name such as seed-1.example.org or an address such as 10.0.0.5, without a "
+            + "scheme, port or wildcard.");
     }
 
-    // The last label is not a number: 10.0.0.300 is a mistyped address and not a name.
+    // The last label must not be numeric, so that 10.0.0.300 is rejected as a mistyped address.
     [GeneratedRegex(@"\A(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)*(?![0-9]+\z)[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\z")]
     private static partial Regex Pattern();
 }

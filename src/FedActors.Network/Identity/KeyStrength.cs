@@ -4,18 +4,18 @@ namespace FedActors.Network.Identity;
 
 internal static class KeyStrength
 {
-    /// <summary>What is allowed, in words.</summary>
-    public const string Rule = "an elliptic curve key on P-256 or P-384, or an RSA key of 3072 to 16384 bits, is wanted";
+    /// <summary>The requirement for keys, as used in error messages.</summary>
+    public const string Rule = "the key must be an elliptic curve key on P-256 or P-384, or an RSA key of 3072 to 16384 bits";
     public const string EllipticCurve = "1.2.840.10045.2.1";
     private const string Rsa = "1.2.840.113549.1.1.1";
 
-    // The upper end keeps a peer from costing us seconds with one signature.
+    // The upper limit prevents a peer from consuming seconds of CPU time with one signature.
     private const int RsaBitsMin = 3072, RsaBitsMax = 16384;
 
-    // DER of the curves' names. Curves that come as explicit numbers are no named curve, whatever the numbers.
+    // The DER-encoded curve OIDs. Curves given by explicit parameters are always rejected.
     private static readonly byte[] P256 = Convert.FromHexString("06082A8648CE3D030107"), P384 = Convert.FromHexString("06052B81040022");
 
-    /// <summary>What is wrong with the key, as a half-sentence; null where it will do.</summary>
+    /// <summary>Returns a clause that describes why the key is unacceptable, or null if it is acceptable.</summary>
     public static string? Fault(PublicKey key)
     {
         try
@@ -31,7 +31,7 @@ internal static class KeyStrength
                     }
 
                 default:
-                    return $"its key is of the kind {key.Oid.Value}";
+                    return $"its key uses the algorithm {key.Oid.Value}";
             }
         }
         catch (CryptographicException error)

@@ -10,8 +10,11 @@ internal static class KitDirectory
 
     public static string ConfigurationFile(PeerRole role) => $"{PeerUrn.Word(role)}.conf";
 
-    /// <summary>Makes sure that a new kit can be put there: a new or empty directory, or the one where the site's request was made.</summary>
-    /// <exception cref="ArgumentException">Other things are there.</exception>
+    /// <summary>
+    /// Checks that a new kit can be written to the directory. It must be new, empty, or the one in which the site created its
+    /// signing request.
+    /// </summary>
+    /// <exception cref="ArgumentException">The directory contains other files.</exception>
     public static void RequireFree(string directory)
     {
         if (File.Exists(directory))
@@ -22,14 +25,17 @@ internal static class KitDirectory
         if (Directory.Exists(directory)
             && Directory.EnumerateFileSystemEntries(directory).Select(entry => Path.GetFileName(entry)).FirstOrDefault(name => name is not (SiteKit.KeyFile or SigningRequest.FileName)) is { } other)
         {
-            throw new ArgumentException($"--to is {directory}, and {other} is there. Name a new or empty directory; `fedactors provision renew` renews a kit where it lies.");
+            throw new ArgumentException($"--to is {directory}, which already contains {other}. Name a new or empty directory; "
+                + "`fedactors provision renew` renews a kit in place.");
         }
     }
 
-    /// <summary>Makes sure that a kit for this request can be put there, before anything is issued: a key in the directory must be the request's.</summary>
-    /// <param name="signingRequest">The request (PEM); null where the key is to be made with the kit.</param>
-    /// <exception cref="ArgumentException">Other things are there.</exception>
-    /// <exception cref="MalformedInputException">Another key is there, or the request is damaged.</exception>
+    /// <summary>
+    /// Checks, before issuing, that the directory can take a kit for this request. An existing key must match the request.
+    /// </summary>
+    /// <param name="signingRequest">The PEM signing request; null if the key will be generated with the kit.</param>
+    /// <exception cref="ArgumentException">The directory contains other files.</exception>
+    /// <exception cref="MalformedInputException">The directory contains a different key, or the request is damaged.</exception>
     public static void RequireRoom(string directory, string? signingRequest)
     {
         RequireFree(directory);
@@ -41,7 +47,8 @@ internal static class KitDirectory
 
         if (signingRequest is null)
         {
-            throw new ArgumentException($"--to is {directory}, where a key made by `fedactors provision request` is. Say --csr {Path.Combine(directory, SigningRequest.FileName)}, or name a new directory.");
+            throw new ArgumentException($"--to is {directory}, which contains a key from `fedactors provision request`. Pass "
+                + $"--csr {Path.Combine(directory, SigningRequest.FileName)}, or name a new directory.");
         }
 
         if (!PrivateKeys.IsKeyOf(File.ReadAllText(path), SigningRequest.Read(signingRequest)))
@@ -64,8 +71,10 @@ internal static class KitDirectory
         WriteIdentity(directory, kit);
     }
 
-    /// <summary>Renews a kit where it lies, or puts what has changed into a new directory, to be copied over the kit at the site.</summary>
-    /// <exception cref="ArgumentException">Another's kit is there.</exception>
+    /// <summary>
+    /// Renews a kit in place, or writes the changed files to a new directory that can be copied over the site's kit.
+    /// </summary>
+    /// <exception cref="ArgumentException">The directory contains another member's kit.</exception>
     public static void Renew(string directory, IssuedKit kit)
     {
         RequireKitOf(directory, kit.Federation, kit.Entry);
@@ -73,8 +82,8 @@ internal static class KitDirectory
         WriteIdentity(directory, kit);
     }
 
-    /// <summary>Makes sure that a directory holds no kit, or that of a member.</summary>
-    /// <exception cref="ArgumentException">Another's kit is there.</exception>
+    /// <summary>Checks that a directory contains either no kit or the given member's kit.</summary>
+    /// <exception cref="ArgumentException">The directory contains another member's kit.</exception>
     public static void RequireKitOf(string directory, string federation, IssuedCertificate entry)
     {
         string path = Path.Combine(directory, SiteKit.CertificateFile);
@@ -87,11 +96,13 @@ internal static class KitDirectory
         PeerIdentity? present = ReadIdentity(path);
         if (present is null || present.Federation != federation || present.Role != entry.Role || present.Name != entry.Name)
         {
-            throw new ArgumentException($"--to is {directory}, and {SiteKit.CertificateFile} there is {(present is null ? "no certificate of ours" : $"that of {present} in '{present.Federation}'")}; the kit of {PeerUrn.Word(entry.Role)} {entry.Name} in '{federation}' is wanted.");
+            throw new ArgumentException($"--to is {directory}, and {SiteKit.CertificateFile} there is "
+                + $"{(present is null ? "not a FedActors certificate" : $"that of {present} in '{present.Federation}'")}; "
+                + $"expected the kit of {PeerUrn.Word(entry.Role)} {entry.Name} in '{federation}'.");
         }
     }
 
-    /// <summary>How the kit names the run's file: no absolute path, for the kit is carried elsewhere.</summary>
+    /// <summary>Returns the run file's path relative to the kit, because the kit will be moved to another machine.</summary>
     private static string? RunOf(string directory, KitSettings settings)
     {
         if (settings.RunFile is not { } file)
@@ -129,11 +140,11 @@ internal static class KitDirectory
 
         if (kit.Key is not null)
         {
-            // Not flushed to the disk: a kit that a power cut takes is issued again, and a thousand kits for a trial are not a thousand flushes.
+            // Skip the flush, which is slow for a thousand trial kits. A kit lost in a power failure can be reissued.
             SecretFile.WriteSecret(Path.Combine(directory, SiteKit.KeyFile), kit.Key, isDurable: false);
         }
 
-        // The certificate last: a process that watches the kit waits for it, and until then uses what it has.
+        // Write the certificate last. A process that watches the kit keeps its old files until the certificate changes.
         SecretFile.WritePublic(Path.Combine(directory, SiteKit.CertificateFile), kit.Certificate);
     }
 }

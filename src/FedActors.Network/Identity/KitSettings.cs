@@ -1,35 +1,38 @@
 namespace FedActors.Network.Identity;
 
-/// <summary>What a kit's configuration file says beside who its holder is.</summary>
+/// <summary>The settings for a kit's configuration file, other than its holder's identity.</summary>
 internal sealed record KitSettings
 {
     public IReadOnlyList<string> Seeds { get; init; } = [];
 
-    /// <summary>Which part of divided data a node of a trial takes, from 1, and of how many; null where the site has data of its own.</summary>
+    /// <summary>
+    /// The 1-based partition that a trial node uses, and the number of partitions; null if the site has its own data.
+    /// </summary>
     public (int Part, int Parts)? Partition { get; init; }
 
-    /// <summary>The file that describes the run; null where the configuration is to be completed by hand.</summary>
+    /// <summary>The run file; null if the configuration will be completed manually.</summary>
     public string? RunFile { get; init; }
 
     /// <summary>
-    /// Whether a copy of the run's file is put into the kit, which can then be carried anywhere; else the kit names the file by the way from
-    /// the kit to it, because it names others itself.
+    /// Whether to copy the run file into the kit, which makes the kit portable. A run file that references other files is
+    /// included by relative path instead.
     /// </summary>
     public bool CopiesRun { get; init; }
 
-    /// <summary>A seed's store; null for a SQLite store in the kit.</summary>
+    /// <summary>A seed node's store; null for a SQLite store in the kit.</summary>
     public string? Store { get; init; }
 
-    /// <summary>The address and port that a seed listens on; null for port 7443 of all addresses.</summary>
+    /// <summary>The address and port that a seed node listens on; null for port 7443 on all interfaces.</summary>
     public string? Listen { get; init; }
 
-    /// <summary>The https address that nodes dial; null where the seed takes the first host of its certificate.</summary>
+    /// <summary>The https address that nodes connect to; null to use the first host in the seed node's certificate.</summary>
     public string? Advertise { get; init; }
 
-    /// <summary>The address in the one form in which configuration files have it.</summary>
-    /// <exception cref="ArgumentException">It is no https address of a seed.</exception>
+    /// <summary>Returns a seed node's address in the canonical form used in configuration files.</summary>
+    /// <exception cref="ArgumentException">The text is not a valid https address for a seed node.</exception>
     public static string RequireSeed(string address) =>
         Uri.TryCreate(address, UriKind.Absolute, out Uri? uri) && uri is { Scheme: "https", AbsolutePath: "/", Query: "", Fragment: "", UserInfo: "" } && uri.Host.Length > 0
             ? uri.GetLeftPart(UriPartial.Authority)
-            : throw new ArgumentException($"--seed is '{address}'; an https address such as https://seed-1.example.org:7443 is wanted, without a path.");
+            : throw new ArgumentException($"--seed is '{address}'; expected an https address without a path, such as "
+                + $"https://seed-1.example.org:7443.");
 }

@@ -2,8 +2,10 @@ namespace FedActors.Network.Identity;
 
 internal static class KitTexts
 {
-    /// <summary>A configuration file that works as it stands, where the run's file is known; otherwise it says what is to be added.</summary>
-    /// <param name="run">The run's file as the kit names it, relative to the kit; null where there is none.</param>
+    /// <summary>
+    /// Returns a kit's configuration file. It is complete if the run file is known; otherwise a comment explains what to add.
+    /// </summary>
+    /// <param name="run">The run file's path relative to the kit; null if there is none.</param>
     public static string Configuration(IssuedKit kit, KitSettings settings, string? run)
     {
         string seeds = $"[{string.Join(", ", settings.Seeds.Select(Quoted))}]";
@@ -17,13 +19,13 @@ internal static class KitTexts
                 {{include}}seed-node {
                   kit = "."
                   listen = {{Quoted(settings.Listen ?? "0.0.0.0:7443")}}
-                {{advertise}}{{(settings.Store is null ? "  # One seed. For several: postgres://USER@HOST:PORT/DATABASE\n" : "")}}  store = {{Quoted(settings.Store ?? "sqlite:store")}}
+                {{advertise}}{{(settings.Store is null ? "  # For one seed node. For several: postgres://USER@HOST:PORT/DATABASE\n" : "")}}  store = {{Quoted(settings.Store ?? "sqlite:store")}}
                   seeds = {{seeds}}
                 }
 
                 """,
             PeerRole.Node => $$"""
-                {{head}}# Every setting: hocon/node.conf. {{(include.Length > 0 ? "Data and model are those of:" : "Describe this site's data and the run's model here, or include a file that does: include \"data.conf\"")}}
+                {{head}}# Every setting: hocon/node.conf. {{(include.Length > 0 ? "The data and the model are described by:" : "Describe this site's data and the run's model here, or include a file that does: include \"data.conf\"")}}
                 {{include}}node {
                   kit = "."
                   seeds = {{seeds}}
@@ -41,39 +43,41 @@ internal static class KitTexts
         };
     }
 
-    /// <summary>What the files are, what must stay secret, how to start, when it ends.</summary>
+    /// <summary>Returns a kit's README, which explains its files, its secrets, how to start, and when it expires.</summary>
     public static string Readme(IssuedKit kit)
     {
         IssuedCertificate entry = kit.Entry;
         string word = PeerUrn.Word(entry.Role), number = entry.Number is { } value ? $" (number {value})" : "";
         string key = kit.Key is not null
-            ? "The private key. SECRET: whoever has it is this site. Keep it readable by its owner only (chmod 600) and carry it by hand or encrypted."
-            : "The private key. It was not sent: it is where it was made (`fedactors provision request`, or an earlier kit) and belongs into this directory. SECRET.";
+            ? "The private key. SECRET: anyone who has it can act as this site. Keep it readable only by its owner (chmod "
+                + "600), and transfer it in person or encrypted."
+            : "The private key. SECRET. It was not sent: copy it here from where it was created (`fedactors provision "
+                + "request`, or an earlier kit).";
         string start = entry.Role == PeerRole.Operator
             ? "  fedactors status --config operator.conf"
             : $"  fedactors {word} --config {word}.conf";
         return $"""
             FedActors: {word} {entry.Name}{number} of the federation {kit.Federation}
 
-            This directory makes a machine that member. Keep it in one place only: if two processes use it, the newer one wins.
+            This kit holds that member's identity. Use it on one machine only: if two processes use it, the newer replaces the older.
 
-            {SiteKit.CertificateFile,-12} The certificate: says who this is. Not secret.
+            {SiteKit.CertificateFile,-12} The certificate that identifies this member. Not secret.
             {SiteKit.KeyFile,-12} {key}
-            {TrustAnchors.RootsFile,-12} The federation's roots: whom this member believes. Not secret, but change it only for one from your operator.
-            {TrustAnchors.RevocationsFile,-12} The certificates that the operator has withdrawn. {(entry.Role == PeerRole.Seed ? "Copy a new one here whenever something was revoked" : "Copy a new one here when a seed's was")}; no restart is needed.
+            {TrustAnchors.RootsFile,-12} The trusted root certificates. Not secret, but accept a new one only from your operator.
+            {TrustAnchors.RevocationsFile,-12} The certificates that the operator has revoked. {(entry.Role == PeerRole.Seed ? "Copy the new file here after every revocation" : "Copy the new file here if a seed node's certificate is revoked")}; no restart is needed.
             {word + ".conf",-12} The settings. Read it before the first start.
 
             Start:
             {start}
 
-            The certificate is good from {entry.NotBefore:u} to {entry.NotAfter:u}, serial {entry.Serial}.
-            Before it ends, ask your operator to renew it (`fedactors provision renew --name {entry.Name}`) and copy the new {SiteKit.CertificateFile} and {TrustAnchors.RootsFile} here:
-            they are used within a second, without a restart. If the key may have been seen by others, say so at once: the operator
-            revokes the certificate (`fedactors provision revoke --name {entry.Name}`), and the seeds refuse it within seconds.
+            The certificate is valid from {entry.NotBefore:u} to {entry.NotAfter:u}, serial {entry.Serial}.
+            Before it expires, ask your operator to renew it (`fedactors provision renew --name {entry.Name}`) and copy the new {SiteKit.CertificateFile} and {TrustAnchors.RootsFile} here:
+            they take effect within a second, without a restart. If the key may be compromised, report it immediately: the operator
+            revokes the certificate (`fedactors provision revoke --name {entry.Name}`), and the seed nodes refuse it within seconds.
 
             """;
     }
 
-    // JSON's strings are HOCON's too.
+    // Quotes a string for HOCON, which accepts JSON string syntax.
     private static string Quoted(string text) => $"\"{JsonEncodedText.Encode(text, System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 }

@@ -2,15 +2,15 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>Who is at the other end of a connection, as its certificate says.</summary>
+/// <summary>A peer's identity according to its certificate.</summary>
 /// <param name="Name">1 to 63 characters of a-z, 0-9 and hyphen.</param>
-/// <param name="Client">A node's number; null for seeds and operators.</param>
-/// <param name="SerialNumber">The certificate's serial number, hexadecimal: what a revocation names.</param>
+/// <param name="Client">A node's number; null for seed nodes and operators.</param>
+/// <param name="SerialNumber">The certificate's serial number in hexadecimal, which revocations refer to.</param>
 internal sealed record PeerIdentity(string Federation, PeerRole Role, string Name, ClientId? Client, string SerialNumber)
 {
     /// <summary>
-    /// Reads the identity out of a certificate, or null where it carries none: the certificate must have exactly one alternative name that is
-    /// a URI, the URI must be one of ours to the letter, and the common name must be the same name. Says nothing about trust.
+    /// Reads the identity from a certificate without checking trust. Returns null unless the certificate has exactly one URI
+    /// alternative name, that URI is a valid FedActors URN, and the common name matches it.
     /// </summary>
     public static PeerIdentity? Read(X509Certificate2 certificate)
     {
@@ -23,12 +23,12 @@ internal sealed record PeerIdentity(string Federation, PeerRole Role, string Nam
         }
         catch (CryptographicException)
         {
-            // A subject that cannot be decoded names nobody.
+            // A certificate whose subject cannot be decoded has no identity.
             return null;
         }
     }
 
-    /// <summary>The role and name as people say them, for example "node hospital-a (client 3)".</summary>
+    /// <summary>Formats the role and name, for example "node hospital-a (client 3)".</summary>
     public override string ToString() => $"{PeerUrn.Word(Role)} {Name}{(Client is { } client ? $" (client {client.Value})" : "")}";
 
     private static bool HasCommonName(X509Certificate2 certificate, string name)

@@ -1,17 +1,17 @@
 namespace FedActors.Network.Identity;
 
-/// <summary>What a certificate entitles its holder to.</summary>
+/// <summary>The role that a certificate grants to its holder.</summary>
 public enum PeerRole
 {
-    /// <summary>To train: a data centre's worker node.</summary>
+    /// <summary>A site's node, which trains.</summary>
     [JsonStringEnumMemberName("node")]
     Node,
 
-    /// <summary>To serve nodes and to aggregate.</summary>
+    /// <summary>A seed node, which serves nodes and aggregates updates.</summary>
     [JsonStringEnumMemberName("seed")]
     Seed,
 
-    /// <summary>To look at runs and to pause, resume and stop them.</summary>
+    /// <summary>An operator, who can view, pause, resume and stop runs.</summary>
     [JsonStringEnumMemberName("operator")]
     Operator,
 }

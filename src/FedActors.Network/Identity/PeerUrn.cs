@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>The one URI of a certificate that says who holds it: <c>urn:fedactors:FEDERATION:ROLE:NAME[:NUMBER]</c>.</summary>
+/// <summary>The URI in a certificate that identifies its holder: <c>urn:fedactors:FEDERATION:ROLE:NAME[:NUMBER]</c>.</summary>
 internal static partial class PeerUrn
 {
-    /// <summary>What a name of a federation, a site or a seed looks like, in words.</summary>
-    public const string NameRule = "1 to 63 characters of a-z, 0-9 and hyphen, the first and the last no hyphen";
+    /// <summary>The rule for names of federations, sites and seed nodes, as used in error messages.</summary>
+    public const string NameRule = "1 to 63 characters of a-z, 0-9 and hyphen, not starting or ending with a hyphen";
 
-    /// <summary>The longest name, because it is also a common name and a label of a host.</summary>
+    /// <summary>The maximum name length. A name must also be a valid common name and DNS label.</summary>
     public const int NameLengthMax = 63;
 
     public static bool IsName(string text) => text.Length <= NameLengthMax && NamePattern().IsMatch(text);
@@ -21,7 +21,7 @@ internal static partial class PeerUrn
     /// <summary>The role as it is written in certificates and on command lines.</summary>
     public static string Word(PeerRole role) => role.ToString().ToLowerInvariant();
 
-    /// <summary>Reads a holder's URN; null where it is not one to the letter.</summary>
+    /// <summary>Parses a holder's URN strictly. Returns null if it is invalid.</summary>
     public static (string Federation, PeerRole Role, string Name, ClientId? Client)? Parse(string uri)
     {
         Match match = HolderPattern().Match(uri);
@@ -44,11 +44,11 @@ internal static partial class PeerUrn
         return int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int value) ? (federation, role, name, new ClientId(value)) : null;
     }
 
-    /// <summary>Reads an authority's URN; null where it is not one to the letter.</summary>
+    /// <summary>Parses an authority's URN strictly. Returns null if it is invalid.</summary>
     public static string? Authority(string uri) =>
         AuthorityPattern().Match(uri) is { Success: true } match && match.Groups["federation"].Value is { Length: <= NameLengthMax } federation ? federation : null;
 
-    // \z and not $: a line feed at the end is another name.
+    // Use \z instead of $, which would also match before a trailing line feed.
     [GeneratedRegex(@"\A[a-z0-9](?:[a-z0-9-]*[a-z0-9])?\z")]
     private static partial Regex NamePattern();
 
@@ -63,11 +63,11 @@ internal static class SiteNames
 {
     public static bool IsName(string text) => PeerUrn.IsName(text);
 
-    /// <summary>Passes a name on.</summary>
-    /// <exception cref="ArgumentException">It is no name; the message says what is allowed.</exception>
+    /// <summary>Validates a name and returns it.</summary>
+    /// <exception cref="ArgumentException">The name is invalid. The message states the rule.</exception>
     public static string Require(string what, string name) => PeerUrn.IsName(name) ? name
         : throw new ArgumentException($"{what} is '{Shown(name)}'{(name.Length > PeerUrn.NameLengthMax ? $" ({name.Length} characters)" : "")}; allowed: {PeerUrn.NameRule}.");
 
-    // Who pastes a page by mistake is not shown the page.
+    // Truncates the name, so that accidentally pasted text is not echoed in full.
     private static string Shown(string name) => ShownText.Shorten(name, 80);
 }

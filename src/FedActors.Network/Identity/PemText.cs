@@ -1,10 +1,10 @@
 namespace FedActors.Network.Identity;
 
-/// <summary>Blocks of a PEM file, strictly: a block that begins and does not end is damage, not something to pass over.</summary>
+/// <summary>A strict PEM parser that treats an unterminated block as an error instead of skipping it.</summary>
 internal static class PemText
 {
-    /// <summary>The contents of every block, all of which must have the label.</summary>
-    /// <exception cref="FormatException">Another label, a block cut off, or none at all; the message says which.</exception>
+    /// <summary>Returns the contents of all blocks, each of which must have the given label.</summary>
+    /// <exception cref="FormatException">A block has another label or is truncated, or there are no blocks.</exception>
     public static IReadOnlyList<byte[]> Blocks(string text, string label)
     {
         var blocks = new List<byte[]>();
@@ -15,7 +15,7 @@ internal static class PemText
             string found = rest[fields.Label].ToString();
             if (found != label)
             {
-                throw new FormatException($"a block '{found}' is there; only '{label}' belongs in this file");
+                throw new FormatException($"found a block '{found}'; this file may contain only '{label}'");
             }
 
             blocks.Add(Convert.FromBase64String(rest[fields.Base64Data].ToString()));
@@ -24,6 +24,7 @@ internal static class PemText
 
         return blocks.Count == begun && begun > 0
             ? blocks
-            : throw new FormatException(begun == 0 ? $"no block '{label}' is there" : $"{begun} blocks begin and {blocks.Count} are whole: the file is cut off or damaged");
+            : throw new FormatException(begun == 0 ? $"the file has no block '{label}'" : $"{begun} blocks begin but only "
+                + $"{blocks.Count} are complete: the file is cut off or damaged");
     }
 }

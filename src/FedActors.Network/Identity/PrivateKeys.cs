@@ -8,8 +8,8 @@ internal static class PrivateKeys
 
     public static string Pem(AsymmetricAlgorithm key) => $"{key.ExportPkcs8PrivateKeyPem()}\n";
 
-    /// <summary>The certificate with its key, both as PEM.</summary>
-    /// <exception cref="CryptographicException">The key is another's.</exception>
+    /// <summary>Combines a PEM certificate and its PEM private key.</summary>
+    /// <exception cref="CryptographicException">The key does not match the certificate.</exception>
     public static X509Certificate2 Join(string certificate, string key)
     {
         var joined = X509Certificate2.CreateFromPem(certificate, key);
@@ -18,14 +18,14 @@ internal static class PrivateKeys
             return joined;
         }
 
-        // Windows' TLS takes no key that lives in this process only.
+        // TLS on Windows does not accept ephemeral keys.
         using (joined)
         {
             return X509CertificateLoader.LoadPkcs12(joined.Export(X509ContentType.Pkcs12), null);
         }
     }
 
-    /// <summary>Whether the text is the private half of a public key.</summary>
+    /// <summary>Whether the PEM text is the private key for the given public key.</summary>
     public static bool IsKeyOf(string pem, PublicKey key)
     {
         try

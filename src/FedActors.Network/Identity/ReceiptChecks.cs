@@ -3,8 +3,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Network.Identity;
 
 /// <summary>
-/// Checks a receipt without any seed, against the federation's roots. Time and revocation are not judged: a receipt stands when the certificates
-/// that signed it are long renewed.
+/// Verifies a receipt offline against the federation's root certificates. Expiry and revocation are not checked, because a
+/// receipt stays valid after its signers' certificates are renewed.
 /// </summary>
 internal sealed class ReceiptChecks
 {
@@ -12,9 +12,9 @@ internal sealed class ReceiptChecks
 
     private ReceiptChecks(TrustBundle bundle) => _bundle = bundle;
 
-    /// <summary>Reads the roots.</summary>
-    /// <param name="rootsFile">A file of root certificates in PEM, as a kit's <c>ca.pem</c>.</param>
-    /// <exception cref="MalformedInputException">It is missing or holds none.</exception>
+    /// <summary>Loads the root certificates.</summary>
+    /// <param name="rootsFile">A PEM file of root certificates, such as a kit's <c>ca.pem</c>.</param>
+    /// <exception cref="MalformedInputException">The file is missing or contains no certificate.</exception>
     public static ReceiptChecks Against(string rootsFile)
     {
         try
@@ -23,11 +23,12 @@ internal sealed class ReceiptChecks
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(rootsFile, $"the federation's roots cannot be read: {error.Message} Name a kit's directory, or the file {TrustAnchors.RootsFile} of one.");
+            throw new MalformedInputException(rootsFile, $"the federation's root certificates cannot be read: {error.Message} "
+                + $"Name a kit's directory or its {TrustAnchors.RootsFile} file.");
         }
     }
 
-    /// <summary>Everything that can be checked, in the order in which it follows.</summary>
+    /// <summary>Runs all checks and returns the findings in the order of the chain of evidence.</summary>
     public IReadOnlyList<ReceiptFinding> Check(CountersignedReceipt receipt, RoundRecord? record)
     {
         UpdateReceipt words = receipt.Signed.Receipt;
@@ -41,14 +42,18 @@ internal sealed class ReceiptChecks
             Finding("proof", receipt.IsIncluded, $"it is receipt {receipt.Index + 1} of {receipt.Count} of round {receipt.Round}", "the proof does not lead to the round's root"),
             Certificate("seed-certificate", receipt.Certificate, PeerRole.Seed, _ => null),
             Finding("countersignature", CertificateSignature.Verifies(receipt.Certificate, receipt.Text(), receipt.Signature),
-                $"the seed signed that the record of round {receipt.Round} has the hash {receipt.Record.Short} and stands for these {receipt.Count} receipts", "the countersignature is not the seed's, or the receipt was changed"),
+                $"the seed node signed that the record of round {receipt.Round} has the hash {receipt.Record.Short} and covers "
+                + $"these {receipt.Count} receipts",
+                    "the countersignature is not the seed node's, or the receipt was changed"),
         ];
         if (record is not null)
         {
             findings.Add(Finding("record", record.Hash == receipt.Record && record.Round == receipt.Round,
-                $"the record has the hash {receipt.Record.Short}", $"the record has the hash {record.Hash.Short} and is that of round {record.Round}; the seed signed {receipt.Record.Short} for round {receipt.Round}"));
+                $"the record has the hash {receipt.Record.Short}", $"the record has the hash {record.Hash.Short} and belongs to "
+                    + $"round {record.Round}; the seed node signed {receipt.Record.Short} for round {receipt.Round}"));
             findings.Add(Finding("record-root", record.ReceiptsRoot == receipt.Root,
-                "the record stands for these receipts", $"the record stands for the root {record.ReceiptsRoot?.Short ?? "of none"}; the receipt's is {receipt.Root.Short}"));
+                "the record covers these receipts", "the record's receipts root is "
+                    + $"{record.ReceiptsRoot?.Short ?? "missing"}; the receipt's is {receipt.Root.Short}"));
             findings.Add(Finding("record-update", record.RunId == words.RunId && record.Accepted.Any(update => update.Key == words.Key && update.Client == words.Client && update.Body == words.Body),
                 "the record counts this update", "the record does not count this update"));
         }
@@ -56,11 +61,12 @@ internal sealed class ReceiptChecks
         return findings;
     }
 
-    /// <summary>Why the certificate in a receipt is not that of its site, as a sentence; null where it is.</summary>
+    /// <summary>Returns the reason why a receipt's certificate does not belong to its site, or null if it does.</summary>
     public string? SignerFlaw(SignedReceipt receipt) => SiteCertificate(receipt) is { Holds: false } finding ? finding.Sentence : null;
 
     private ReceiptFinding SiteCertificate(SignedReceipt signed) => Certificate(
-        "site-certificate", signed.Seal.Certificate, PeerRole.Node, identity => identity.Client == signed.Receipt.Client ? null : $"the receipt is that of {signed.Receipt.Client}");
+        "site-certificate", signed.Seal.Certificate, PeerRole.Node, identity => identity.Client == signed.Receipt.Client ? null :
+            $"the receipt belongs to {signed.Receipt.Client}");
 
     private static ReceiptFinding Finding(string name, bool holds, string found, string missing) => new(name, holds, holds ? found : missing);
 
@@ -71,18 +77,21 @@ internal sealed class ReceiptChecks
             using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(der);
             var examined = new ExaminedCertificate(certificate, _bundle);
             string? fault = examined.HandshakeFault(forServer: role == PeerRole.Seed)
-                ?? (examined.Identity is not { } identity ? "it carries no identity of ours"
-                    : identity.Role != role ? $"it is that of {identity}, and one of a {role.ToString().ToLowerInvariant()} is wanted"
-                    : identity.Federation != _bundle.Federation ? $"it is of the federation '{identity.Federation}'; these roots are those of '{_bundle.Federation}'"
+                ?? (examined.Identity is not { } identity ? "it carries no FedActors identity"
+                    : identity.Role != role ? $"it belongs to {identity}, but the role {role.ToString().ToLowerInvariant()} is "
+                        + "required"
+                    : identity.Federation != _bundle.Federation ? $"it belongs to the federation '{identity.Federation}'; these "
+                        + $"roots belong to '{_bundle.Federation}'"
                     : flaw(identity));
-            return Finding(name, fault is null, $"the certificate is that of {examined.Identity}", $"the certificate is refused: {fault}");
+            return Finding(name, fault is null, "the certificate belongs to "
+                + $"{examined.Identity}", $"the certificate is refused: {fault}");
         }
         catch (CryptographicException error)
         {
-            return new ReceiptFinding(name, false, $"what stands for the certificate is none: {error.Message}");
+            return new ReceiptFinding(name, false, $"the certificate cannot be parsed: {error.Message}");
         }
     }
 }
 
-/// <summary>One thing that was checked on a receipt.</summary>
+/// <summary>The result of one check on a receipt.</summary>
 internal sealed record ReceiptFinding(string Name, bool Holds, string Sentence);

@@ -4,7 +4,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>One root's list of withdrawn certificates (RFC 5280, section 5), read from DER. .NET writes such lists but does not check them.</summary>
+/// <summary>
+/// One root's certificate revocation list (RFC 5280, section 5), parsed from DER. .NET can write such lists but cannot verify
+/// them.
+/// </summary>
 internal sealed class RevocationList
 {
     private const string NumberExtension = "2.5.29.20";
@@ -20,14 +23,16 @@ internal sealed class RevocationList
         (Number, Revoked) = (number, revoked);
     }
 
-    /// <summary>The list's number: a later list of the same root has a higher one.</summary>
+    /// <summary>The CRL number, which increases with each list of the same root.</summary>
     public BigInteger Number { get; }
 
-    /// <summary>When which serial number (hexadecimal, as <see cref="X509Certificate2.SerialNumber"/> writes it) was withdrawn.</summary>
+    /// <summary>
+    /// The revocation time for each serial number, in the hexadecimal form of <see cref="X509Certificate2.SerialNumber"/>.
+    /// </summary>
     public IReadOnlyDictionary<string, DateTimeOffset> Revoked { get; }
 
-    /// <summary>Reads a list without believing it.</summary>
-    /// <exception cref="FormatException">It is no list of this kind; the message says what is wrong.</exception>
+    /// <summary>Parses a list without verifying its signature.</summary>
+    /// <exception cref="FormatException">The data is not a valid revocation list.</exception>
     public static RevocationList Parse(byte[] der)
     {
         try
@@ -40,7 +45,8 @@ internal sealed class RevocationList
             string algorithm = list.ReadSequence().ReadObjectIdentifier();
             byte[] signature = list.ReadBitString(out int unused);
             list.ThrowIfNotEmpty();
-            return unused == 0 ? Body(body, signed, signature, algorithm) : throw new FormatException("its signature is no whole number of bytes");
+            return unused == 0 ? Body(body, signed, signature, algorithm) : throw new FormatException(
+                "its signature is not a whole number of bytes");
         }
         catch (AsnContentException error)
         {
@@ -63,12 +69,12 @@ internal sealed class RevocationList
     {
         if (body.PeekTag() == Asn1Tag.Integer && body.ReadInteger() != 1)
         {
-            throw new FormatException("it is of a version that is not known");
+            throw new FormatException("its version is not supported");
         }
 
         if (body.ReadSequence().ReadObjectIdentifier() != algorithm)
         {
-            throw new FormatException("it names two ways of signing");
+            throw new FormatException("it names two different signature algorithms");
         }
 
         byte[] issuer = body.ReadEncodedValue().ToArray();
@@ -111,8 +117,8 @@ internal sealed class RevocationList
             }
             else if (isCritical)
             {
-                // A list that covers only a part, for example: taken for the whole it would withdraw too little.
-                throw new FormatException($"it has a critical extension that is not known ({kind})");
+                // An unknown critical extension could mark a partial list. Treating that as complete would miss revocations.
+                throw new FormatException($"it has an unknown critical extension ({kind})");
             }
         }
 

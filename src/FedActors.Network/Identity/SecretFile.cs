@@ -1,18 +1,20 @@
 namespace FedActors.Network.Identity;
 
-/// <summary>Files of the authority and of kits: put down whole or not at all, secret ones readable by their owner only.</summary>
+/// <summary>
+/// Writes the files of the certificate authority and of kits atomically. Secret files are readable only by their owner.
+/// </summary>
 internal static class SecretFile
 {
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode Readable = Owner | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
     private const UnixFileMode OthersMay = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
-    /// <summary>Writes a secret: at no moment can another user read it.</summary>
+    /// <summary>Writes a secret file that is never readable by other users, even briefly.</summary>
     public static void WriteSecret(string path, string text, bool isDurable = true) => Write(path, text, Owner, isDurable);
 
     public static void WritePublic(string path, string text, bool isDurable = false) => Write(path, text, Readable, isDurable);
 
-    /// <summary>What is to be said about a secret that others can read, as a sentence; null where only its owner can.</summary>
+    /// <summary>Returns a warning if other users can access a secret file; otherwise null.</summary>
     public static string? Exposure(string path)
     {
         if (OperatingSystem.IsWindows() || !File.Exists(path))
@@ -22,7 +24,8 @@ internal static class SecretFile
 
         UnixFileMode mode = File.GetUnixFileMode(path);
         return (mode & OthersMay) == 0 ? null
-            : $"{path} is a secret, and others on this machine can read or change it (mode {Convert.ToString((int)mode, 8)}). Say: chmod 600 {path}";
+            : $"{path} is a secret, but other users on this machine can read or change it (mode "
+                + $"{Convert.ToString((int)mode, 8)}). Run: chmod 600 {path}";
     }
 
     private static void Write(string path, string text, UnixFileMode mode, bool isDurable) =>

@@ -3,15 +3,15 @@ using System.Numerics;
 namespace FedActors.Network.Identity;
 
 /// <summary>
-/// The highest revocation list of each root that was ever in force here, in a file of the kit: whoever puts an older list back while the
-/// process is down does not make withdrawn certificates good again.
+/// Records, in a file in the kit, the highest revocation list number seen for each root. This prevents reinstating revoked
+/// certificates by restoring an older list while the process is down.
 /// </summary>
 internal sealed class SeenLists
 {
-    /// <summary>The file: a root's thumbprint and a number on each line.</summary>
+    /// <summary>The file's name. Each line has a root's thumbprint and a list number.</summary>
     public const string FileName = "revoked.seen";
 
-    // Roots come and go with roll-overs, years apart.
+    // New roots appear only at roll-overs, years apart, so this limit is ample.
     private const int RootsMax = 64;
 
     private readonly string _path;
@@ -19,11 +19,11 @@ internal sealed class SeenLists
 
     private SeenLists(string path, Dictionary<string, BigInteger> numbers) => (_path, _numbers) = (path, numbers);
 
-    /// <summary>Why the last number is not noted; null where it is.</summary>
+    /// <summary>The reason why the latest number could not be saved; null if it was saved.</summary>
     public string? Trouble { get; private set; }
 
-    /// <summary>Reads the file; none is there at the first start.</summary>
-    /// <exception cref="MalformedInputException">It cannot be read as such a file.</exception>
+    /// <summary>Reads the file, which does not exist at the first start.</summary>
+    /// <exception cref="MalformedInputException">The file is unreadable or damaged.</exception>
     public static SeenLists Read(string directory)
     {
         string path = Path.Combine(directory, FileName);
@@ -35,8 +35,9 @@ internal sealed class SeenLists
                 string[] words = line.Split(' ');
                 if (words.Length != 2 || !BigInteger.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out BigInteger number) || numbers.Count == RootsMax)
                 {
-                    throw new MalformedInputException(path, "it is damaged: each line has a root's thumbprint and the number of its last revocation list. "
-                        + $"Copy the newest {TrustAnchors.RevocationsFile} from the authority, then delete this file.");
+                    throw new MalformedInputException(path, "the file is damaged: each line must have a root's thumbprint and "
+                        + $"the number of its last revocation list. Copy the newest {TrustAnchors.RevocationsFile} from the "
+                        + "authority, then delete this file.");
                 }
 
                 numbers[words[0]] = number;
@@ -44,13 +45,13 @@ internal sealed class SeenLists
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(path, $"it cannot be read: {error.Message}");
+            throw new MalformedInputException(path, $"the file cannot be read: {error.Message}");
         }
 
         return new SeenLists(path, numbers);
     }
 
-    /// <summary>Makes sure that no list is older than the one that was in force before.</summary>
+    /// <summary>Throws if any list is older than one that was in effect before.</summary>
     public void RequireNotOlder(TrustBundle bundle, string file)
     {
         foreach ((string root, RevocationList list) in bundle.Lists)
@@ -58,13 +59,16 @@ internal sealed class SeenLists
             if (_numbers.TryGetValue(root, out BigInteger seen) && list.Number < seen)
             {
                 throw new MalformedInputException(file,
-                    $"list {list.Number} is older than list {seen}, which was in force here before. Copy the newest {TrustAnchors.RevocationsFile} from the authority; "
-                    + $"only where the authority itself was set back to an older copy, delete {FileName} beside it.");
+                    $"list {list.Number} is older than list {seen}, which was in force here before. Copy the newest "
+                    + $"{TrustAnchors.RevocationsFile} from the authority. Delete {FileName} in the same directory only if the "
+                    + "authority itself was restored from an older backup.");
             }
         }
     }
 
-    /// <summary>Notes what is in force now. A kit that cannot be written to keeps its process from nothing; it is told.</summary>
+    /// <summary>
+    /// Records the current list numbers. If the kit is not writable, the failure is reported but does not stop the process.
+    /// </summary>
     public void Remember(TrustBundle bundle)
     {
         bool isNews = false;

@@ -2,18 +2,23 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>Requests made at a site: the key never leaves it, and the operator alone decides what the certificate says.</summary>
+/// <summary>
+/// Certificate signing requests created at a site. The private key never leaves the site, and only the operator decides the
+/// certificate's content.
+/// </summary>
 internal static class SigningRequest
 {
     public const string FileName = "site.csr";
 
-    // Ten times what an RSA key of 16384 bits needs.
+    // Ten times the size of a request with a 16384-bit RSA key.
     private const int LengthMax = 64 << 10;
 
-    /// <summary>Makes a key and a request for it.</summary>
-    /// <param name="directory">Where site.key (for its owner only) and site.csr go; made where it is not there.</param>
-    /// <param name="name">The site's name; a hint for the operator, nothing more.</param>
-    /// <exception cref="MalformedInputException">There is a key or a request already.</exception>
+    /// <summary>Generates a key and a signing request for it.</summary>
+    /// <param name="directory">
+    /// The directory for site.key (readable only by its owner) and site.csr. It is created if missing.
+    /// </param>
+    /// <param name="name">The site's name, which is only a hint for the operator.</param>
+    /// <exception cref="MalformedInputException">The directory already contains a key or a request.</exception>
     public static void Make(string directory, string name)
     {
         SiteNames.Require("the site's name", name);
@@ -21,7 +26,8 @@ internal static class SigningRequest
         {
             if (File.Exists(Path.Combine(directory, file)))
             {
-                throw new MalformedInputException(Path.Combine(directory, file), "it is there already, and nothing replaces a key. Name a new directory, or send the request that is there.");
+                throw new MalformedInputException(Path.Combine(directory, file), "the file already exists, and a key is never "
+                    + "overwritten. Name a new directory, or send the existing request.");
             }
         }
 
@@ -34,7 +40,7 @@ internal static class SigningRequest
         SecretFile.WritePublic(Path.Combine(directory, FileName), $"{request.CreateSigningRequestPem()}\n", isDurable: true);
     }
 
-    /// <summary>The public key of a request that its private key has signed. Names in the request are passed over.</summary>
+    /// <summary>Verifies a request's signature and returns its public key. Names in the request are ignored.</summary>
     /// <exception cref="MalformedInputException">The request is damaged or not signed by its key, or the key is too weak.</exception>
     internal static PublicKey Read(string pem)
     {
@@ -49,21 +55,23 @@ internal static class SigningRequest
         {
             if (PemText.Blocks(pem, "CERTIFICATE REQUEST") is not [{ } der])
             {
-                throw new FormatException("it has several requests; one is wanted");
+                throw new FormatException("it contains several requests; expected one");
             }
 
             key = CertificateRequest.LoadSigningRequest(der, HashAlgorithmName.SHA256, out int read, CertificateRequestLoadOptions.Default, RSASignaturePadding.Pkcs1).PublicKey;
             if (read != der.Length)
             {
-                throw new FormatException("bytes follow its end");
+                throw new FormatException("it has trailing bytes");
             }
         }
         catch (Exception error) when (error is FormatException or CryptographicException or NotSupportedException)
         {
-            throw new MalformedInputException(Where, $"it cannot be used: {error.Message.TrimEnd('.')}. Make it with `fedactors provision request`.");
+            throw new MalformedInputException(Where, $"it cannot be used: {error.Message.TrimEnd('.')}. Create it with "
+                + "`fedactors provision request`.");
         }
 
         return KeyStrength.Fault(key) is not { } weak ? key
-            : throw new MalformedInputException(Where, $"{weak}; {KeyStrength.Rule}. Make it with `fedactors provision request`.");
+            : throw new MalformedInputException(Where, $"{weak}; {KeyStrength.Rule}. Create the request with `fedactors "
+                + "provision request`.");
     }
 }

@@ -4,15 +4,15 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Network.Identity;
 
 /// <summary>
-/// The directory that makes a process a member: its certificate with the private key, and whom it believes. Files that are renewed while
-/// the process runs are used within a second; until the new ones fit together, the old ones stay in use. Any thread may call.
+/// A kit: the directory with a member's certificate, private key and trusted roots. Renewed files take effect within a second,
+/// and the old ones stay in use until the new ones are consistent. Thread-safe.
 /// </summary>
 internal sealed class SiteKit
 {
     public const string CertificateFile = "site.pem";
     public const string KeyFile = "site.key";
 
-    // A kit is renewed by hand: a week is time enough to be told.
+    // Kits are renewed manually, so warn a week before expiry.
     private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(7);
 
     private readonly TimeProvider _time;
@@ -29,31 +29,40 @@ internal sealed class SiteKit
 
     public TrustAnchors Anchors => _anchors!;
 
-    /// <summary>Who this process is; a renewal changes only the serial number.</summary>
+    /// <summary>This process's identity. A renewal changes only the serial number.</summary>
     public PeerIdentity Identity => _files.Current.Identity;
 
-    /// <summary>The newest certificate, with its private key: for Kestrel, HttpClient and SslStream alike. Ask for it at each handshake.</summary>
+    /// <summary>
+    /// The current certificate with its private key, for Kestrel, HttpClient and SslStream. Read it for each handshake.
+    /// </summary>
     public X509Certificate2 Certificate => _files.Current.Certificate;
 
-    /// <summary>The newest certificate as SslStream wants it, prepared once so that TLS sessions can be resumed.</summary>
+    /// <summary>The current certificate's context for SslStream, cached so that TLS sessions can be resumed.</summary>
     public SslStreamCertificateContext TlsContext => _files.Current.TlsContext;
 
-    /// <summary>Why files that have changed are not in use; null where all are.</summary>
+    /// <summary>The reason why changed files are not in use; null if all are in use.</summary>
     public string? Problem => _files.Problem ?? Anchors.Problem;
 
     /// <summary>Opens a kit.</summary>
-    /// <param name="time">Paces the looks at the files; the system's unless given.</param>
-    /// <exception cref="MalformedInputException">A file is missing or damaged, or the files do not belong together; the message says which and what to do.</exception>
+    /// <param name="time">The clock that paces the checks for changed files; the system clock by default.</param>
+    /// <exception cref="MalformedInputException">
+    /// A file is missing or damaged, or the files do not match. The message names the file and the fix.
+    /// </exception>
     public static SiteKit Load(string directory, TimeProvider? time = null)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(directory);
         return new SiteKit(directory, time ?? TimeProvider.System);
     }
 
-    /// <summary>Why nobody believes the certificate at this moment, as a sentence: expired, revoked, not valid yet; null where it is valid.</summary>
+    /// <summary>
+    /// Returns the reason why the certificate is currently invalid (expired, revoked or not yet valid), or null if it is valid.
+    /// </summary>
     public string? Validate(DateTimeOffset now) => Anchors.Check(Certificate, null, now) is { IsTrusted: false } verdict ? verdict.Sentence : null;
 
-    /// <summary>What an operator should hear at the start and each day, as sentences: a key that others can read, a certificate that has expired or soon will.</summary>
+    /// <summary>
+    /// Returns the warnings to log at startup and daily: a key that other users can read, or a certificate that has expired or
+    /// expires soon.
+    /// </summary>
     public IReadOnlyList<string> Warnings(DateTimeOffset now)
     {
         var warnings = new List<string>();
@@ -76,7 +85,7 @@ internal sealed class SiteKit
 
     private Held Take(string?[] texts, Held? present)
     {
-        // The new certificate may be of a new root that has come with it.
+        // Reload the roots first, because the new certificate may be signed by a root that arrived with it.
         _anchors?.LookNow();
         X509Certificate2 certificate = Open(texts[0]!, texts[1]!);
         if (present is not null && certificate.RawDataMemory.Span.SequenceEqual(present.Certificate.RawDataMemory.Span))
@@ -85,19 +94,22 @@ internal sealed class SiteKit
         }
 
         PeerIdentity identity = PeerIdentity.Read(certificate)
-            ?? throw new MalformedInputException(PathOf(CertificateFile), "the certificate carries no identity of ours. Use a kit that `fedactors provision issue` made.");
+            ?? throw new MalformedInputException(PathOf(CertificateFile), "the certificate carries no FedActors identity. Use "
+                + "a kit created by `fedactors provision issue`.");
         if (present?.Identity is { } own && identity with { SerialNumber = own.SerialNumber } != own)
         {
             throw new MalformedInputException(PathOf(CertificateFile),
-                $"the new certificate is not that of {own} in '{own.Federation}'; the old one stays in use. Restart with a kit of its own to change who this is.");
+                $"the new certificate is not that of {own} in '{own.Federation}'; the old one stays in use. To change this "
+                + "process's identity, restart it with the other kit.");
         }
 
         _anchors ??= TrustAnchors.Load(Directory, identity.Role == PeerRole.Seed, _time);
-        // The old certificate is not disposed: connections that began with it still use it.
+        // The old certificate is not disposed, because existing connections still use it.
         return _anchors.ChainFault(certificate, forServer: identity.Role == PeerRole.Seed) is not { } fault
             ? new Held(certificate, SslStreamCertificateContext.Create(certificate, null, offline: true), identity)
             : throw new MalformedInputException(PathOf(CertificateFile),
-                $"the kit's own {TrustAnchors.RootsFile} does not trust its certificate: {fault}. The files are of different kits; copy one whole kit.");
+                $"the kit's own {TrustAnchors.RootsFile} does not trust its certificate: {fault}. The files come from different "
+                + $"kits; copy one complete kit.");
     }
 
     private string PathOf(string name) => Path.Combine(Directory, name);
@@ -108,7 +120,7 @@ internal sealed class SiteKit
         {
             if (PemText.Blocks(certificate, "CERTIFICATE") is not [{ } block])
             {
-                throw new FormatException("it has several certificates; one is wanted");
+                throw new FormatException("it contains several certificates; expected one");
             }
 
             X509CertificateLoader.LoadCertificate(block).Dispose();
@@ -116,7 +128,8 @@ internal sealed class SiteKit
         }
         catch (Exception error) when (error is FormatException or CryptographicException)
         {
-            throw new MalformedInputException(PathOf(CertificateFile), $"this is no certificate: {error.Message.TrimEnd('.')}. Copy the kit again.");
+            throw new MalformedInputException(PathOf(CertificateFile), "this is not a certificate: "
+                + $"{error.Message.TrimEnd('.')}. Copy the kit again.");
         }
     }
 
@@ -129,7 +142,8 @@ internal sealed class SiteKit
         }
         catch (FormatException error)
         {
-            throw new MalformedInputException(path, $"this is no private key: {error.Message}. Copy the kit again, or use the key that `fedactors provision request` made.");
+            throw new MalformedInputException(path, $"this is not a private key: {error.Message}. Copy the kit again, or use "
+                + "the key that `fedactors provision request` created.");
         }
 
         try
@@ -139,7 +153,8 @@ internal sealed class SiteKit
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
             throw new MalformedInputException(path,
-                $"the key does not belong to the certificate in {CertificateFile}: the files are of different kits, or were changed. Copy one whole kit.");
+                $"the key does not belong to the certificate in {CertificateFile}: the files come from different kits or were "
+                + "changed. Copy one complete kit.");
         }
     }
 

@@ -3,8 +3,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Network.Identity;
 
 /// <summary>
-/// Whom this process believes: the roots of ca.pem and the revocations of revoked.crl. What is damaged, forged or older than what is in force changes nothing.
-/// Safe for many threads.
+/// This process's trust store: the roots in ca.pem and the revocations in revoked.crl. Files that are damaged, forged or older
+/// than the current ones are ignored. Thread-safe.
 /// </summary>
 internal sealed class TrustAnchors
 {
@@ -24,33 +24,46 @@ internal sealed class TrustAnchors
 
     public IReadOnlyList<X509Certificate2> Roots => _files.Current.Bundle.Roots;
 
-    /// <summary>Why the files as they now lie there are not in force; null where they are.</summary>
+    /// <summary>The reason why the files on disk are not in effect; null if they are.</summary>
     public string? Problem => _files.Problem;
 
-    /// <summary>Why the number of the newest revocation list could not be noted, so that a restart would not notice an older one; null where it is.</summary>
+    /// <summary>
+    /// The reason why the newest revocation list's number could not be saved, in which case a restart would not detect a
+    /// rollback; otherwise null.
+    /// </summary>
     public string? Forgetfulness => _seen.Trouble;
 
     /// <summary>Reads the files of a kit.</summary>
-    /// <param name="needsRevocations">Whether there must be a list for each root: so for seeds, which decide who comes in.</param>
-    /// <param name="time">Paces the looks at the files; the system's unless given.</param>
-    /// <exception cref="MalformedInputException">A file is missing, damaged or forged; the message says which and what to do.</exception>
+    /// <param name="needsRevocations">
+    /// Whether every root must have a revocation list. True for seed nodes, which control admission.
+    /// </param>
+    /// <param name="time">The clock that paces the checks for changed files; the system clock by default.</param>
+    /// <exception cref="MalformedInputException">
+    /// A file is missing, damaged or forged. The message names the file and the fix.
+    /// </exception>
     public static TrustAnchors Load(string directory, bool needsRevocations, TimeProvider? time = null) => new(directory, needsRevocations, time ?? TimeProvider.System);
 
-    /// <summary>Judges a certificate as it stands now: for every request, and again and again on open sessions.</summary>
-    /// <param name="expected">The role that is needed; null where any will do.</param>
+    /// <summary>
+    /// Validates a certificate at the given time. It is called for every request, and periodically for open sessions.
+    /// </summary>
+    /// <param name="expected">The required role; null to accept any.</param>
     public CertificateVerdict Check(X509Certificate2 certificate, PeerRole? expected, DateTimeOffset now) => _files.Current.Examine(certificate).Judge(expected, now);
 
-    /// <summary>What is known of a certificate that is shown as bytes; null where they are not exactly one, as DER, of a length that messages allow.</summary>
+    /// <summary>
+    /// Examines a certificate given as bytes. Returns null unless they are exactly one DER certificate within the message size
+    /// limit.
+    /// </summary>
     public ExaminedCertificate? Examine(ReadOnlySpan<byte> der) => der.Length is 0 or > WireLimits.CertificateBytesMax ? null : _files.Current.Examine(der);
 
     /// <summary>
-    /// Why a connection must not come about, a half-sentence for the log: no root has signed the certificate, its purpose is another or its key is weak. Null where it may.
-    /// Says nothing about time, revocation and role, which <see cref="Check"/> judges so that the peer can be answered in words.
+    /// Returns a clause that explains why a TLS handshake must fail (untrusted signer, wrong purpose or weak key), or null if
+    /// it may proceed. Validity period, revocation and role are left to <see cref="Check"/>, so that the peer can be sent the
+    /// reason.
     /// </summary>
     public string? ChainFault(X509Certificate2? certificate, bool forServer) =>
-        certificate is null ? "the peer showed no certificate" : _files.Current.Examine(certificate).HandshakeFault(forServer);
+        certificate is null ? "the peer presented no certificate" : _files.Current.Examine(certificate).HandshakeFault(forServer);
 
-    /// <summary>Looks at the files at once, whenever the last look was.</summary>
+    /// <summary>Checks for changed files immediately.</summary>
     public void LookNow() => _files.LookNow();
 
     private Known Take(string?[] texts, Known? present)
@@ -64,7 +77,8 @@ internal sealed class TrustAnchors
 
         if (present?.Bundle.Lists.Keys.Any(root => !next.Lists.ContainsKey(root) && next.Roots.Any(trusted => trusted.Thumbprint == root)) == true)
         {
-            throw new MalformedInputException(lists, "it is gone; the last one stays in force. Copy revoked.crl from the authority.");
+            throw new MalformedInputException(lists, "the file is missing; the previous list stays in force. Copy revoked.crl "
+                + "from the authority.");
         }
 
         _seen.RequireNotOlder(next, lists);
@@ -72,10 +86,10 @@ internal sealed class TrustAnchors
         return new Known(next);
     }
 
-    /// <summary>What is in force, and what was found out under it.</summary>
+    /// <summary>The current trust bundle and the cached results of examining certificates against it.</summary>
     private sealed record Known(TrustBundle Bundle)
     {
-        // Only certificates that a root has signed are remembered, so no stranger can fill this.
+        // Only certificates signed by a root are cached, so outsiders cannot fill the cache.
         private const int RememberedMax = 65_536;
 
         private readonly ConcurrentDictionary<Sha256Digest, ExaminedCertificate> _examined = new();
@@ -87,7 +101,10 @@ internal sealed class TrustAnchors
             return _examined.GetValueOrDefault(key) ?? Examine(certificate, key);
         }
 
-        /// <summary>The library would also take text around a certificate, and each site's must have one form: others are no certificate.</summary>
+        /// <summary>
+        /// Requires exact DER. The library would also accept surrounding text, but each certificate must have a single
+        /// encoding.
+        /// </summary>
         public ExaminedCertificate? Examine(ReadOnlySpan<byte> der)
         {
             var key = Sha256Digest.Of(der);
@@ -105,7 +122,8 @@ internal sealed class TrustAnchors
             var examined = new ExaminedCertificate(certificate, Bundle);
             if (examined.HasTrustedChain && _examined.TryAdd(key, examined) && Interlocked.Increment(ref _count) > RememberedMax)
             {
-                // Working everything out again costs a millisecond a certificate; keeping the order of use would cost on each request.
+                // Clear the whole cache. Re-examining a certificate takes a millisecond, whereas LRU tracking would slow every
+                // request.
                 _examined.Clear();
                 Interlocked.Exchange(ref _count, 0);
             }

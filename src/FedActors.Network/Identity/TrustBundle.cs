@@ -2,10 +2,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>The trusted roots and their revocation lists as the files say at one moment; never changes.</summary>
+/// <summary>An immutable snapshot of the trusted roots and their revocation lists.</summary>
 internal sealed class TrustBundle
 {
-    // Two in a roll-over; more means that old ones were never retired.
+    // A roll-over needs two roots. More indicate that old ones were never retired.
     private const int RootsMax = 8;
 
     private TrustBundle(string federation, IReadOnlyList<X509Certificate2> roots, IReadOnlyDictionary<string, RevocationList> lists) =>
@@ -15,13 +15,15 @@ internal sealed class TrustBundle
 
     public IReadOnlyList<X509Certificate2> Roots { get; }
 
-    /// <summary>The lists by the thumbprint of their root.</summary>
+    /// <summary>The revocation lists, keyed by their root's thumbprint.</summary>
     public IReadOnlyDictionary<string, RevocationList> Lists { get; }
 
-    /// <summary>Reads both files.</summary>
-    /// <param name="lists">Its text; null where none is there and none is needed.</param>
-    /// <param name="coversAll">Whether there must be a list for each root.</param>
-    /// <exception cref="MalformedInputException">Either file is damaged, forged or does not cover every root where it must.</exception>
+    /// <summary>Parses the roots file and the revocation lists file.</summary>
+    /// <param name="lists">The content of the revocation lists file; null if the file is optional and missing.</param>
+    /// <param name="coversAll">Whether every root must have a revocation list.</param>
+    /// <exception cref="MalformedInputException">
+    /// A file is damaged or forged, or a required revocation list is missing.
+    /// </exception>
     public static TrustBundle Parse(string rootsFile, string roots, string listsFile, string? lists, bool coversAll)
     {
         X509Certificate2[] trusted;
@@ -31,7 +33,8 @@ internal sealed class TrustBundle
         }
         catch (Exception error) when (error is FormatException or CryptographicException)
         {
-            throw new MalformedInputException(rootsFile, $"this is no bundle of roots: {error.Message.TrimEnd('.')}. Copy ca.pem from the authority again.");
+            throw new MalformedInputException(rootsFile, "this is not a bundle of root certificates: "
+                + $"{error.Message.TrimEnd('.')}. Copy ca.pem from the authority again.");
         }
 
         string federation = Federations(rootsFile, trusted);
@@ -50,18 +53,21 @@ internal sealed class TrustBundle
 
         string[] federations = [.. roots.Select(root => FederationOf(file, root)).Distinct().Order(StringComparer.Ordinal)];
         return federations is [{ } only] ? only
-            : throw new MalformedInputException(file, $"its roots belong to several federations ({string.Join(", ", federations)}); a bundle has the roots of one.");
+            : throw new MalformedInputException(file, "its roots belong to several federations "
+                + $"({string.Join(", ", federations)}); a bundle may contain the roots of only one.");
     }
 
     private static string FederationOf(string file, X509Certificate2 root)
     {
         string? federation = AlternativeNames.Uris(root) is [{ } uri] ? PeerUrn.Authority(uri) : null;
-        string? fault = federation is null ? "it does not say which federation's authority it is"
-            : root.Extensions.OfType<X509BasicConstraintsExtension>().FirstOrDefault() is not { CertificateAuthority: true } ? "it is the certificate of no authority"
-            : root.PublicKey.Oid.Value != KeyStrength.EllipticCurve ? "its key is on no elliptic curve"
+        string? fault = federation is null ? "it does not name a federation"
+            : root.Extensions.OfType<X509BasicConstraintsExtension>().FirstOrDefault() is not { CertificateAuthority: true } ?
+                "it is not a certificate authority's certificate"
+            : root.PublicKey.Oid.Value != KeyStrength.EllipticCurve ? "its key is not an elliptic curve key"
             : KeyStrength.Fault(root.PublicKey);
         return fault is null ? federation!
-            : throw new MalformedInputException(file, $"the root '{root.Subject}' cannot be used: {fault}. Use the ca.pem that `fedactors provision init` made.");
+            : throw new MalformedInputException(file, $"the root '{root.Subject}' cannot be used: {fault}. Use the ca.pem that "
+                + "`fedactors provision init` created.");
     }
 
     private static Dictionary<string, RevocationList> ReadLists(string file, string text, X509Certificate2[] roots, bool coversAll)
@@ -75,26 +81,28 @@ internal sealed class TrustBundle
                 X509Certificate2[] named = [.. roots.Where(list.NamesIssuer)];
                 if (named.Length > 0 && !named.Any(list.IsSignedBy))
                 {
-                    throw new MalformedInputException(file, $"a list says that it is of '{named[0].Subject}', but that root has not signed it: it is forged or damaged. {Fix}");
+                    throw new MalformedInputException(file, $"a list names '{named[0].Subject}' as its issuer, but that root "
+                        + $"has not signed it: it is forged or damaged. {Fix}");
                 }
 
-                // The list of a root that is no longer trusted does no harm: both files are never replaced at the same instant.
+                // Ignore lists of roots that are not trusted, because the two files are never replaced at the same instant.
                 foreach (X509Certificate2 root in named.Where(list.IsSignedBy))
                 {
                     if (!lists.TryAdd(root.Thumbprint, list))
                     {
-                        throw new MalformedInputException(file, $"it has two lists of '{root.Subject}'. {Fix}");
+                        throw new MalformedInputException(file, $"it has two lists for '{root.Subject}'. {Fix}");
                     }
                 }
             }
         }
         catch (FormatException error)
         {
-            throw new MalformedInputException(file, $"this is no file of revocation lists: {error.Message}. {Fix}");
+            throw new MalformedInputException(file, $"this is not a file of revocation lists: {error.Message}. {Fix}");
         }
 
         return coversAll && roots.FirstOrDefault(root => !lists.ContainsKey(root.Thumbprint)) is { } bare
-            ? throw new MalformedInputException(file, $"it has no list of the root '{bare.Subject}', which ca.pem trusts. Copy ca.pem and revoked.crl together.")
+            ? throw new MalformedInputException(file, $"it has no list for the root '{bare.Subject}', which ca.pem trusts. Copy "
+                + "ca.pem and revoked.crl together.")
             : lists;
     }
 }

@@ -3,7 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace FedActors.Network.Identity;
 
 /// <summary>
-/// What a few small files say that others replace while we run. They are looked at again at most each second; what cannot be used changes nothing, and is told. Safe for many threads.
+/// A value loaded from a few small files that can be replaced at run time. The files are checked at most once a second. Invalid
+/// files are reported, and the previous value stays in effect. Thread-safe.
 /// </summary>
 internal sealed class WatchedFiles<T>
     where T : class
@@ -11,7 +12,7 @@ internal sealed class WatchedFiles<T>
     // A list of 10,000 revoked certificates has about 400 KB.
     private const int BytesMax = 4 << 20;
 
-    // Two writes within one tick of the file system's clock look alike: a change as young as this is read once more.
+    // Two writes within the file system's timestamp resolution look identical, so a file modified within Settled is read again.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1), Settled = TimeSpan.FromSeconds(2);
 
     private readonly Lock _looking = new();
@@ -25,9 +26,10 @@ internal sealed class WatchedFiles<T>
     private volatile string? _problem;
 
     /// <param name="take">
-    /// Makes what is in force of the files' texts, null for an optional one that is not there, and of what was in force before, null at the start. Throws where that must stay.
+    /// Builds the new value from the files' contents (null for a missing optional file) and the previous value (null at first).
+    /// It throws to keep the previous value.
     /// </param>
-    /// <exception cref="MalformedInputException">They cannot be used.</exception>
+    /// <exception cref="MalformedInputException">The files are invalid.</exception>
     public WatchedFiles(string directory, TimeProvider time, Func<string?[], T?, T> take, params IReadOnlyList<(string Name, bool IsRequired)> names)
     {
         (_directory, _time, _take, _names, _lookedAt) = (directory, time, take, names, time.GetTimestamp());
@@ -54,7 +56,7 @@ internal sealed class WatchedFiles<T>
         }
     }
 
-    /// <summary>Why the files as they now lie there are not in force; null where they are.</summary>
+    /// <summary>The reason why the files on disk are not in effect; null if they are.</summary>
     public string? Problem => _problem;
 
     public void LookNow()
@@ -75,13 +77,14 @@ internal sealed class WatchedFiles<T>
         }
         catch (MalformedInputException error)
         {
-            // A file half written, or half of a renewal, is whole a moment later.
+            // A partly written file or renewal is usually complete at the next check.
             _problem = error.Message;
         }
         catch (Exception error)
         {
-            // Nobody had expected it of these files, and it must not refuse every request.
-            _problem = $"{Path.Combine(_directory, _names[0].Name)} could not be read again ({error.GetType().Name}: {error.Message}); what was in force stays so.";
+            // An unexpected error in these files must not make every request fail.
+            _problem = $"{Path.Combine(_directory, _names[0].Name)} could not be reloaded ({error.GetType().Name}: "
+                + $"{error.Message}); the previous content stays in force.";
         }
     }
 
@@ -94,7 +97,7 @@ internal sealed class WatchedFiles<T>
         }
 
         T next = _take([.. _names.Select(file => Read(file.Name, file.IsRequired))], present);
-        // The file system's clock is the machine's, whatever time the rest of the process is told.
+        // File timestamps use the system clock, so do not use the injected time provider here.
         DateTime now = DateTime.UtcNow;
         _seen = Array.TrueForAll(stamps, stamp => now - stamp.Written > Settled) ? stamps : null;
         return next;
@@ -110,13 +113,13 @@ internal sealed class WatchedFiles<T>
 
         try
         {
-            // Asked by its name, a link tells of itself and never changes; a secret that Kubernetes mounts consists of links.
+            // Open the file to follow symbolic links, whose own metadata never changes. Kubernetes mounts secrets as links.
             using SafeFileHandle file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
             return (true, RandomAccess.GetLength(file), File.GetLastWriteTimeUtc(file));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // Reading it says why.
+            // The subsequent read reports the error.
             return (true, -1, default);
         }
     }
@@ -129,7 +132,7 @@ internal sealed class WatchedFiles<T>
             using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             if (stream.Length > BytesMax)
             {
-                throw new MalformedInputException(path, $"it has {stream.Length} bytes; no such file of ours has more than {BytesMax}.");
+                throw new MalformedInputException(path, $"the file has {stream.Length} bytes; the limit is {BytesMax}.");
             }
 
             using var reader = new StreamReader(stream);
@@ -138,12 +141,12 @@ internal sealed class WatchedFiles<T>
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
             return !isRequired ? null : throw new MalformedInputException(path, Directory.Exists(_directory)
-                ? "it is not there; a kit of `fedactors provision issue` has it. Copy the whole kit again."
-                : $"there is no directory {_directory}; name the directory of a kit made with `fedactors provision issue`.");
+                ? "the file is missing; every kit from `fedactors provision issue` has it. Copy the whole kit again."
+                : $"there is no directory {_directory}; name the directory of a kit created with `fedactors provision issue`.");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(path, $"it cannot be read: {error.Message}");
+            throw new MalformedInputException(path, $"the file cannot be read: {error.Message}");
         }
     }
 }

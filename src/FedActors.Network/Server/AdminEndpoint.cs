@@ -5,22 +5,24 @@ using Microsoft.AspNetCore.Routing;
 
 namespace FedActors.Network.Server;
 
-/// <summary>What operators and other seeds may ask: status, members, runs, rounds, models, and what they may wish.</summary>
+/// <summary>
+/// The HTTP API for operators and other seed nodes: status, members, runs, rounds, models and changes of desired state.
+/// </summary>
 internal sealed class AdminEndpoint(ISeedView view)
 {
     private const int RoundsMax = 1000;
 
     private const long FirstModelBytesMax = (sizeof(float) * (long)ModelShape.DimensionMax) + SafetensorsHeader.LengthMax;
 
-    // The slowest store that is waited for.
+    // The lowest store throughput that the upload timeout allows for.
     private const double StoredBytesPerSecondMin = 1 << 22;
 
-    // A seed that stands by does not hear when a run ends, and looks again after this.
+    // A standby is not notified when a run ends, so it checks again after this time.
     private static readonly TimeSpan ResultWaitMax = TimeSpan.FromSeconds(1);
 
     private readonly StoreQuestions _store = new(view);
 
-    /// <summary>The directory in which a first model waits on its way into the store.</summary>
+    /// <summary>The directory for uploaded initial models before they are stored.</summary>
     public string Uploads { get; init; } = Path.GetTempPath();
 
     internal Task<Problem?> Status(HttpContext context) => Tell(context, view.Status(), AdminJson.Default.SeedStatus);
@@ -67,14 +69,14 @@ internal sealed class AdminEndpoint(ISeedView view)
     internal async Task<Problem?> Restart(HttpContext context) =>
         await Read(context, AdminJson.Default.RestartOrder) is { Without: [_, ..] sites }
             ? await Ask(context, () => (view.Restart(RunOf(context), sites, NameOf(context), out Problem? problem), problem), AdminJson.Default.RunRow)
-            : Malformed("A restart is {\"without\": [\"SITE\"]} with one site or more.");
+            : Malformed("The request body must be {\"without\": [\"SITE\"]} with at least one site.");
 
     internal async Task<Problem?> Rounds(HttpContext context)
     {
         IQueryCollection query = context.Request.Query;
         return Number(query["from"], 1, 1, int.MaxValue) is { } from && Number(query["count"], 100, 1, RoundsMax) is { } count
             ? await Ask(context, () => view.Rounds(RunOf(context), from, count), AdminJson.Default.IReadOnlyListRoundRow)
-            : Malformed($"from is a round, 1 or more, and count a number from 1 to {RoundsMax}.");
+            : Malformed($"The parameter from must be a round number of 1 or more, and count must be from 1 to {RoundsMax}.");
     }
 
     internal async Task<Problem?> Model(HttpContext context)
@@ -84,14 +86,14 @@ internal sealed class AdminEndpoint(ISeedView view)
         ClientId? site = context.Request.Query["counted"] == "true" ? Peer.Of(context).Identity.Client : null;
         return text is null || round is not null
             ? await Ask(context, () => (PlaceFor(Peer.Of(context).Identity.Role, view.Model(RunOf(context), round, site, out Problem? problem)), problem), AdminJson.Default.ModelPlace)
-            : Malformed("round is a number, 0 for the initial model.");
+            : Malformed("The parameter round must be a round number, or 0 for the initial model.");
     }
 
-    /// <summary>What sites have measured may tell of their data, and is not for each other.</summary>
+    /// <summary>Hides site-measured values from other sites, because they can disclose information about the data.</summary>
     private static ModelPlace? PlaceFor(PeerRole reader, ModelPlace? place) =>
         reader == PeerRole.Node && place is { IsMedian: true } ? new ModelPlace(place.RunId, place.Round, place.Digest, place.Path, LastRound: place.LastRound) { Whole = place.Whole, LastCounted = place.LastCounted } : place;
 
-    /// <summary>A site speaks for itself alone: whose report it is, its certificate says.</summary>
+    /// <summary>Stores a site's report. The site is identified by its certificate, so it can report only for itself.</summary>
     internal async Task<Problem?> Report(HttpContext context)
     {
         if (Peer.Of(context).Identity.Client is not { } client)
@@ -102,14 +104,15 @@ internal sealed class AdminEndpoint(ISeedView view)
         CentreReport? report = await Read(context, AdminJson.Default.CentreReport);
         return report?.Validate() is null && report is not null
             ? await Ask(context, () => (view.Report(RunOf(context), client, report, out Problem? problem) ? report : null, problem), AdminJson.Default.CentreReport)
-            : Malformed(report?.Validate() ?? "A report is an object such as {\"round\": 12, \"accuracy\": 0.75}.");
+            : Malformed(report?.Validate() ?? "A report must be an object such as {\"round\": 12, \"accuracy\": 0.75}.");
     }
 
     internal async Task<Problem?> FirstModel(HttpContext context)
     {
         if (Sha256Digest.ReadName($"{context.GetRouteValue("digest")}") is not { } digest)
         {
-            return new Problem(404, Reasons.NotFound, $"A first model's address is {AdminPaths.FirstModels}/ and its digest as 64 lower-case hexadecimal digits.", Retryable: false);
+            return new Problem(404, Reasons.NotFound, $"The path of a first model must be {AdminPaths.FirstModels}/ followed by "
+                + "its digest as 64 lower-case hexadecimal digits.", Retryable: false);
         }
 
         context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = FirstModelBytesMax;
@@ -124,7 +127,7 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     internal async Task<Problem?> Start(HttpContext context, bool isConcurrent) => await Read(context, AdminJson.Default.RunOrder) is { Settings: { } settings }
         ? await Ask(context, () => (view.Start(settings, NameOf(context), out Problem? problem, isConcurrent), problem), AdminJson.Default.RunRow)
-        : Malformed("A run to start is {\"settings\": \"...\"} with its configuration as text.");
+        : Malformed("The request body must be {\"settings\": \"...\"} with the run's configuration as a string.");
 
     internal async Task<Problem?> Wish(HttpContext context)
     {
@@ -138,12 +141,12 @@ internal sealed class AdminEndpoint(ISeedView view)
 
         return wish is { } known
             ? await Ask(context, () => (view.SetWish(RunOf(context), known, NameOf(context), out Problem? problem) ? order : null, problem), AdminJson.Default.WishOrder)
-            : Malformed("A wish is {\"wish\": \"run\"}, \"pause\" or \"stop\".");
+            : Malformed("The request body must be {\"wish\": \"run\"}, \"pause\" or \"stop\".");
     }
 
     /// <summary>
-    /// 503 where the seed cannot do its work; what only wants looking at is a warning, which must not take the seed out of a balancer. ASP.NET Core's health checks
-    /// would write a line into the log for each probe that finds one.
+    /// Returns 503 only if the seed node cannot work. Alarms are warnings, which must not remove it from a load balancer.
+    /// ASP.NET Core's health checks are not used, because they log every probe that finds a warning.
     /// </summary>
     internal async Task<Problem?> Health(HttpContext context)
     {
@@ -152,7 +155,8 @@ internal sealed class AdminEndpoint(ISeedView view)
         if (!status.Store.IsReachable)
         {
             string trouble = isToldAll ? $": {status.Store.Trouble}" : ".";
-            return StoreQuestions.Unavailable($"{StoreQuestions.Silence(status.Store)}{trouble} Meanwhile nothing is committed, nodes train on or wait, and the store is tried again, up to each second.");
+            return StoreQuestions.Unavailable($"{StoreQuestions.Silence(status.Store)}{trouble} Meanwhile nothing is committed, "
+                + "nodes keep training or wait, and the store is tried again up to once a second.");
         }
 
         bool isValid = view.CertificateFlaw() is null;
@@ -163,7 +167,7 @@ internal sealed class AdminEndpoint(ISeedView view)
         return await Tell(context, new HealthReport(word, status.Standing, isToldAll ? status.Alarms : []) { Runs = runs }, AdminJson.Default.HealthReport);
     }
 
-    /// <summary>The server leaves a slash within a name as it came, so that the name stays one part of the path.</summary>
+    /// <summary>Kestrel leaves an encoded slash undecoded so that the name stays one path segment, so decode it here.</summary>
     private static string RunOf(HttpContext context) => $"{context.GetRouteValue("run")}".Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 
     private static string NameOf(HttpContext context) => Peer.Of(context).Identity.Name;
@@ -173,7 +177,7 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     private static Problem Malformed(string detail) => new(400, Reasons.Malformed, detail, Retryable: false);
 
-    /// <summary>What the body says; null where it is nothing of the kind.</summary>
+    /// <summary>Deserialises the request body. Returns null if it is invalid.</summary>
     private static async Task<TBody?> Read<TBody>(HttpContext context, JsonTypeInfo<TBody> type)
         where TBody : class
     {
@@ -195,7 +199,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     {
         (TAnswer? answer, Problem? problem) = await _store.Ask(ask, context.RequestAborted);
         return problem ?? (answer is not null ? await Tell(context, answer, type)
-            : new Problem(404, Reasons.NotFound, "There is no such run, round or question; `fedactors runs` (/v1/runs) lists the runs.", Retryable: false));
+            : new Problem(404, Reasons.NotFound, "There is no such run, round or resource; `fedactors runs` (/v1/runs) lists "
+                + "the runs.", Retryable: false));
     }
 
     private static Task<Problem?> Tell<TAnswer>(HttpContext context, TAnswer answer, JsonTypeInfo<TAnswer> type) =>

@@ -1,24 +1,24 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// What was asked of whom, as far as the data path must know it: an update that nobody asked for is not even received. It learns from the
-/// aggregator's messages on their way out. Bounded: a few tasks a client, the oldest forgotten first. Safe for many threads.
+/// Tracks which tasks were assigned to which clients, so that an unrequested update is refused before its body is received. It
+/// observes the aggregator's outgoing messages and keeps the last few tasks per client. Thread-safe.
 /// </summary>
 internal sealed class AssignedTasks
 {
-    // More rounds late than this is more than any policy of ours carries along at once for one client.
+    // No late-update policy keeps more tasks than this open for one client.
     private const int TasksPerClientMax = 8;
 
     private readonly ConcurrentDictionary<ClientId, List<AskedTask>> _asked = new();
     private readonly Lock _progress = new();
     private (int Round, int Attempt) _open;
 
-    // The first round that this aggregator has opened: one before it may have asked for updates of it, of which nothing is known here.
+    // The first round that this aggregator opened. A previous aggregator may have assigned tasks for it that are unknown here.
     private int _first;
     private int _committed;
     private int _stalenessMax;
 
-    /// <summary>The first round whose updates may still count; what belongs to an earlier one need not be kept.</summary>
+    /// <summary>The oldest round whose updates can still count. Updates of earlier rounds can be discarded.</summary>
     public int OldestRound
     {
         get
@@ -30,8 +30,8 @@ internal sealed class AssignedTasks
         }
     }
 
-    /// <summary>A new aggregator leads: what the one before asked is void.</summary>
-    /// <param name="stalenessMax">How many rounds late an update may be.</param>
+    /// <summary>Resets the state for a new aggregator, which invalidates its predecessor's tasks.</summary>
+    /// <param name="stalenessMax">The maximum number of rounds by which an update may be late.</param>
     public void Begin(int stalenessMax)
     {
         lock (_progress)
@@ -42,7 +42,7 @@ internal sealed class AssignedTasks
         _asked.Clear();
     }
 
-    /// <summary>Hears what the aggregator tells a client.</summary>
+    /// <summary>Observes a message from the aggregator to a client.</summary>
     public void Hear(ClientId client, ClientMessage message)
     {
         switch (message)
@@ -55,8 +55,8 @@ internal sealed class AssignedTasks
     }
 
     /// <summary>
-    /// A node says what it is at. Where late updates count, an aggregator before this one may have asked for it: its update is let in, one a client,
-    /// and the aggregator decides what becomes of it.
+    /// Records the task that a node reports it is working on, which a previous aggregator may have assigned. If late updates
+    /// count, one such update per client is accepted, and the aggregator decides whether to use it.
     /// </summary>
     public void Adopt(ClientId client, TaskKey working)
     {
@@ -75,16 +75,17 @@ internal sealed class AssignedTasks
 
     public void Receive(ClientId client, UploadReceipt receipt) => Note(client, receipt.Key, task => task with { Receipt = receipt });
 
-    /// <summary>Whether an update may come.</summary>
-    /// <param name="receipt">The receipt of that very update, where it came before and has been decided upon; else null.</param>
-    /// <returns>Why it may not; null where it may, or where there is a receipt.</returns>
+    /// <summary>Checks whether an update may be uploaded.</summary>
+    /// <param name="receipt">The upload receipt, if this exact update was already received and answered; otherwise null.</param>
+    /// <returns>The reason for refusing the update; null if it may be uploaded or already has a receipt.</returns>
     public Problem? Judge(ClientId client, TaskKey key, Sha256Digest body, out UploadReceipt? receipt)
     {
         receipt = null;
         ((int Round, int Attempt) open, int first, int committed, int stalenessMax) = Progress();
         if (open.Round == 0)
         {
-            return new Problem(503, Reasons.NoRound, "No round is open yet; ask again when the seed has given a task.", Retryable: true, RetryAfterMilliseconds: 500);
+            return new Problem(503, Reasons.NoRound, "No round is open yet; try again after the seed node has sent a "
+                + "task.", Retryable: true, RetryAfterMilliseconds: 500);
         }
 
         if (Find(client, key) is not { } task)
@@ -105,7 +106,7 @@ internal sealed class AssignedTasks
                 : Stale(key, open);
         }
 
-        // A task that was taken back belongs to a round that is closing: one round late at least.
+        // A cancelled task belongs to a round that is closing, so its update is at least one round late.
         int lateBy = Math.Max(committed + 1 - key.Round.Value, task.IsCancelled ? 1 : 0);
         return lateBy > stalenessMax ? Stale(key, open) : null;
     }
@@ -128,10 +129,12 @@ internal sealed class AssignedTasks
     }
 
     private static Problem Void(ClientId client, TaskKey key) => new(
-        410, Reasons.StaleRound, $"This aggregator has not asked {client} for {key}; if one before it has, that is void. What is still wanted is asked for anew.", Retryable: false);
+        410, Reasons.StaleRound, $"This aggregator has not asked {client} for {key}. Tasks from a previous aggregator are void, "
+            + "and are sent again if still needed.", Retryable: false);
 
     private static Problem Stale(TaskKey key, (int Round, int Attempt) open) => new(
-        410, Reasons.StaleRound, $"The update is for {key}, which takes no more updates; the open round is {open.Round}, attempt {open.Attempt}.", Retryable: false);
+        410, Reasons.StaleRound, $"The update is for {key}, which accepts no more updates; the open round is {open.Round}, "
+            + $"attempt {open.Attempt}.", Retryable: false);
 
     private void Ask(ClientId client, TaskKey key)
     {
@@ -200,10 +203,10 @@ internal sealed class AssignedTasks
 
     private sealed record AskedTask(TaskKey Key, bool IsCancelled, UploadReceipt? Receipt, UpdateAnswer? Answer)
     {
-        /// <summary>Whether only the node itself says that it was asked.</summary>
+        /// <summary>Whether the task is known only from the node's own report.</summary>
         public bool IsAdopted { get; init; }
 
-        /// <summary>A missing body is no end: the same update is welcome again.</summary>
+        /// <summary>Records the aggregator's answer. After a missing body, the same update may be uploaded again.</summary>
         public AskedTask Answered(UpdateAnswer answer) => answer == UpdateAnswer.BodyMissing
             ? this with { Answer = null, Receipt = null }
             : this with { Answer = answer };

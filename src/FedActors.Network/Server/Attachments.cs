@@ -1,22 +1,23 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// The lists that are too long for a message, as texts that nodes fetch by their digest. Each is made once for a cohort, however many are told of it. Safe
-/// for many threads.
+/// Stores lists that are too long for a message, so that nodes can download them by digest. Each list is serialised once per
+/// cohort. Thread-safe.
 /// </summary>
 internal sealed class Attachments
 {
-    // An attempt has three: keys, survivors, signatures. One more lets the keys of an attempt that has just failed be fetched to the end.
+    // An attempt has three lists: keys, survivors and signatures. A fourth entry lets downloads for a just-failed attempt
+    // finish.
     private const int KeptMax = 4;
 
-    // The shortest elements, slots of the survivors, take two bytes, so that fewer never fill what a message has room for.
+    // Lists with fewer elements than this always fit in the message.
     private const int CountMin = 32;
 
     private readonly Lock _lock = new();
     private readonly List<Kept> _kept = [];
 
-    /// <summary>Puts a message's list by, where it is too long for the message.</summary>
-    /// <returns>What the message says instead; null where it says the list itself.</returns>
+    /// <summary>Stores a message's list as an attachment if it is too long to send inline.</summary>
+    /// <returns>The reference to send instead of the list; null if the list is sent inline.</returns>
     public AttachmentNote? Post(ClientMessage message)
     {
         if (message is not ClientMessage.Secure { Ask: var ask } || AttachmentText.CountOf(ask) < CountMin)
@@ -45,7 +46,7 @@ internal sealed class Attachments
         }
     }
 
-    /// <summary>The text of that digest; null where it is none of ours, or not any more.</summary>
+    /// <summary>Returns the attachment with the given digest, or null if it is unknown or has been evicted.</summary>
     public byte[]? Find(Sha256Digest digest)
     {
         lock (_lock)

@@ -4,12 +4,15 @@ using Microsoft.Net.Http.Headers;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Serves immutable blobs by digest: whole or in ranges, from files that are never held in memory, unless they are small.</summary>
+/// <summary>
+/// Serves immutable blobs by digest, whole or in ranges. Large blobs are streamed from files, and small ones are cached in
+/// memory.
+/// </summary>
 internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
 {
     private const int SmallMax = 16;
 
-    // A file may give way to others between being found and being opened.
+    // A cached file can be evicted between the lookup and the open.
     private const int OpeningsMax = 3;
 
     private static readonly TimeSpan LookupWait = TimeSpan.FromMilliseconds(200);
@@ -17,22 +20,27 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     private readonly ConcurrentDictionary<Sha256Digest, byte[]> _small = new();
     private readonly BlobLookup _lookup = new(blobs);
 
-    /// <summary>Whether a blob is kept from operators.</summary>
+    /// <summary>Whether a blob is withheld from operators.</summary>
     public Func<Sha256Digest, bool>? IsWithheld { get; init; }
 
-    /// <summary>The lanes whose attachments and steps are served too; set by the server. A digest says enough, whichever run asks.</summary>
+    /// <summary>
+    /// The lanes whose attachments and deltas are also served; set by the server. Any lane can answer, because blobs are
+    /// identified by digest.
+    /// </summary>
     internal LaneRouter? Lanes { get; set; }
 
     internal async Task<Problem?> Answer(HttpContext context)
     {
         if (Sha256Digest.ReadName($"{context.GetRouteValue("digest")}") is not { } digest)
         {
-            return new Problem(404, Reasons.NotFound, "A blob's address is /v1/blobs/ and its digest as 64 lower-case hexadecimal digits.", Retryable: false);
+            return new Problem(404, Reasons.NotFound, "The path of a blob must be /v1/blobs/ followed by its digest as 64 "
+                + "lower-case hexadecimal digits.", Retryable: false);
         }
 
         if (Peer.Of(context).Identity.Role == PeerRole.Operator && IsWithheld?.Invoke(digest) == true)
         {
-            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} holds raw totals, which may have small cells.", Retryable: false);
+            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} is withheld, because its raw totals may contain "
+                + "small cells.", Retryable: false);
         }
 
         foreach (SessionHub lane in Lanes!.Hubs)
@@ -61,14 +69,16 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
             {
                 return isPeersLimit
                     ? IdentityQuota.Exceeded($"{BlobLookup.LookupsPerIdentityMax} other blobs are being looked up for {asker.Name}", LookupWait)
-                    : new Problem(429, Reasons.Overloaded, $"{BlobLookup.LookupsMax} other blobs are being looked up at this moment, which is the most. Try again.", Retryable: true, RetryAfterMilliseconds: 500);
+                    : new Problem(429, Reasons.Overloaded, $"The limit of {BlobLookup.LookupsMax} concurrent blob lookups has "
+                        + "been reached. Try again.", Retryable: true, RetryAfterMilliseconds: 500);
             }
 
             try
             {
                 if (await lookup.WaitAsync(context.RequestAborted) is not { } found)
                 {
-                    return new Problem(404, Reasons.UnknownBlob, $"There is no blob {digest.Short} in the store; models of long past rounds are not kept.", Retryable: false);
+                    return new Problem(404, Reasons.UnknownBlob, $"There is no blob {digest.Short} in the store; models of old "
+                        + "rounds are not kept.", Retryable: false);
                 }
 
                 if (found.Small is { } small)
@@ -85,7 +95,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
             }
             catch (IOException error) when (lookup.IsFaulted || error is FileNotFoundException)
             {
-                return new Problem(503, Reasons.StoreUnavailable, $"The seed cannot read the blob now: {error.Message}", Retryable: true, RetryAfterMilliseconds: 1000);
+                return new Problem(503, Reasons.StoreUnavailable, "The seed node cannot read the blob now: "
+                    + $"{error.Message}", Retryable: true, RetryAfterMilliseconds: 1000);
             }
         }
     }
@@ -111,7 +122,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
         await TypedResults.Stream(blob, "application/octet-stream", entityTag: new EntityTagHeaderValue($"\"{digest}\""), enableRangeProcessing: isGet).ExecuteAsync(context);
         if (response.StatusCode == StatusCodes.Status416RangeNotSatisfiable)
         {
-            return new Problem(416, Reasons.RangeNotSatisfiable, $"The blob has {total} bytes; {context.Request.Headers.Range} is none of them.", Retryable: false);
+            return new Problem(416, Reasons.RangeNotSatisfiable, $"The blob has {total} bytes; the range "
+                + $"{context.Request.Headers.Range} is outside it.", Retryable: false);
         }
 
         metrics.Sent(isGet ? response.ContentLength ?? 0 : 0);

@@ -3,28 +3,37 @@ using Microsoft.Win32.SafeHandles;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Looks blobs up in the store, which may have to fetch them from a database first: however many ask for one at once, it is looked up once,
-/// and only so many are looked up at a time.
+/// Looks up blobs in the store, which may have to fetch them from a database. Concurrent requests for one blob share a lookup,
+/// and the number of concurrent lookups is limited.
 /// </summary>
 internal sealed class BlobLookup(IBlobStore blobs)
 {
-    /// <summary>So many different blobs at a time: half the connections that a seed has to its database.</summary>
+    /// <summary>The maximum number of concurrent lookups, which is half of a seed node's database connections.</summary>
     public const int LookupsMax = 8;
 
-    /// <summary>So many that one identity was the first to ask for: whoever asks for names that there are not must leave room for the others.</summary>
+    /// <summary>
+    /// The maximum number of concurrent lookups started by one identity, so that requests for unknown digests cannot starve
+    /// other clients.
+    /// </summary>
     public const int LookupsPerIdentityMax = 2;
 
-    /// <summary>The models of a few rounds, where they are small: reading a file for each of a thousand nodes costs more than the answer.</summary>
+    /// <summary>
+    /// Blobs up to this size are cached in memory, because opening a file for each of a thousand nodes costs more than sending
+    /// it.
+    /// </summary>
     public const int SmallBytesMax = 1 << 17;
 
-    // Copies give way to newer ones between being found and being opened.
+    // A cached file can be evicted between the lookup and the open.
     private const int OpeningsMax = 3;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Sha256Digest, (string Asker, Task<FoundBlob?> Task)> _running = [];
 
-    /// <summary>The blob, or null where the store lacks it; no task at all where too many others are being looked up.</summary>
-    /// <param name="isAskersLimit">Where there is no task: whether it is the asker that has too many others looked up.</param>
+    /// <summary>
+    /// Returns a task for the blob, whose result is null if the store lacks it. Returns null if too many lookups are in
+    /// progress.
+    /// </summary>
+    /// <param name="isAskersLimit">If null is returned, whether the caller's own limit was the cause.</param>
     public Task<FoundBlob?>? Find(Sha256Digest digest, string asker, out bool isAskersLimit)
     {
         isAskersLimit = false;
@@ -46,7 +55,7 @@ internal sealed class BlobLookup(IBlobStore blobs)
                 return null;
             }
 
-            // A thread of its own, since a store that is away lets it wait for seconds.
+            // Use a dedicated thread, because an unreachable store blocks it for seconds.
             Task<FoundBlob?> task = Task.Factory.StartNew(() => Look(digest), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
             _running.Add(digest, (asker, task));
             return task;
@@ -95,12 +104,12 @@ internal sealed class BlobLookup(IBlobStore blobs)
     }
 }
 
-/// <summary>A blob that the store has.</summary>
-/// <param name="Path">The file with its bytes; it may give way to others.</param>
-/// <param name="Small">The bytes themselves, where they are few.</param>
+/// <summary>A blob that was found in the store.</summary>
+/// <param name="Path">The blob's file, which can be evicted at any time.</param>
+/// <param name="Small">The content if the blob is small; otherwise null.</param>
 internal sealed record FoundBlob(string Path, byte[]? Small)
 {
-    /// <summary>Opens the file, which may be deleted meanwhile.</summary>
+    /// <summary>Opens the file in a mode that allows it to be deleted while open.</summary>
     public static SafeFileHandle OpenFile(string path) =>
         File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, FileOptions.SequentialScan);
 }

@@ -3,13 +3,13 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Tells nodes which concurrent runs there are, and what the run of each lane wants of them.</summary>
+/// <summary>Serves nodes the list of concurrent runs and the brief of each lane.</summary>
 internal sealed class BriefEndpoint(LaneRouter lanes)
 {
-    // 60,000 columns with names of a few words take two megabytes.
+    // A description of 60,000 columns with names of a few words takes two megabytes.
     private const int TableBytesMax = 16 << 20;
 
-    // The lane that last answered each node that names none.
+    // The lane that last answered each node that does not specify a lane.
     private readonly ConcurrentDictionary<ClientId, SessionHub> _lastLane = new();
 
     public async Task<Problem?> ListRuns(HttpContext context)
@@ -37,11 +37,11 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
 
         if (run is null && HasChangedLane(peer.Client, hub))
         {
-            // The node answers another run's brief, so its words must not count here.
+            // The node is replying to another run's brief, so discard its message.
             (body, after) = (null, -1);
         }
 
-        // Asked again afterwards, because a run of analyses may begin while the node waits for news.
+        // This is checked again after waiting, because a run of analyses can start in the meantime.
         Problem? Outdated() =>
             context.Request.Query.ContainsKey(WirePaths.ProtocolQuery) || hub.Tables!.RefusalOfOlder(peer.Identity) is not { } older
                 ? null : Problem.From(older);

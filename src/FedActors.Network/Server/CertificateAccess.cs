@@ -8,12 +8,13 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Tells who makes a request by the certificate of its connection, judged anew each time, and gives each identity its share. ASP.NET Core's own handler for certificates
-/// knows neither the kit's revocation lists nor the reasons that refusals name, and the services below any such handler allocate some kilobytes for each request.
+/// Authenticates each request by its connection's certificate and enforces per-identity quotas. ASP.NET Core's certificate
+/// handler is not used: it supports neither the kit's revocation lists nor our refusal reasons, and it allocates several
+/// kilobytes per request.
 /// </summary>
 internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limits, TimeProvider time) : IAuthorizationMiddlewareResultHandler
 {
-    // Only who has a certificate of our own authority is in here.
+    // Only holders of a trusted certificate are added, which bounds the size.
     private readonly ConcurrentDictionary<(PeerRole Role, string Name), (ClaimsPrincipal User, IdentityQuota Quota)> _known = new();
 
     public Task Identify(HttpContext context, RequestDelegate next)
@@ -35,10 +36,11 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         context.Features.Set(new Peer(identity, certificate, quota));
         TimeSpan wait = quota.Requests.Take(1);
         return wait == TimeSpan.Zero ? next(context)
-            : context.Refuse(IdentityQuota.Exceeded($"more than {limits.RequestsPerSecond:0.#} requests a second came from {identity.Name}", wait));
+            : context.Refuse(IdentityQuota.Exceeded($"{identity.Name} sent more than {limits.RequestsPerSecond:0.#} requests "
+                + "per second", wait));
     }
 
-    /// <summary>Answers whoever the route's policy lets through, and tells the others why not.</summary>
+    /// <summary>Serves requests that satisfy the route's policy, and refuses the others with the reason.</summary>
     public Task HandleAsync(RequestDelegate next, HttpContext context, AuthorizationPolicy policy, PolicyAuthorizationResult authorizeResult)
     {
         if (authorizeResult.Succeeded)
@@ -49,15 +51,16 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         if (context.Features.Get<Peer>() is { Identity: var who })
         {
             IEnumerable<string> allowed = policy.Requirements.OfType<RolesAuthorizationRequirement>().SelectMany(requirement => requirement.AllowedRoles);
-            return context.Refuse(new Problem(403, Reasons.WrongRole, $"{context.Request.Path} is for {string.Join(" and ", allowed)}; {who.Name} is a {who.Role}.", Retryable: false));
+            return context.Refuse(new Problem(403, Reasons.WrongRole, $"{context.Request.Path} is for "
+                + $"{string.Join(" and ", allowed)}; {who.Name} has the role {who.Role}.", Retryable: false));
         }
 
         return context.Features.Get<CertificateVerdict>() is { } verdict
             ? context.Refuse(new Problem(403, verdict.Reason, verdict.Sentence, Retryable: false), verdict.Reason == CertificateVerdict.Untrusted ? null : verdict.Identity)
-            : context.Refuse(new Problem(403, Reasons.WrongRole, "The connection shows no certificate.", Retryable: false));
+            : context.Refuse(new Problem(403, Reasons.WrongRole, "The connection presented no certificate.", Retryable: false));
     }
 
-    /// <summary>One identity has its share of what can be under way, so that a node whose program loops does not take the others' places.</summary>
+    /// <summary>Limits each identity's concurrent requests, so that one misbehaving node cannot starve the others.</summary>
     private static async Task Answer(RequestDelegate next, HttpContext context)
     {
         Peer peer = Peer.Of(context);
@@ -67,7 +70,8 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         if (!places.TryTake())
         {
             await context.Refuse(IdentityQuota.Exceeded(
-                $"{places.Size} {(isHeld ? "sessions" : "requests")} of {peer.Identity.Name} are under way already", TimeSpan.FromMilliseconds(isHeld ? 1000 : 200)));
+                $"{places.Size} {(isHeld ? "sessions" : "requests")} of {peer.Identity.Name} are already in "
+                + "progress", TimeSpan.FromMilliseconds(isHeld ? 1000 : 200)));
             return;
         }
 
@@ -86,17 +90,17 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         new IdentityQuota(limits, time));
 }
 
-/// <summary>Who may use an address, by the role in the certificate: each route has one of these beside it.</summary>
+/// <summary>The authorisation policies, based on the role in the certificate. Every route has one.</summary>
 internal static class Access
 {
-    /// <summary>Whoever has a certificate of the federation; so it is also where a route names no policy.</summary>
+    /// <summary>Any holder of a federation certificate. This is also the fallback policy.</summary>
     public static readonly AuthorizationPolicy Everyone = new AuthorizationPolicyBuilder().RequireAuthenticatedUser().Build();
 
     public static readonly AuthorizationPolicy Nodes = For(PeerRole.Node);
 
     public static readonly AuthorizationPolicy Seeds = For(PeerRole.Seed);
 
-    /// <summary>Those who can be members of the cluster.</summary>
+    /// <summary>The roles that can be cluster members.</summary>
     public static readonly AuthorizationPolicy Members = For(PeerRole.Seed, PeerRole.Node);
 
     public static readonly AuthorizationPolicy Operators = For(PeerRole.Operator, PeerRole.Seed);

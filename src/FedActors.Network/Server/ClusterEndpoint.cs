@@ -4,16 +4,16 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Connections for the cluster's messages and nothing else: of seeds that follow this one, and of data centres that have no session. Safe for many threads.
+/// Accepts dedicated connections for cluster messages, from standbys and from nodes that have no session. Thread-safe.
 /// </summary>
 internal sealed class ClusterEndpoint
 {
     private readonly ConcurrentDictionary<Line, bool> _lines = new();
 
-    /// <summary>Connects a member to the cluster; null if this seed is in none.</summary>
+    /// <summary>Attaches a member to the cluster; null if this seed node is not in a cluster.</summary>
     public Func<PeerIdentity, ChannelQueue, IChannelEnd>? Attach { get; set; }
 
-    /// <summary>Why a node cannot be a member through this seed; gives null if it can.</summary>
+    /// <summary>Returns the reason why a node cannot join the cluster through this seed node, or null if it can.</summary>
     public Func<PeerIdentity, Refusal?> MemberRefusal { get; set; } = _ => null;
 
     /// <summary>Called for a peer whose certificate was revoked while it was connected, after its connection has ended.</summary>
@@ -22,26 +22,30 @@ internal sealed class ClusterEndpoint
     /// <summary>Set by the server.</summary>
     internal RefusalLog? Refusals { get; set; }
 
-    /// <summary>Counts and logs what the cluster has refused of a member.</summary>
+    /// <summary>Counts and logs a member's message that the cluster has refused.</summary>
     public void NoteRefusal(PeerIdentity? who, string reason, string detail) => Refusals!.Note(who, "cluster", reason, detail);
 
-    /// <summary>Whether <see cref="Attach"/> will be set soon. Members must then ask again, and not take the seed for an old one.</summary>
+    /// <summary>
+    /// Whether <see cref="Attach"/> will be set soon. Members are then told to retry instead of concluding that this seed node
+    /// is too old.
+    /// </summary>
     public bool IsStarting { get; init; }
 
-    /// <summary>Holds one of them until either side ends it.</summary>
+    /// <summary>Serves one connection until either side closes it.</summary>
     public async Task<Problem?> Accept(HttpContext context)
     {
         Peer peer = Peer.Of(context);
         if (Attach is not { } cluster)
         {
             return IsStarting
-                ? new Problem(503, Reasons.NoLeader, "This seed has just started.", Retryable: true, RetryAfterMilliseconds: 200)
-                : new Problem(404, Reasons.NotFound, "This seed is in no cluster.", Retryable: false);
+                ? new Problem(503, Reasons.NoLeader, "This seed node has just started.", Retryable: true, RetryAfterMilliseconds: 200)
+                : new Problem(404, Reasons.NotFound, "This seed node is not in a cluster.", Retryable: false);
         }
 
         if (!context.WebSockets.IsWebSocketRequest)
         {
-            return new Problem(400, Reasons.Malformed, $"{WirePaths.Cluster} is a WebSocket; ask for the upgrade.", Retryable: false);
+            return new Problem(400, Reasons.Malformed, $"{WirePaths.Cluster} requires a WebSocket upgrade "
+                + "request.", Retryable: false);
         }
 
         if (peer.Identity.Role == PeerRole.Node && MemberRefusal(peer.Identity) is { } refusal)
@@ -64,8 +68,8 @@ internal sealed class ClusterEndpoint
         return null;
     }
 
-    /// <summary>Ends the connections of those whose certificates do not hold any more.</summary>
-    /// <param name="recheck">Judges one, and notes what is wrong with it.</param>
+    /// <summary>Closes the connections whose certificates are no longer valid.</summary>
+    /// <param name="recheck">Validates a peer's certificate and logs any failure.</param>
     public void Recheck(Func<Peer, bool> recheck)
     {
         foreach (Line line in _lines.Keys.Where(line => !recheck(line.Peer)))
@@ -74,7 +78,7 @@ internal sealed class ClusterEndpoint
         }
     }
 
-    /// <summary>Ends the connections of data centres, which then go to the seed that leads.</summary>
+    /// <summary>Closes the connections of the sites' nodes, which then connect to the leader.</summary>
     public void PartFromNodes()
     {
         foreach (Line line in _lines.Keys.Where(line => line.Peer.Identity.Role == PeerRole.Node))
@@ -83,7 +87,9 @@ internal sealed class ClusterEndpoint
         }
     }
 
-    /// <summary>As with sessions, the newest process of a site stays and the older one hears of it.</summary>
+    /// <summary>
+    /// As with sessions, a site's newest process stays connected, and older ones are notified that they were superseded.
+    /// </summary>
     private void Replace(Line line)
     {
         foreach (Line older in _lines.Keys.Where(other => other.Peer.Identity == line.Peer.Identity && other.Process != line.Process))
@@ -107,7 +113,7 @@ internal sealed class ClusterEndpoint
         }
         catch (Exception error) when (error is WebSocketException or WireException or OperationCanceledException or IOException)
         {
-            // The other side is gone, or speaks something else; it dials again.
+            // The peer is gone or violated the protocol. It will reconnect.
             socket.Abort();
         }
         finally

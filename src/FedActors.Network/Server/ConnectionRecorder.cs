@@ -1,21 +1,24 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Notes in the store which process of a site has connected, a few at a time however many arrive at once. A process that was noted before
-/// costs nothing: after a break in the network all nodes come back together.
+/// Registers the incarnation of each connecting node in the store, with limited concurrency. A process that is already
+/// registered needs no store access, which matters when all nodes reconnect after a network outage.
 /// </summary>
 /// <remarks>
-/// The lives of one site are numbered in the order of its dials. A node begins a new life with each run, and may have given up a dial of the life before:
-/// numbered last, that dial would count as a newer process and end the node.
+/// A site's incarnations are numbered in the order of its connections. A node starts a new incarnation with each run and may
+/// have abandoned a connection of the previous one. If that connection were numbered last, it would count as a newer process
+/// and stop the node.
 /// </remarks>
 internal sealed class ConnectionRecorder(ISiteRegistry sites, ServerLimits limits)
 {
     private readonly SemaphoreSlim _open = new(limits.RegistrationsMax);
     private readonly ConcurrentDictionary<ClientId, Site> _sites = new();
 
-    /// <summary>Which life of the site that process is; null where a later dial of the site has been noted already.</summary>
+    /// <summary>Returns the process's incarnation, or null if a later connection of the site is already registered.</summary>
     /// <param name="dial">The connection's <see cref="NodeSession.Dial"/>.</param>
-    /// <param name="lastDials">The latest dial of each site in that lane. Dials of different lanes do not replace each other.</param>
+    /// <param name="lastDials">
+    /// Each site's latest connection number in this lane. Connections in different lanes do not replace each other.
+    /// </param>
     /// <exception cref="Core.MalformedInputException">The number belongs to another site, or the site has another number.</exception>
     public async Task<Incarnation?> Register(
         PeerIdentity peer, Guid boot, long dial, ConcurrentDictionary<ClientId, long> lastDials, CancellationToken cancellation)

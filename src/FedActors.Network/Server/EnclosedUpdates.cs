@@ -1,25 +1,26 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Takes the short updates that come with their offers, by the same rules as those that come by request. One that is not taken is as good as
-/// not sent: the aggregator finds no body, and its node sends it by a request, which says what is wrong with it.
+/// Accepts small updates that are sent inline with their offers, under the same rules as uploads. A rejected update is treated
+/// as not sent: the aggregator finds no body, and the node uploads it separately and then receives the error.
 /// </summary>
 internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks tasks, ServerLimits limits, NetworkMetrics metrics, TimeProvider time)
 {
-    /// <summary>Puts an offer's body into the spool.</summary>
-    /// <returns>Why it was not taken, for the log; null where it was, or was here already.</returns>
+    /// <summary>Adds an offer's inline body to the spool.</summary>
+    /// <returns>The reason for rejecting the body, for the log; null if it was accepted or was already present.</returns>
     public async Task<Problem?> Take(Peer peer, AggregatorMessage.UpdateReady offer, EnclosedBody enclosed)
     {
         ReadOnlyMemory<byte> file = enclosed.File;
         if (spool.FormFor(peer.Client) is not { } form || tasks.Judge(peer.Client, offer.Key, offer.Note.Body, out UploadReceipt? receipt) is not null || receipt is not null)
         {
-            // Not asked for any more, or here already: the aggregator's answer says which.
+            // The update is no longer needed or is already present. The aggregator's answer tells the node which.
             return null;
         }
 
         if (file.Length > limits.EnclosedBytesMax || peer.Quota.UploadBytes.Take(0) > TimeSpan.Zero)
         {
-            return new Problem(413, Reasons.TooLarge, $"{file.Length} bytes came within an offer; {limits.EnclosedBytesMax} are taken, and within the quota for bytes.", Retryable: true);
+            return new Problem(413, Reasons.TooLarge, $"An offer contained {file.Length} bytes inline; at most "
+                + $"{limits.EnclosedBytesMax} are accepted, within the upload quota.", Retryable: true);
         }
 
         metrics.Received(file.Length);
@@ -35,9 +36,10 @@ internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks tasks, Se
         }
         catch (IOException error)
         {
-            // The spool's disk, not the node's line: the session goes on, and the request that follows meets the same trouble and says it.
+            // This is a spool disk error, so keep the session. The node's subsequent upload hits the same error and reports it.
             spool.Remove(body!);
-            return new Problem(507, Reasons.SpoolFull, $"The spool could not take what came within an offer: {error.Message}", Retryable: true, RetryAfterMilliseconds: 5000);
+            return new Problem(507, Reasons.SpoolFull, "The spool could not store the update sent with an offer: "
+                + $"{error.Message}", Retryable: true, RetryAfterMilliseconds: 5000);
         }
     }
 
@@ -46,7 +48,7 @@ internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks tasks, Se
         using WriterTurn turn = await body.Enter(() => { });
         if (body.IsRemoved || (body.Source is null && body.Received != 0))
         {
-            // Thrown away meanwhile, or begun by requests: those go on where they were.
+            // The update was discarded meanwhile, or a separate upload has already started and continues by itself.
             return null;
         }
 

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// TLS with certificates on both sides. Only signature and purpose are judged here, so that a peer whose certificate is expired or revoked
-/// can be told so in an answer. The seed's own certificate is the one its kit holds at the moment.
+/// Configures mutual TLS with the kit's current certificate. Only the signature and purpose of a peer's certificate are checked
+/// here, so that a peer with an expired or revoked certificate can be sent the reason.
 /// </summary>
 internal sealed class Handshakes(SiteKit kit, RefusalLog refusals)
 {
@@ -27,7 +27,7 @@ internal sealed class Handshakes(SiteKit kit, RefusalLog refusals)
         SslServerAuthenticationOptions? options = _options;
         if (options is null || !ReferenceEquals(options.ServerCertificateContext, context))
         {
-            // Two connections may both do this after a renewal; either result is good.
+            // After a renewal, two connections can race here. Either result is valid.
             _options = options = Make(context);
         }
 

@@ -1,69 +1,74 @@
 namespace FedActors.Network.Server;
 
-/// <summary>What a seed lets operators see and wish. Called by request threads; may ask the store, and throws where that fails.</summary>
+/// <summary>
+/// The operations that a seed node offers to operators. They are called on request threads, may query the store, and throw if
+/// that fails.
+/// </summary>
 internal interface ISeedView
 {
-    /// <summary>How the seed stands; from memory, so that it answers when the store does not.</summary>
+    /// <summary>Returns the seed node's status from memory, so that it works even if the store is down.</summary>
     SeedStatus Status();
 
-    /// <summary>Why the seed's own certificate lets it do no work at this moment, as a sentence; null where it is valid.</summary>
+    /// <summary>Returns the reason why the seed node's own certificate is currently unusable, or null if it is valid.</summary>
     string? CertificateFlaw();
 
     /// <summary>The status of any run, also of one that is queued or has ended; null if there is no such run.</summary>
-    /// <param name="problem">Why this seed cannot tell; else null.</param>
+    /// <param name="problem">The reason why this seed node cannot answer; otherwise null.</param>
     RunStatus? Status(string run, out Problem? problem);
 
-    /// <summary>All sites with what they do in a run, the queue's present one unless given; null if there is no such run.</summary>
+    /// <summary>
+    /// Returns all sites with their state in a run (by default the queue's current run), or null if there is no such run.
+    /// </summary>
     IReadOnlyList<MemberRow>? Members(string? run = null);
 
     IReadOnlyList<RunRow> Runs();
 
-    /// <summary>Committed rounds from the given one on; null where there is no such run.</summary>
+    /// <summary>Returns the committed rounds starting at the given one, or null if there is no such run.</summary>
     IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax);
 
-    /// <summary>Where the model of a round is, of the last one where none is given; null where there is no such run or round.</summary>
+    /// <summary>Returns the location of a round's model, or null if there is no such run or round.</summary>
     /// <param name="round">The round; 0 for the initial model, null for the last.</param>
-    /// <param name="site">Who asks which of its updates has counted last; null where nobody does.</param>
-    /// <param name="problem">Why it cannot be had, where the round was committed and its model is no longer kept; else null.</param>
+    /// <param name="site">The site for which to report the last counted round; null for none.</param>
+    /// <param name="problem">Set if the round was committed but its model is no longer kept; otherwise null.</param>
     ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem);
 
-    /// <summary>Who took part in a run, and what the sites say of its models; null where there is no such run.</summary>
+    /// <summary>Returns a run's participation and the sites' evaluation reports, or null if there is no such run.</summary>
     CentresSummary? Centres(string run);
 
-    /// <summary>How a run reads tables, and its model section, as JSON of the seed's own; null where there is no such run, or none with a schema.</summary>
+    /// <summary>Returns a run's schema and model section as JSON, or null if there is no such run or it has no schema.</summary>
     JsonDocument? Schema(string run);
 
-    /// <summary>What the rows of all sites of a run are like, as JSON of the seed's own; null where nobody has added them up.</summary>
+    /// <summary>Returns the column statistics over all of a run's sites as JSON, or null if none were computed.</summary>
     JsonDocument? Statistics(string run);
 
-    /// <summary>The result of a run of analyses, as JSON of the seed's own; null if there is no such run.</summary>
-    /// <param name="run">Null for the newest run of analyses.</param>
-    /// <param name="problem">Why the run has none, or none yet; else null.</param>
+    /// <summary>Returns the result of a run of analyses as JSON, or null if there is no such run.</summary>
+    /// <param name="run">The run's name; null for the newest run of analyses.</param>
+    /// <param name="problem">The reason why the run has no result, or none yet; otherwise null.</param>
     JsonDocument? Result(string? run, out Problem? problem);
 
-    /// <summary>Completes when a run that this seed leads may have ended.</summary>
+    /// <summary>Completes when a run that this seed node leads may have ended.</summary>
     Task RunsChanged { get; }
 
     /// <summary>Stops a run of analyses and starts it again without those sites; null if there is no such run.</summary>
-    /// <param name="problem">Why it is refused; else null.</param>
+    /// <param name="problem">The reason for refusing the restart; otherwise null.</param>
     RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem);
 
-    /// <summary>Keeps what a site says of a run's models; false where there is no such run.</summary>
-    /// <param name="problem">Why it cannot be true, where the run has no such model yet; else null.</param>
+    /// <summary>Stores a site's evaluation report. Returns false if there is no such run.</summary>
+    /// <param name="problem">Set if the report refers to a model that the run has not produced yet; otherwise null.</param>
     bool Report(string run, ClientId client, CentreReport report, out Problem? problem);
 
-    /// <summary>Notes a run that is to be led when the present one, and those that wait already, have ended; null where it cannot be.</summary>
-    /// <param name="problem">Why it cannot be; else null.</param>
-    /// <param name="isConcurrent">Whether it is to begin now instead, beside the others.</param>
+    /// <summary>Queues a run behind the current and the waiting runs. Returns null if it is refused.</summary>
+    /// <param name="problem">The reason for refusing the run; otherwise null.</param>
+    /// <param name="isConcurrent">Whether to start the run immediately as a concurrent run instead.</param>
     RunRow? Start(string settings, string by, out Problem? problem, bool isConcurrent = false);
 
-    /// <summary>Keeps the weights that a run is to start from.</summary>
-    /// <returns>Why they cannot be kept; null where they are.</returns>
+    /// <summary>Stores the initial weights for a run.</summary>
+    /// <returns>The reason why the weights could not be stored; null on success.</returns>
     Problem? Keep(Sha256Digest digest, Stream file, string by);
 
-    /// <summary>Notes what an operator wants of a run; false where there is no such run.</summary>
-    /// <param name="by">Who wants it, for the log.</param>
-    /// <param name="problem">Why the run cannot heed it, where there is such a run; else null.</param>
+    /// <summary>Records a run's desired state. Returns false if there is no such run.</summary>
+    /// <param name="by">The operator's name, for the log.</param>
+    /// <param name="problem">The reason why an existing run cannot enter that state; otherwise null.</param>
     bool SetWish(string run, RunWish wish, string by, out Problem? problem);
 
     /// <summary>Resumes a run with another quorum; false if there is no such run.</summary>
@@ -71,18 +76,20 @@ internal interface ISeedView
     bool Resume(string run, QuorumChange change, string by, out Problem? problem);
 }
 
-/// <summary>Hears what nodes say of their tables, and tells them what the run wants of them. What both say is JSON of the seed's own.</summary>
+/// <summary>
+/// Receives the nodes' table descriptions and returns the run's brief. Both are JSON that the network layer does not interpret.
+/// </summary>
 internal interface ITableRegistry
 {
-    /// <summary>Answers a node.</summary>
-    /// <param name="node">Who speaks, by its certificate.</param>
-    /// <param name="said">What it says; null where it only asks.</param>
-    /// <param name="after">The version of the last answer that it knows: a later one is waited for, for a moment.</param>
+    /// <summary>Returns the brief for a node.</summary>
+    /// <param name="node">The node's authenticated identity.</param>
+    /// <param name="said">The node's message; null if it only requests the brief.</param>
+    /// <param name="after">The version of the node's last brief. The call waits briefly for a newer one.</param>
     Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation);
 
-    /// <summary>The sites that have asked within the last few seconds.</summary>
+    /// <summary>The sites that have requested a brief within the last few seconds.</summary>
     IReadOnlyList<string> Asking { get; }
 
-    /// <summary>Why a node that cannot answer queries gets no brief; null if the run asks none.</summary>
+    /// <summary>Returns the refusal for a node that is too old to answer queries, or null if the run has no queries.</summary>
     Refusal? RefusalOfOlder(PeerIdentity node);
 }

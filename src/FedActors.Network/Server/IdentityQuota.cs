@@ -5,9 +5,9 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// What one identity may use, over all its connections. ASP.NET Core's rate limiter does not do here: it fills its buckets ten
-/// times a second, so that a small burst would allow less than the rate that is set, cannot owe for a body that has come, and
-/// looks at each open session ten times a second. Safe for many threads.
+/// One identity's quotas across all its connections. ASP.NET Core's rate limiter is unsuitable: it refills ten times a second,
+/// so a small burst size lowers the effective rate; it cannot charge for a body already received; and it polls every open
+/// session. Thread-safe.
 /// </summary>
 internal sealed class IdentityQuota(ServerLimits limits, TimeProvider time)
 {
@@ -19,7 +19,8 @@ internal sealed class IdentityQuota(ServerLimits limits, TimeProvider time)
     public TokenBucket UploadBytes { get; } = new(limits.UploadBytesPerSecond, limits.UploadBytesBurst, time);
 
     /// <summary>
-    /// Requests that name a concurrent run have places of their own, as many for each possible run as the queue has.
+    /// Returns the concurrency limits for a request. Concurrent runs have a separate pool, sized as the queue's for each
+    /// possible run.
     /// </summary>
     public Places PlacesFor(HttpRequest request) => LaneRouter.RunOf(request) is { Length: > 0 } ? _ofConcurrentRuns : _ofQueue;
 
@@ -28,14 +29,15 @@ internal sealed class IdentityQuota(ServerLimits limits, TimeProvider time)
             RetryAfterMilliseconds: (int)Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 1, int.MaxValue));
 }
 
-/// <summary>What one identity may have under way at once.</summary>
+/// <summary>One identity's concurrency limits.</summary>
 internal sealed class Places(ServerLimits limits, int runs)
 {
-    /// <summary>Requests that are being answered, without those that a session holds.</summary>
+    /// <summary>Requests in progress, excluding long-lived sessions.</summary>
     public Pool Requests { get; } = new(limits.RequestsPerIdentityMax, runs);
 
     /// <summary>
-    /// Sessions, from the upgrade on: also those that have not been opened yet, and those of a seed that watches.
+    /// Sessions, counted from the upgrade. This includes sessions that have not completed the handshake, and standbys'
+    /// monitoring connections.
     /// </summary>
     public Pool Sessions { get; } = new(limits.SessionsPerIdentityMax, runs);
 
@@ -62,12 +64,12 @@ internal sealed class Places(ServerLimits limits, int runs)
     }
 }
 
-/// <summary>Who makes a request.</summary>
+/// <summary>The authenticated sender of a request.</summary>
 internal sealed record Peer(PeerIdentity Identity, X509Certificate2 Certificate, IdentityQuota Quota)
 {
-    /// <summary>The node's number; only where the route asks for a node.</summary>
+    /// <summary>The node's number. Valid only on routes that require the node role.</summary>
     public ClientId Client => Identity.Client!.Value;
 
-    /// <summary>Who makes that request; only where its route asks for a certificate.</summary>
+    /// <summary>Returns the sender of a request. Valid only on routes that require a certificate.</summary>
     public static Peer Of(HttpContext context) => context.Features.GetRequiredFeature<Peer>();
 }

@@ -8,13 +8,13 @@ namespace FedActors.Network.Server;
 /// </summary>
 internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 {
-    // Shorter than a node waits for an answer.
+    // The long-poll timeout, which must be shorter than a node's request timeout.
     private static readonly TimeSpan ListWaitMax = TimeSpan.FromSeconds(8);
 
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, bool> _ended = new(StringComparer.Ordinal);
 
-    // Versions begin at random, so that a node does not take another seed's list for the one that it knows.
+    // Versions start at a random value, so that a node does not mistake another seed node's list for the one it already has.
     private volatile Snapshot _now = new(Random.Shared.Next(1 << 30), [], QueueSince: 0, SessionHub.JustStarted);
 
     public SessionHub Queue => queue;
@@ -26,7 +26,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     public static string? RunOf(HttpRequest request) =>
         request.QueryString.HasValue && request.Query.TryGetValue(WirePaths.RunQuery, out var run) ? run.ToString() : null;
 
-    /// <summary>This seed leads, and all concurrent runs under way have been added.</summary>
+    /// <summary>Marks this seed node as the leader. All active concurrent runs must have been added.</summary>
     public void Open() => Change(now => now with { NotLeading = null });
 
     /// <summary>Adds a concurrent run's lane. It replaces that of an earlier attempt at the run.</summary>
@@ -36,7 +36,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Run != run), new Lane(run, hub, Since: null)] });
     }
 
-    /// <summary>Whether a lane has a run that sites can take part in. Only such lanes are offered to nodes.</summary>
+    /// <summary>Sets whether a lane has a run that sites can take part in. Only such lanes are offered to nodes.</summary>
     public void SetNeedsSites(SessionHub hub, bool needsSites) => Change(now =>
     {
         int? Since(int? before) => needsSites ? before ?? now.Version : null;
@@ -44,12 +44,14 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
             : now with { Lanes = [.. now.Lanes.Select(lane => lane.Hub == hub ? lane with { Since = Since(lane.Since) } : lane)] };
     });
 
-    /// <summary>Requests for that run are refused as too late once it has no lane.</summary>
+    /// <summary>Marks a run as ended, so that requests for it are refused with that reason once its lane is removed.</summary>
     public void MarkEnded(string run) => _ended[run] = true;
 
     public void Remove(SessionHub hub) => Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Hub != hub)] });
 
-    /// <summary>This seed leads no run: all sessions end with that refusal, and the concurrent lanes are removed.</summary>
+    /// <summary>
+    /// Ends all sessions with the refusal and removes the concurrent lanes, because this seed node no longer leads.
+    /// </summary>
     public void StepDown(Refusal refusal)
     {
         Snapshot before = Change(now => now with { Lanes = [], QueueSince = 0, NotLeading = refusal });
@@ -67,7 +69,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         }
     }
 
-    /// <summary>The hub of the lane that a request names, or why there is none.</summary>
+    /// <summary>Returns the hub of the lane that a request names, or the refusal if there is none.</summary>
     /// <param name="run">See <see cref="RunOf"/>.</param>
     public (SessionHub? Hub, Refusal? Refusal) Find(string? run, ClientId node)
     {
@@ -87,19 +89,20 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 
         string shown = ShownText.OneLine(run, 200, '?');
         return (null, now.NotLeading ?? (_ended.ContainsKey(run)
-            ? new Refusal(Reasons.RunEnded, $"run {shown} has ended, and nothing more counts in it.", Retryable: false)
+            ? new Refusal(Reasons.RunEnded, $"run {shown} has ended and accepts no more updates.", Retryable: false)
             : new Refusal(Reasons.UnknownRun, $"no concurrent run is named {shown}; {WirePaths.ConcurrentRuns} lists them.",
                 Retryable: false)));
     }
 
     /// <summary>
-    /// Waits while no seed leads, but not for long: a node that is sent away would return later than the next leader is ready.
+    /// Waits briefly while there is no leader, because a refused node would reconnect later than the next leader is ready.
     /// </summary>
     public async Task WaitForLeaderAsync(TimeSpan patience, CancellationToken cancellation) =>
         await WaitAsync(now => now.NotLeading?.Reason == Reasons.NoLeader, patience, cancellation);
 
     /// <summary>
-    /// The concurrent runs that need sites, the oldest first. Waits a moment for a version other than <paramref name="after"/>.
+    /// Returns the concurrent runs that need sites, oldest first. Waits briefly for a version other than
+    /// <paramref name="after"/>.
     /// </summary>
     public async Task<(ConcurrentRunList? List, Refusal? Refusal)> ListAsync(int after, CancellationToken cancellation)
     {
@@ -111,8 +114,8 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     }
 
     /// <summary>
-    /// A node that names no lane stays where it has its session. Otherwise it gets the run that has needed sites the longest. Nodes at
-    /// their limit of runs choose in the same order, so two runs do not each hold a node that the other waits for.
+    /// Chooses the lane for a node that names none: the lane of its session, or else the run that has needed sites the longest.
+    /// Nodes at their run limit choose in the same order, which prevents two runs from deadlocking on each other's nodes.
     /// </summary>
     private SessionHub OnlyLaneOf(ClientId node, Snapshot now) => now.Lanes.Length == 0 ? queue
         : (Array.Find(now.Lanes, lane => lane.Hub.IsOnlyLaneOf(node))
@@ -145,7 +148,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         }
     }
 
-    /// <param name="Since">The version since which its run needs sites; null if it needs none.</param>
+    /// <param name="Since">The version at which the lane's run started to need sites; null if it needs none.</param>
     private sealed record Lane(string Run, SessionHub Hub, int? Since)
     {
         public bool NeedsSites => Since is not null;

@@ -3,14 +3,14 @@ using Microsoft.AspNetCore.Connections;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Kestrel's buffers, four times as long as its own: bodies of hundreds of megabytes then take a quarter of the calls to the system and
-/// full TLS records at a time. An idle connection holds none. Safe for many threads.
+/// A memory pool for Kestrel with blocks four times the default size. Large bodies then need a quarter of the system calls and
+/// fill whole TLS records. Idle connections hold no block. Thread-safe.
 /// </summary>
 internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
     private const int BlockBytes = 1 << 14;
 
-    // 16 MiB lie ready; what a burst needed beyond them goes back to the collector.
+    // Keeps up to 16 MiB of spare blocks. Any excess after a burst is left to the garbage collector.
     private const int SpareMax = 1024;
 
     private readonly ConcurrentQueue<Block> _spare = new();
@@ -18,7 +18,7 @@ internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
 
     public override int MaxBufferSize => BlockBytes;
 
-    /// <summary>One pool for all: they share what lies ready.</summary>
+    /// <summary>Returns this instance, so that all users share the spare blocks.</summary>
     public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => this;
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
@@ -36,7 +36,7 @@ internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
 
     protected override void Dispose(bool disposing)
     {
-        // Connections that end later still give their blocks back; the collector takes all of it.
+        // Nothing to release. Connections that close later still return blocks, and the garbage collector frees them all.
     }
 
     private void Return(Block block)
@@ -52,7 +52,7 @@ internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
 
     private sealed class Block(LongBlocks pool) : IMemoryOwner<byte>
     {
-        // Pinned, because the system reads and writes it at any time.
+        // Pinned, because the operating system accesses it during asynchronous I/O.
         private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(BlockBytes, pinned: true);
         private int _isLent = 1;
 

@@ -2,7 +2,9 @@ using System.Diagnostics.Metrics;
 
 namespace FedActors.Network.Server;
 
-/// <summary>What a seed's network side counts; readable by dotnet-counters and OpenTelemetry under <see cref="MeterName"/>.</summary>
+/// <summary>
+/// The network metrics of a seed node, available to dotnet-counters and OpenTelemetry under <see cref="MeterName"/>.
+/// </summary>
 internal sealed class NetworkMetrics : IDisposable
 {
     public const string MeterName = "FedActors.Network";
@@ -31,10 +33,10 @@ internal sealed class NetworkMetrics : IDisposable
 
     public IReadOnlyList<KeyValuePair<string, long>> Refusals => [.. _refused.OrderBy(refused => refused.Key, StringComparer.Ordinal)];
 
-    /// <summary>Has the meter tell how a seed and its run stand, too.</summary>
+    /// <summary>Adds gauges for the state of the seed node and its runs.</summary>
     public void Watch(Func<SeedStatus> status)
     {
-        // Sessions have a counter of their own.
+        // Sessions already have their own counter.
         foreach ((StateFigure figure, int i) in StateFigure.Of(status()).Select((figure, i) => (figure, i)).Where(each => each.figure.Name != "sessions"))
         {
             _meter.CreateObservableGauge(
@@ -69,7 +71,7 @@ internal sealed class NetworkMetrics : IDisposable
         Interlocked.Add(ref _sentBytes, bytes);
     }
 
-    /// <summary>A session began (+1) or ended (-1).</summary>
+    /// <summary>Records that a session started (+1) or ended (-1).</summary>
     public void Sessions(int change) => _sessions.Add(change);
 
     public void Dispose() => _meter.Dispose();

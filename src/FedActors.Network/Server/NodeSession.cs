@@ -4,14 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// One node's WebSocket. Frames wait in a short queue and are written by whichever pool thread is free; nothing of it costs a thread, and
-/// while nothing comes not even a buffer.
+/// The server side of one node's WebSocket. Frames are queued and written on the thread pool. A session holds no thread, and an
+/// idle one holds no buffer.
 /// </summary>
 /// <param name="socket">The WebSocket; its owner disposes it after <see cref="End"/>.</param>
-/// <param name="frames">The connection below it; null where frames cannot be held back.</param>
+/// <param name="frames">The underlying connection; null if frames cannot be batched.</param>
 internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer peer, ServerLimits limits, TimeProvider time) : IThreadPoolWorkItem
 {
-    // Most messages fit; longer ones grow it, up to a message's limit.
+    // Most messages fit. The buffer grows for longer ones, up to the message size limit.
     private const int BufferBytes = 1024;
 
     private static readonly TimeSpan GoodbyeMax = TimeSpan.FromSeconds(2);
@@ -34,41 +34,43 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
     public X509Certificate2 Certificate => peer.Certificate;
 
-    /// <summary>Its number among this seed's connections, in the order of their arrival.</summary>
+    /// <summary>The connection's sequence number on this seed node, in order of arrival.</summary>
     public long Dial { get; init; }
 
-    /// <summary>The lane that its request has named; see <see cref="LaneRouter.RunOf"/>.</summary>
+    /// <summary>The lane named in the session's request. See <see cref="LaneRouter.RunOf"/>.</summary>
     public string? Run { get; init; }
 
-    /// <summary>The hub of its lane; null until it is known.</summary>
+    /// <summary>The hub of the session's lane; null until it is known.</summary>
     public SessionHub? Hub { get; set; }
 
     public Incarnation Incarnation { get; set; }
 
-    /// <summary>Under whose lead it was welcomed; null before.</summary>
+    /// <summary>The leader terms under which the session was welcomed; null before the welcome.</summary>
     public LeaderTerms? Terms { get; set; }
 
     public int Version { get; set; }
 
     public string Software { get; set; } = "";
 
-    /// <summary>How many examples its last greeting announced; null before the first.</summary>
+    /// <summary>The number of examples in the node's last heartbeat; null before the first.</summary>
     public long? Examples { get; set; }
 
-    /// <summary>How many centres are behind it, where it is a region; else null.</summary>
+    /// <summary>The number of sites behind the node if it is a region; otherwise null.</summary>
     public int? Centres { get; set; }
 
     public DateTimeOffset ConnectedAt { get; } = time.GetUtcNow();
 
-    /// <summary>When its last frame came: a machine that stands still is gone from then on, and not from when its connection is given up.</summary>
+    /// <summary>
+    /// When the last frame arrived. A stalled node counts as gone from this time, not from when its connection is closed.
+    /// </summary>
     public DateTimeOffset HeardAt { get; private set; } = time.GetUtcNow();
 
     public bool IsClosing => _closing is not null;
 
-    /// <summary>Why the node does not want to take part, where it has left for that.</summary>
+    /// <summary>The node's reason for rejecting the run, if it closed the session for that reason.</summary>
     public string? Objection => socket.CloseStatus == WebSocketCloseStatus.PolicyViolation && !IsClosing ? socket.CloseStatusDescription : null;
 
-    /// <summary>Carries the cluster's frames too from now on, whenever none of the session's own waits.</summary>
+    /// <summary>Attaches the cluster channel, whose frames are sent whenever no session frame is queued.</summary>
     public void Open(ConnectionChannel channel)
     {
         _channel = channel;
@@ -81,12 +83,12 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         });
     }
 
-    /// <summary>The frame of a receipt, without what was said in this session before.</summary>
+    /// <summary>Returns a receipt's frame, omitting the parts already sent in this session.</summary>
     public byte[] FrameOf(ClientMessage.Receipted receipt) => _receipts.FrameOf(receipt, Version);
 
-    /// <summary>Puts a frame into the queue.</summary>
-    /// <param name="isHeld">Whether others follow within a moment, after which <see cref="Release"/> is called.</param>
-    /// <returns>False where the queue is full: the session is then cut off, because its node does not read.</returns>
+    /// <summary>Queues a frame for sending.</summary>
+    /// <param name="isHeld">Whether to hold the frame for batching until <see cref="Release"/> is called.</param>
+    /// <returns>False if the queue is full. The session is then aborted, because its node is not reading.</returns>
     public bool Send(ReadOnlyMemory<byte> frame, bool isHeld = false)
     {
         lock (_lock)
@@ -130,7 +132,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         }
     }
 
-    /// <summary>Says goodbye: a last frame, if any, and the close. Only the first goodbye counts.</summary>
+    /// <summary>Queues an optional last frame and the close frame. Only the first call has an effect.</summary>
     public void Close(WebSocketCloseStatus status, string text, ReadOnlyMemory<byte> last = default)
     {
         lock (_lock)
@@ -160,7 +162,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         _ended.TrySetResult();
     }
 
-    /// <summary>The WebSocket has said goodbye by itself, with the code for what was wrong.</summary>
+    /// <summary>Ends the session after the WebSocket has itself sent a close frame for a protocol error.</summary>
     public void Leave()
     {
         lock (_lock)
@@ -172,7 +174,9 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         _ended.TrySetResult();
     }
 
-    /// <summary>Waits until goodbye has been said, or cuts the connection; the socket is not touched any more afterwards.</summary>
+    /// <summary>
+    /// Waits until the close frame is sent, or aborts the connection on timeout. The socket is not used afterwards.
+    /// </summary>
     public async Task End()
     {
         Close(WebSocketCloseStatus.NormalClosure, "");
@@ -193,12 +197,12 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         _channel?.End.End();
     }
 
-    /// <summary>The next message, decoded; null where the node has closed.</summary>
-    /// <exception cref="WireException">It is not a message of the protocol.</exception>
-    /// <exception cref="WebSocketException">The connection is gone, or its frames are not those of a WebSocket.</exception>
+    /// <summary>Returns the next decoded message, or null if the node has closed the session.</summary>
+    /// <exception cref="WireException">The frame is not a valid protocol message.</exception>
+    /// <exception cref="WebSocketException">The connection is broken, or the peer violated the WebSocket protocol.</exception>
     public async Task<WireMessage?> Receive(CancellationToken cancellation)
     {
-        // Nothing is lent to a session that is idle: this returns when a frame has begun.
+        // A zero-byte read waits for the next frame without renting a buffer for an idle session.
         ValueWebSocketReceiveResult result = await socket.ReceiveAsync(Memory<byte>.Empty, cancellation);
         HeardAt = time.GetUtcNow();
         while (result.MessageType == WebSocketMessageType.Binary && _channel is { } channel)
@@ -221,12 +225,13 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
                 if (result.MessageType == WebSocketMessageType.Binary)
                 {
-                    throw new WireException(Reasons.UnknownType, "a binary frame; messages are JSON in text frames.");
+                    throw new WireException(Reasons.UnknownType, "received a binary frame; messages must be JSON in text "
+                        + "frames.");
                 }
 
                 if (result.EndOfMessage || empty > limits.FragmentsMax)
                 {
-                    throw new WireException(Reasons.Malformed, "the message is empty, or comes in empty pieces.");
+                    throw new WireException(Reasons.Malformed, "the message is empty or has too many empty fragments.");
                 }
 
                 buffer = count < buffer.Length ? buffer : Longer(buffer);
@@ -247,7 +252,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         }
     }
 
-    /// <summary>Waits where the node sends faster than it may.</summary>
+    /// <summary>Delays the session if the node exceeds its message rate limit.</summary>
     public async ValueTask Pace(CancellationToken cancellation)
     {
         TimeSpan wait = _messages.Take(1);
@@ -267,7 +272,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         return longer;
     }
 
-    /// <summary>Under the lock.</summary>
+    /// <summary>The caller must hold the lock.</summary>
     private void StartWriting()
     {
         if (!_isWriting)
@@ -297,15 +302,15 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         }
         catch (Exception error) when (error is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException or InvalidOperationException)
         {
-            // The node is gone; whoever receives finds out too and reports the session lost.
+            // The node is gone. The receive loop detects that too and reports the lost session.
             Cut();
         }
     }
 
-    /// <summary>A node that does not answer a goodbye is not waited for.</summary>
+    /// <summary>Aborts the connection of a node that has not answered the close frame.</summary>
     private void CutIfOpen()
     {
-        // Once the request has ended its connection may serve another one.
+        // Do not abort after the request has ended, because its connection may be serving another request.
         lock (_lock)
         {
             if (!_isOver)
@@ -331,7 +336,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
                 return (frame, WebSocketMessageType.Binary);
             }
 
-            // A goodbye is the last thing written.
+            // Nothing may be written after the close frame.
             _isWriting = _closing is not null;
             return null;
         }

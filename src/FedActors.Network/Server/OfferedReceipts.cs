@@ -1,16 +1,16 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Checks the receipts of offers as they come in, each on the thread of its session: a signature takes longer to check than all else that the
-/// aggregator does for an update, and its turn is one for all nodes. It finds the verdict here. Safe for many threads.
+/// Verifies each offer's receipt on its session's thread and caches the result for the aggregator. Verifying a signature takes
+/// longer than the rest of the aggregator's work on an update, and the aggregator is single-threaded. Thread-safe.
 /// </summary>
-/// <param name="openBook">Opens a book of sites by their certificates.</param>
+/// <param name="openBook">Creates a directory that identifies sites by their certificates.</param>
 internal sealed class OfferedReceipts(string runId, Func<ISiteBook> openBook)
 {
-    // One a site: it has one offer at a time, and a newer one takes the place of the older.
+    // One entry per site, because a site has one offer at a time and a newer one replaces it.
     private readonly ConcurrentDictionary<ClientId, Checked> _checked = new();
 
-    /// <summary>Checks what came with an offer, before the aggregator hears of it.</summary>
+    /// <summary>Verifies an offer's receipt before the offer reaches the aggregator.</summary>
     public void Check(ClientId client, Core.Protocol.AggregatorMessage.UpdateReady offer)
     {
         if (offer.Note.Seal is { } seal)
@@ -20,7 +20,9 @@ internal sealed class OfferedReceipts(string runId, Func<ISiteBook> openBook)
         }
     }
 
-    /// <summary>Why a receipt is refused, as a sentence; null where it is a good one. One that was not checked before is checked now.</summary>
+    /// <summary>
+    /// Returns the reason why a receipt is invalid, or null if it is valid. A receipt without a cached result is verified now.
+    /// </summary>
     public string? Validate(SignedReceipt receipt) =>
         _checked.TryRemove(receipt.Receipt.Client, out Checked? known) && known.Receipt == receipt ? known.Flaw : receipt.Validate(openBook());
 

@@ -3,14 +3,17 @@ using Microsoft.AspNetCore.Http;
 
 namespace FedActors.Network.Server;
 
-/// <summary>A step from one model to the next, for those who have the first and ask for the second: delta encoding as HTTP has it (RFC 3229).</summary>
+/// <summary>
+/// The delta from one model to the next, served to nodes that have the first and request the second (HTTP delta encoding, RFC
+/// 3229).
+/// </summary>
 internal sealed class OfferedStep(Sha256Digest before, Sha256Digest next, CodedUpdate step)
 {
     private const int PieceBytes = 1 << 16;
 
     private readonly string _before = $"\"{before}\"";
 
-    /// <summary>Whether the request is for that model and would do with this step.</summary>
+    /// <summary>Whether the request is for the target model and accepts this delta.</summary>
     public bool IsAskedFor(HttpRequest request, Sha256Digest model) =>
         model == next && HttpMethods.IsGet(request.Method) && request.Headers[WirePaths.AcceptStep] == WirePaths.StepName && request.Headers.IfNoneMatch == _before;
 

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Serves the page on which people watch a run, to everybody with a certificate of the federation.</summary>
+/// <summary>Serves the dashboard to any holder of a federation certificate.</summary>
 internal sealed class PageEndpoint(IPageSource source)
 {
     public void Map(IEndpointRouteBuilder app)
@@ -29,7 +29,8 @@ internal sealed class PageEndpoint(IPageSource source)
         IQueryCollection query = context.Request.Query;
         if (!TryRead(query["after"], int.MaxValue, out long after) || !TryRead(query["heard"], long.MaxValue, out long heard))
         {
-            await context.Refuse(new Problem(400, Reasons.Malformed, "after is the last round that the page has, and heard what its last answer said: whole numbers, 0 or more.", Retryable: false));
+            await context.Refuse(new Problem(400, Reasons.Malformed, "The parameters after (the dashboard's last round) and "
+                + "heard (the value from its last response) must be whole numbers, 0 or more.", Retryable: false));
             return;
         }
 
@@ -47,7 +48,8 @@ internal sealed class PageEndpoint(IPageSource source)
         }
         catch (IOException)
         {
-            await context.Refuse(new Problem(503, Reasons.StoreUnavailable, "The seed cannot reach its store, which has the run's settings.", Retryable: true));
+            await context.Refuse(new Problem(503, Reasons.StoreUnavailable, "The seed node cannot reach its store to read the "
+                + "run's settings.", Retryable: true));
             return;
         }
 
@@ -65,7 +67,8 @@ internal sealed class PageEndpoint(IPageSource source)
         catch (IOException)
         {
             await context.Refuse(
-                new Problem(503, Reasons.StoreUnavailable, "The seed cannot reach its store, which has the result.", Retryable: true));
+                new Problem(503, Reasons.StoreUnavailable, "The seed node cannot reach its store to read the "
+                    + "result.", Retryable: true));
             return;
         }
 
@@ -88,31 +91,36 @@ internal sealed class PageEndpoint(IPageSource source)
     }
 }
 
-/// <summary>What a seed's page shows. Safe for many threads.</summary>
+/// <summary>The content of a seed node's dashboard. Thread-safe.</summary>
 internal interface IPageSource
 {
-    /// <summary>The page: HTML that loads nothing but what <see cref="ReadAsync"/> gives.</summary>
+    /// <summary>The dashboard's HTML, which loads nothing except the data from <see cref="ReadAsync"/>.</summary>
     ReadOnlyMemory<byte> Html { get; }
 
-    /// <summary>The page's content security policy, which lets only its own script and style act.</summary>
+    /// <summary>The dashboard's content security policy, which allows only its own script and style.</summary>
     string Policy { get; }
 
-    /// <summary>The configuration that the page offers an operator for the next run. Asks the store.</summary>
-    /// <param name="run">The run whose settings it repeats; null for the present one of the queue.</param>
+    /// <summary>Returns the configuration that the dashboard proposes for the next run. Reads the store.</summary>
+    /// <param name="run">The run whose settings to copy; null for the queue's current run.</param>
     string NextSettings(string? run);
 
-    /// <summary>The report's files by name, as JSON; null unless that is a finished run of analyses. Asks the store.</summary>
+    /// <summary>
+    /// Returns the report's files by name as JSON, or null unless the run is a finished run of analyses. Reads the store.
+    /// </summary>
     byte[]? Report(string run);
 
-    /// <summary>What the page shows to somebody now, as JSON.</summary>
-    /// <param name="who">Who looks: an operator or a seed sees all, a node its own site and what all sites may know.</param>
+    /// <summary>Returns the dashboard's current data as JSON.</summary>
+    /// <param name="who">
+    /// The viewer. An operator or seed node sees everything; a node sees its own site and the information shared with all
+    /// sites.
+    /// </param>
     Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation);
 }
 
-/// <summary>What an open page asks for.</summary>
-/// <param name="Show">The run that it wants; null, or one that is not led, for the present run of the queue.</param>
-/// <param name="Run">The run whose rounds it has; null for none.</param>
-/// <param name="After">The last round that it has.</param>
-/// <param name="Heard">How much it has heard of sites, as its last answer said.</param>
-/// <param name="Measure">By what it draws models; null, or what the run does not have, for what suits the run.</param>
+/// <summary>A data request from an open dashboard.</summary>
+/// <param name="Show">The run to show. If it is null or not active, the queue's current run is shown.</param>
+/// <param name="Run">The run whose rounds the dashboard already has; null for none.</param>
+/// <param name="After">The last round that the dashboard already has.</param>
+/// <param name="Heard">The position in the sites' events that the previous response returned.</param>
+/// <param name="Measure">The measure to plot. If it is null or unavailable, the run's default measure is used.</param>
 internal sealed record PageQuery(string? Show, string? Run, int After, long Heard, string? Measure);

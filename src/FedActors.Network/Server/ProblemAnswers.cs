@@ -4,15 +4,15 @@ using Microsoft.Extensions.DependencyInjection;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Answers with a problem. ASP.NET Core's own problem details do not do here: they have no body where the request accepts only other types, as one for a model
-/// does, and released nodes read the reason from the body.
+/// Writes problem responses. ASP.NET Core's problem details omit the body if the request accepts only other media types, as a
+/// model download does, but released nodes read the reason from the body.
 /// </summary>
 internal static class ProblemAnswers
 {
-    /// <summary>The header that repeats the reason, for answers to HEAD and for logs of proxies.</summary>
+    /// <summary>The header that repeats the reason code, for HEAD responses and proxy logs.</summary>
     private const string ReasonHeader = "Fedactors-Reason";
 
-    /// <summary>Makes a route's handler of a function that answers, or returns why not before anything was written.</summary>
+    /// <summary>Wraps a function that either writes the response or returns a problem before writing anything.</summary>
     public static RequestDelegate Handler(Func<HttpContext, Task<Problem?>> answer) => async context =>
     {
         if (await answer(context) is { } problem)
@@ -21,15 +21,15 @@ internal static class ProblemAnswers
         }
     };
 
-    /// <summary>Notes why a request is refused, and says it.</summary>
-    /// <param name="who">Who asks, where that is known and the certificate is not valid.</param>
+    /// <summary>Logs a refusal and writes it as the response.</summary>
+    /// <param name="who">The sender's claimed identity, if its certificate is invalid.</param>
     public static async Task Refuse(this HttpContext context, Problem problem, PeerIdentity? who = null)
     {
         RefusalLog refusals = context.RequestServices.GetRequiredService<RefusalLog>();
         refusals.Note(who ?? context.Features.Get<Peer>()?.Identity, $"{context.Request.Method} {context.Request.Path}", problem.Reason, problem.Detail);
         if (context.Response.HasStarted)
         {
-            // Half an answer must not look like a whole one.
+            // Abort, so that a partial response is not mistaken for a complete one.
             context.Abort();
             return;
         }
@@ -40,7 +40,7 @@ internal static class ProblemAnswers
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
-            // Whoever was refused did not wait to be told.
+            // The client disconnected before the refusal was written.
             context.Abort();
         }
     }

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Every refusal is one metric and one structured line; beyond a number of lines a second they are only counted, so that nobody can fill
-/// the log. What comes from outside is cut and freed of control characters.
+/// Counts every refusal in a metric and logs it as a structured line. Lines are rate-limited so that a peer cannot flood the
+/// log, and untrusted text is truncated and stripped of control characters.
 /// </summary>
 internal sealed partial class RefusalLog(ILogger log, NetworkMetrics metrics, ServerLimits limits, TimeProvider time)
 {
@@ -14,13 +14,13 @@ internal sealed partial class RefusalLog(ILogger log, NetworkMetrics metrics, Se
     private readonly ConcurrentDictionary<ClientId, (long Count, string? Last)> _ofNodes = new();
     private long _unsaid;
 
-    /// <summary>How often a node was refused something, but for what happens each day, and why it was the last time.</summary>
+    /// <summary>Returns the number of a node's non-routine refusals and the reason for the last one.</summary>
     public (long Count, string? Last) Of(ClientId node) => _ofNodes.GetValueOrDefault(node);
 
-    /// <summary>Notes a refusal.</summary>
-    /// <param name="who">Who was refused; null where that is not known.</param>
-    /// <param name="what">Method and path, or the frame's place.</param>
-    /// <param name="reason">The stable word.</param>
+    /// <summary>Records a refusal.</summary>
+    /// <param name="who">The refused peer; null if unknown.</param>
+    /// <param name="what">The request's method and path, or the channel on which the frame arrived.</param>
+    /// <param name="reason">The stable reason code.</param>
     public void Note(PeerIdentity? who, string what, string reason, string detail)
     {
         metrics.Refused(reason);
@@ -45,7 +45,7 @@ internal sealed partial class RefusalLog(ILogger log, NetworkMetrics metrics, Se
         Refused(log, Reasons.IsOrdinary(reason) ? LogLevel.Information : LogLevel.Warning, reason, who?.Role.ToString() ?? "somebody", who?.Name ?? "unknown", Plain(what), Plain(detail));
     }
 
-    /// <summary>Something of ours went wrong.</summary>
+    /// <summary>Logs an internal error.</summary>
     public void Failed(string what, Exception error) => Broke(log, Plain(what), error);
 
     private static string Plain(string text) => ShownText.OneLine(text, TextMax, '?');
@@ -53,7 +53,7 @@ internal sealed partial class RefusalLog(ILogger log, NetworkMetrics metrics, Se
     [LoggerMessage(EventId = 1, Message = "Refused {Reason}: {Role} {Name} {What}: {Detail}")]
     private static partial void Refused(ILogger log, LogLevel level, string reason, string role, string name, string what, string detail);
 
-    [LoggerMessage(2, LogLevel.Warning, "{Count} more refusals were counted and not written one by one")]
+    [LoggerMessage(2, LogLevel.Warning, "{Count} more refusals were counted but not logged individually")]
     private static partial void Unsaid(ILogger log, long count);
 
     [LoggerMessage(3, LogLevel.Error, "Failed at {What}")]

@@ -6,10 +6,12 @@ using static FedActors.Network.Server.ProblemAnswers;
 
 namespace FedActors.Network.Server;
 
-/// <summary>All addresses of a seed, each with who may use it. A new one is a line here and a row in docs/PROTOCOL.md.</summary>
+/// <summary>
+/// All routes of a seed node with their authorisation policies. A new route needs a line here and a row in docs/PROTOCOL.md.
+/// </summary>
 internal static class SeedRoutes
 {
-    // HTTP/2 asks for a WebSocket by CONNECT.
+    // HTTP/2 opens a WebSocket with CONNECT.
     private static readonly string[] Upgrades = ["GET", "CONNECT"];
 
     public static void Map(IEndpointRouteBuilder app, SeedServerOptions seed, SessionEndpoint sessions, WatcherHub watchers)
@@ -62,7 +64,10 @@ internal static class SeedRoutes
         app.MapPut($"{Run}centres", Handler(admin.Report)).RequireAuthorization(Access.Everyone);
     }
 
-    /// <summary>Refuses an address's other methods in words, and to others than its users for their role: ASP.NET Core's own answer has no body, and asks for no role.</summary>
+    /// <summary>
+    /// Maps a handler that refuses each route's unsupported methods. ASP.NET Core's own 405 response has no body and skips the
+    /// role check.
+    /// </summary>
     private static void RefuseOtherMethods(IEndpointRouteBuilder app)
     {
         IEnumerable<RouteEndpoint> endpoints = app.DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()
@@ -75,10 +80,11 @@ internal static class SeedRoutes
         }
     }
 
-    /// <summary>Says which methods an address takes.</summary>
+    /// <summary>Returns a 405 problem that lists the allowed methods.</summary>
     public static Problem NotAllowed(HttpContext context, string allowed)
     {
         context.Response.Headers.Allow = allowed;
-        return new Problem(405, Reasons.MethodNotAllowed, $"{context.Request.Path} takes {allowed}, not {context.Request.Method}.", Retryable: false);
+        return new Problem(405, Reasons.MethodNotAllowed, $"{context.Request.Path} accepts {allowed}, not "
+            + $"{context.Request.Method}.", Retryable: false);
     }
 }

@@ -15,8 +15,8 @@ using BadHttpRequestException = Microsoft.AspNetCore.Http.BadHttpRequestExceptio
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// A seed's network side: HTTPS with certificates on both sides, sessions, blobs, updates, and what operators ask. It reads no
-/// configuration of its own and writes to no console.
+/// A seed node's HTTPS server with mutual TLS, which serves sessions, blobs, updates and the operator API. It reads no
+/// configuration and writes nothing to the console.
 /// </summary>
 internal sealed class SeedServer : IAsyncDisposable
 {
@@ -41,13 +41,13 @@ internal sealed class SeedServer : IAsyncDisposable
 
     public IReadOnlyList<IPEndPoint> Endpoints { get; private set; } = [];
 
-    /// <summary>The names of the seeds that watch this one: they take over when it is gone.</summary>
+    /// <summary>The names of the standbys that monitor this seed node.</summary>
     public IReadOnlyList<string> Watchers => _watchers.Names;
 
-    /// <summary>How many sessions are open in all lanes, or being opened.</summary>
+    /// <summary>The number of sessions that are open or opening, across all lanes.</summary>
     public int SessionCount => _sessions.Count;
 
-    /// <summary>Begins to listen.</summary>
+    /// <summary>Starts listening.</summary>
     public async Task StartAsync(CancellationToken cancellation = default)
     {
         try
@@ -57,7 +57,8 @@ internal sealed class SeedServer : IAsyncDisposable
         catch (IOException error)
         {
             throw new Core.MalformedInputException(string.Join(", ", _options.Endpoints),
-                $"the seed cannot listen there: {error.Message} Stop what listens there, or give another address or port.");
+                $"the seed node cannot listen there: {error.Message} Stop the process that uses this port, or choose another "
+                + "address or port.");
         }
 
         ICollection<string> addresses = _app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses;
@@ -65,21 +66,28 @@ internal sealed class SeedServer : IAsyncDisposable
         _sweep.Start();
     }
 
-    /// <summary>The address that the web server says it listens on; 443 is the port of https and stands in no text of a Uri.</summary>
+    /// <summary>
+    /// Parses an address that Kestrel reports. It uses Uri.Port, because a Uri's text omits the default port 443.
+    /// </summary>
     internal static IPEndPoint EndpointOf(string address) => new(IPAddress.Parse(new Uri(address).Host), new Uri(address).Port);
 
-    /// <summary>Tells the seeds that watch this one that it stops; one of them takes over.</summary>
-    /// <returns>Whether there are any.</returns>
+    /// <summary>Notifies the standbys that this seed node is stopping, so that one of them takes over.</summary>
+    /// <returns>Whether any standby was connected.</returns>
     public bool PartFromSeeds() => _watchers.Close();
 
-    /// <summary>Tells all who are connected that this seed stops, lets requests end for a moment, and closes.</summary>
-    /// <param name="successor">The https address of the seed that leads now, which nodes then dial at once; null where it is not known.</param>
-    /// <param name="cancellation">Ends the wait for requests under way.</param>
+    /// <summary>
+    /// Notifies all connected peers of the shutdown, waits briefly for requests to finish, and stops the server.
+    /// </summary>
+    /// <param name="successor">
+    /// The https address of the new leader, to which nodes reconnect immediately; null if unknown.
+    /// </param>
+    /// <param name="cancellation">Ends the wait for requests in progress.</param>
     public async Task StopAsync(string? successor = null, CancellationToken cancellation = default)
     {
         PartFromSeeds();
         _options.Lanes.StepDown(new Refusal(
-            Reasons.ShuttingDown, $"this seed is stopping; {(successor is null ? "another one takes over" : $"{successor} leads now")}.", Retryable: true, Leader: successor));
+            Reasons.ShuttingDown, "this seed node is stopping; "
+                + $"{(successor is null ? "another one takes over" : $"{successor} leads now")}.", Retryable: true, Leader: successor));
         _options.Cluster.PartFromNodes();
         await _app.StopAsync(cancellation);
     }
@@ -95,7 +103,7 @@ internal sealed class SeedServer : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(Configure);
 
-        // After Kestrel's own, because the last one counts.
+        // Register this after Kestrel's own factory, because the last registration wins.
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new LongBlocks());
         builder.Services.AddSingleton<IHostLifetime, SilentLifetime>();
         builder.Services.AddSingleton(_options.Log);
@@ -147,10 +155,10 @@ internal sealed class SeedServer : IAsyncDisposable
         }
     }
 
-    // HTTP/2 knows no shorter pings.
+    // Kestrel's HTTP/2 keep-alive settings must be at least one second.
     private static TimeSpan AtLeastSecond(TimeSpan span) => span > TimeSpan.FromSeconds(1) ? span : TimeSpan.FromSeconds(1);
 
-    /// <summary>Answers where no handler has: requests that are malformed, and failures.</summary>
+    /// <summary>Turns malformed requests and unhandled exceptions into problem responses.</summary>
     private async Task Guard(HttpContext context, RequestDelegate next)
     {
         Problem? problem = RequestShape.Validate(context.Request);
@@ -163,7 +171,7 @@ internal sealed class SeedServer : IAsyncDisposable
         }
         catch (Exception error) when (context.RequestAborted.IsCancellationRequested || error is ConnectionResetException or ConnectionAbortedException)
         {
-            // The other side is gone: there is nobody to answer, and what it had sent is kept where it can be resumed. Kestrel would read the rest of its body.
+            // The client is gone, and its partial upload is kept for resuming. Abort, or Kestrel would try to drain the body.
             context.Abort();
         }
         catch (BadHttpRequestException error)
@@ -173,7 +181,8 @@ internal sealed class SeedServer : IAsyncDisposable
         catch (Exception error)
         {
             _refusals.Failed($"{context.Request.Method} {context.Request.Path}", error);
-            problem = new Problem(500, Reasons.InternalError, "The seed failed to answer; its log says why.", Retryable: true);
+            problem = new Problem(500, Reasons.InternalError, "The seed node failed to answer; its log has the "
+                + "reason.", Retryable: true);
         }
 
         if (problem is not null)
@@ -183,7 +192,8 @@ internal sealed class SeedServer : IAsyncDisposable
     }
 
     private static Task RefuseUnknown(HttpContext context, RequestDelegate next) => context.GetEndpoint() is not null ? next(context)
-        : context.Refuse(new Problem(404, Reasons.NotFound, "There is nothing at this address; docs/PROTOCOL.md lists what there is.", Retryable: false));
+        : context.Refuse(new Problem(404, Reasons.NotFound, "There is no such route; docs/PROTOCOL.md lists the "
+            + "routes.", Retryable: false));
 }
 
 /// <summary>Leaves signals and the console to the program that hosts the server.</summary>

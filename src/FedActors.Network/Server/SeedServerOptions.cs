@@ -6,7 +6,9 @@ namespace FedActors.Network.Server;
 
 internal sealed record SeedServerOptions
 {
-    /// <summary>Where it listens; port 0 takes a free one, which <see cref="SeedServer.Endpoints"/> then names.</summary>
+    /// <summary>
+    /// The endpoints to listen on. Port 0 selects a free port, which <see cref="SeedServer.Endpoints"/> then reports.
+    /// </summary>
     public required IReadOnlyList<IPEndPoint> Endpoints { get; init; }
 
     public required SiteKit Kit { get; init; }
@@ -19,11 +21,12 @@ internal sealed record SeedServerOptions
 
     public required BlobEndpoint Blobs { get; init; }
 
-    /// <summary>What operators and other seeds may see and wish; null where nothing of it is served.</summary>
+    /// <summary>The API for operators and other seed nodes; null to disable it.</summary>
     public AdminEndpoint? Admin { get; init; }
 
     /// <summary>
-    /// Maps further routes, as in any program on ASP.NET Core, each with its policy: <c>app.MapGet("/x", context => ...).RequireAuthorization(Access.Operators)</c>.
+    /// Maps additional ASP.NET Core routes, each with its policy: <c>app.MapGet("/x", context =>
+    /// ...).RequireAuthorization(Access.Operators)</c>.
     /// </summary>
     public Action<IEndpointRouteBuilder>? Routes { get; init; }
 

@@ -4,7 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// A node's session from the upgrade to its end: finds its lane, lets it in, and passes its messages to that lane's hub.
+/// Handles a node's session from the upgrade to its end: finds its lane, admits it, and forwards its messages to the lane's
+/// hub.
 /// </summary>
 internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusals)
 {
@@ -20,18 +21,18 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
     public int Count => Volatile.Read(ref _count);
 
     /// <summary>
-    /// How many sessions this seed must expect: as many as it has had at one time, or as a run waits for. The first nodes must
-    /// not be told to send heartbeats as often as a few nodes may.
+    /// The expected number of sessions: the peak so far, or the number that the runs wait for. It keeps the first nodes from
+    /// getting a heartbeat rate that suits only a small federation.
     /// </summary>
     private int Crowd => Math.Max(Volatile.Read(ref _most), seed.Lanes.Hubs.Sum(hub => hub.MembersMin));
 
-    /// <summary>Holds a session as long as it lasts.</summary>
+    /// <summary>Serves a session until it ends.</summary>
     internal async Task<Problem?> Accept(HttpContext context)
     {
         Peer peer = Peer.Of(context);
         if (!context.WebSockets.IsWebSocketRequest || peer.Identity.Client is null)
         {
-            return new Problem(400, Reasons.Malformed, $"{WirePaths.Session} is a node's WebSocket; ask for the upgrade.",
+            return new Problem(400, Reasons.Malformed, $"{WirePaths.Session} requires a WebSocket upgrade request from a node.",
                 Retryable: false);
         }
 
@@ -47,13 +48,14 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             _most = Math.Max(_most, Math.Min(count, _limits.SessionsMax));
             if (count > _limits.SessionsMax)
             {
-                return new Problem(503, Reasons.Overloaded, $"{_limits.SessionsMax} nodes are connected; this seed takes no more.", Retryable: true, RetryAfterMilliseconds: 5000);
+                return new Problem(503, Reasons.Overloaded, $"{_limits.SessionsMax} nodes are connected; this seed node accepts "
+                    + "no more.", Retryable: true, RetryAfterMilliseconds: 5000);
             }
 
             context.Response.Headers[WirePaths.PingMilliseconds] =
                 ((int)(1000 * Crowd / _limits.PingsPerSecond)).ToString(CultureInfo.InvariantCulture);
 
-            // Counted before the upgrade is answered: after that the node may give up and dial again.
+            // Number the connection before accepting the upgrade, because afterwards the node may abandon it and reconnect.
             long dial = Interlocked.Increment(ref _dials);
             using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync(ProtocolVersion.SubProtocol);
             seed.Metrics.Sessions(1);
@@ -105,12 +107,13 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             refusals.Note(session.Identity, "session", Reasons.Malformed, error.Message);
             session.Leave();
 
-            // The close frame is out; ending the connection at once would take it from a node that has not read it yet.
+            // The close frame was sent. Wait, because closing the connection at once could discard it before the node reads it.
             await Task.Delay(LastWordTime, _time);
         }
         catch (Exception error) when (error is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException)
         {
-            // Gone without a word, or not speaking WebSocket: it is reported as lost below, and dials again if it lives.
+            // The node disconnected abruptly or violated the WebSocket protocol. It is reported as lost below, and reconnects
+            // if it is alive.
             session.Cut();
         }
         finally
@@ -119,7 +122,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         }
     }
 
-    /// <summary>Hears who it is and lets it in; or says why not.</summary>
+    /// <summary>Performs the handshake and admits the node. Returns the refusal if it is not admitted.</summary>
     private async Task<Refusal?> Greet(NodeSession session, CancellationToken cancellation)
     {
         WireMessage.Open open = await Opening(session, cancellation);
@@ -144,7 +147,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
 
         if (await hub.TermsAsync(session.Identity, patience - _time.GetElapsedTime(began), cancellation) is not { } terms)
         {
-            // A node that names no lane must not take the end of the queue's last run for that of its own.
+            // A node that names no lane must not mistake the end of the queue's last run for the end of its own run.
             bool hasOtherLane = seed.Lanes.Find(session.Run, session.Client).Hub != hub && session.Run is null;
             return (hasOtherLane ? null : hub.NotLeading) ?? SessionHub.LeaderChanges;
         }
@@ -176,7 +179,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         catch (Exception error) when (error is not OperationCanceledException)
         {
             refusals.Failed($"the registration of {session.Identity.Name}", error);
-            return new Refusal(Reasons.StoreUnavailable, "the seed cannot reach its store.", Retryable: true,
+            return new Refusal(Reasons.StoreUnavailable, "the seed node cannot reach its store.", Retryable: true,
                 RetryAfterMilliseconds: 1000);
         }
 
@@ -210,7 +213,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         {
             WireMessage.Open open => open,
             null => throw new WireException(Reasons.Malformed, "the session was closed before its first message."),
-            _ => throw new WireException(Reasons.UnknownType, "the first message of a session is open."),
+            _ => throw new WireException(Reasons.UnknownType, "the first message of a session must have the type \"open\"."),
         };
     }
 
@@ -225,7 +228,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
 
             if (message is not WireMessage.FromNode node)
             {
-                throw new WireException(Reasons.UnknownType, "a session has one open, its first message.");
+                throw new WireException(Reasons.UnknownType, "only the first message of a session may have the type \"open\".");
             }
 
             SessionHub hub = session.Hub!;
@@ -240,21 +243,24 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
                 await TakeOffer(session, hub, terms, offer, node.Enclosed);
             }
 
-            // An aggregator that has ended refuses nobody: its seed is about to say to all who leads next.
+            // Only a full mailbox is a refusal. If the aggregator has stopped, the seed node is about to announce the next
+            // leader.
             if (await hub.Deliver(terms,
                 new RunInput.FromClient(session.Client, session.Incarnation, node.Message)) == TellResult.Full)
             {
-                const string Busy = "the aggregator has more to do than it can; connect again.";
+                const string Busy = "the aggregator is overloaded; connect again.";
                 session.Refuse(new Refusal(Reasons.Overloaded, Busy, Retryable: true, RetryAfterMilliseconds: 1000), refusals);
             }
         }
     }
 
-    /// <summary>What can be done of an offer on the thread of its session, the aggregator need not do on its turn.</summary>
+    /// <summary>
+    /// Processes as much of an offer as possible on the session's thread, to offload the single-threaded aggregator.
+    /// </summary>
     private async Task TakeOffer(
         NodeSession session, SessionHub hub, LeaderTerms terms, AggregatorMessage.UpdateReady offer, EnclosedBody? enclosed)
     {
-        // What nobody asked for, or what is decided upon, costs no signature.
+        // Skip the signature check for updates that were not requested or are already answered.
         if (terms.Receipts is { } receipts
             && hub.Tasks.Judge(session.Client, offer.Key, offer.Note.Body, out UploadReceipt? decided) is null && decided is null)
         {

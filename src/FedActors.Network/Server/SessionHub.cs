@@ -3,27 +3,30 @@ using System.Net.WebSockets;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// The sessions of one lane: lets nodes in while its run has an aggregator, and passes messages between them and that
-/// aggregator. The newest process of a site has its session; an older one is told so. Safe for many threads.
+/// The sessions of one lane. It admits nodes while the lane's run has an aggregator, and routes messages between them and that
+/// aggregator. A site's newest process supersedes its older ones. Thread-safe.
 /// </summary>
 internal sealed class SessionHub : IClientLinks
 {
     public static readonly Refusal JustStarted = new(
-        Reasons.NoLeader, "this seed has just started and does not know yet who leads.", Retryable: true, RetryAfterMilliseconds: 200);
+        Reasons.NoLeader, "this seed node has just started and does not know the leader "
+            + "yet.", Retryable: true, RetryAfterMilliseconds: 200);
 
     public static readonly Refusal LeaderChanges = new(
-        Reasons.NoLeader, "the lead changes at this moment; connect again.", Retryable: true, RetryAfterMilliseconds: 100);
+        Reasons.NoLeader, "the leader is changing; connect again.", Retryable: true, RetryAfterMilliseconds: 100);
 
     public static readonly Refusal Overtaken = new(
-        Reasons.DialReplaced, "this site has dialled again meanwhile.", Retryable: true, RetryAfterMilliseconds: 100);
+        Reasons.DialReplaced, "this site has opened a newer connection.", Retryable: true, RetryAfterMilliseconds: 100);
 
     private static readonly TimeSpan MailboxPauseMax = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<ClientId, NodeSession> _sessions = new();
 
-    // Who was asked something, and for which round, since it was last told of a commit: the others have nothing that they could forget.
+    // The clients that received a task since their last commit notice, with the task's round. Other clients need no commit
+    // notice.
     private readonly ConcurrentDictionary<ClientId, int> _untold = new();
-    // One for each site that has been connected; what is said of a node is mostly said when its session has ended.
+    // The name of every site that has connected. Names are kept, because most log lines about a node follow the end of its
+    // session.
     private readonly ConcurrentDictionary<ClientId, string> _names = new();
     private readonly ConcurrentDictionary<ClientId, DateTimeOffset> _left = new();
     private readonly ConcurrentDictionary<ClientId, int> _regions = new();
@@ -33,10 +36,11 @@ internal sealed class SessionHub : IClientLinks
     private readonly TimeProvider _time;
     private volatile Admission _admission = new(null, JustStarted);
 
-    // Sessions with messages that wait for the end of the aggregator's turn; also the lock of both.
+    // The sessions whose messages are held until the aggregator finishes its current step. This list is also the lock for both
+    // lists.
     private readonly List<NodeSession> _held = [];
 
-    // Sessions with a message that may wait for the next one, and when they need not wait any more; under the same lock.
+    // The sessions with a message that is delayed so that it can be batched with the next one. Guarded by the same lock.
     private readonly List<NodeSession> _patient = [];
     private readonly ITimer _patience;
     private bool _isHolding;
@@ -49,20 +53,22 @@ internal sealed class SessionHub : IClientLinks
         _patience = time.CreateTimer(_ => SendPatient(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Told of each node that wants to be let in while nobody is.</summary>
+    /// <summary>Called for each node that tries to connect while the lane admits none.</summary>
     public Action<PeerIdentity>? Knocked { get; set; }
 
-    /// <summary>Answers the briefs of this lane; null if the server has none.</summary>
+    /// <summary>Serves this lane's briefs; null if the server has none.</summary>
     public ITableRegistry? Tables { get; set; }
 
     public AssignedTasks Tasks { get; } = new();
 
     public UpdateSpool Spool { get; }
 
-    /// <summary>The latest step that nodes with the previous model may fetch instead of the next one.</summary>
+    /// <summary>The latest delta, which nodes that have the previous model can download instead of the next model.</summary>
     public OfferedStep? Step { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>How often a node was refused something since this seed started, but for what happens each day, and why it was the last time.</summary>
+    /// <summary>
+    /// Returns the number of a node's non-routine refusals since this seed node started, and the reason for the last one.
+    /// </summary>
     public (long Count, string? Last) RefusedOf(ClientId client) => Refusals?.Of(client) ?? default;
 
     /// <summary>Set by the server.</summary>
@@ -70,24 +76,26 @@ internal sealed class SessionHub : IClientLinks
 
     internal EnclosedUpdates Enclosed { get; }
 
-    /// <summary>The latest dial of each site that has been registered.</summary>
+    /// <summary>The latest registered connection number of each site.</summary>
     internal ConcurrentDictionary<ClientId, long> LastDials { get; } = new();
 
-    /// <summary>How long a welcome is held back while nobody leads: longer than a take-over, shorter than a node waits.</summary>
+    /// <summary>
+    /// How long a welcome is delayed while there is no leader. It is longer than a failover and shorter than a node's timeout.
+    /// </summary>
     internal TimeSpan UndecidedMax { get; set; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>What messages name instead of having it.</summary>
+    /// <summary>The attachments that this lane's messages reference.</summary>
     internal Attachments Attachments { get; } = new();
 
     /// <summary>
-    /// How long the word that an update counts waits for something else to travel with. No node does anything upon it, and in a short round the commit
-    /// and the next task follow at once: half as many frames, and wake-ups at both ends, when the round is about to close.
+    /// How long the answer that an update was counted is delayed for batching. Nodes do not act on it, and in short rounds the
+    /// commit and the next task follow immediately, so batching halves the frames and wake-ups at the end of a round.
     /// </summary>
     internal TimeSpan PatienceMax { get; set; } = TimeSpan.FromMilliseconds(50);
 
     public int Count => _sessions.Count;
 
-    /// <summary>How many nodes the present run waits for.</summary>
+    /// <summary>The number of nodes that the current run waits for.</summary>
     internal int MembersMin => _admission.Terms?.MembersMin ?? 0;
 
     internal ICollection<NodeSession> Open => _sessions.Values;
@@ -96,25 +104,27 @@ internal sealed class SessionHub : IClientLinks
         .Select(session => new SessionRow(session.Client, session.Identity.Name, session.Incarnation, session.Software, session.ConnectedAt, session.Examples, session.Centres) { HeardAt = session.HeardAt })
         .OrderBy(row => row.Client)];
 
-    /// <summary>The sites that have a session here or ask for briefs.</summary>
+    /// <summary>The sites that have a session here or are polling for briefs.</summary>
     public IEnumerable<string> ConnectedSites => _sessions.Values.Select(session => session.Identity.Name).Union(Tables?.Asking ?? []);
 
-    /// <summary>What a node is called that has been let in here, also after its session has ended; null for others.</summary>
+    /// <summary>Returns the name of a node that was admitted here, even after its session has ended; otherwise null.</summary>
     public string? NameOf(ClientId client) => _names.GetValueOrDefault(client);
 
-    /// <summary>When the last session of a node ended here; null where there was none, or one that lasts.</summary>
+    /// <summary>Returns when a node's last session here ended, or null if it had none or is still connected.</summary>
     public DateTimeOffset? LeftAt(ClientId client) => _left.TryGetValue(client, out DateTimeOffset moment) && !_sessions.ContainsKey(client) ? moment : null;
 
-    /// <summary>How many centres a region had at its last greeting, also after its session has ended; null for other nodes.</summary>
+    /// <summary>
+    /// Returns a region's number of sites from its last heartbeat, even after its session has ended; null for other nodes.
+    /// </summary>
     public int? CentresOf(ClientId client) => _regions.TryGetValue(client, out int centres) ? centres : null;
 
     /// <summary>The nodes that have refused a run's model and have not joined since.</summary>
     public IReadOnlyList<NodeObjection> Objections => [.. _objections.Values.OrderBy(objection => objection.Name, StringComparer.Ordinal)];
 
-    /// <summary>What nodes are told instead of a welcome; null while this seed leads.</summary>
+    /// <summary>The refusal that nodes receive instead of a welcome; null while this seed node leads.</summary>
     public Refusal? NotLeading => _admission.Refusal;
 
-    /// <summary>This seed leads from now on: nodes are let in, and their messages go to that aggregator.</summary>
+    /// <summary>Starts admitting nodes and routing their messages to the given aggregator.</summary>
     public void Lead(LeaderTerms terms)
     {
         Change(new Admission(terms, null), () =>
@@ -124,17 +134,23 @@ internal sealed class SessionHub : IClientLinks
         }, new Refusal(Reasons.NotLeader, $"epoch {terms.Welcome.Epoch} begins; connect again.", Retryable: true));
     }
 
-    /// <summary>This seed does not lead, or not any longer: everybody is told why, and whom to ask. Called again whenever that changes.</summary>
+    /// <summary>
+    /// Ends all sessions with a refusal that gives the reason and the leader. It is called again whenever that information
+    /// changes.
+    /// </summary>
     public void StepDown(Refusal refusal) => StepDown(refusal, refusal);
 
-    /// <summary>The same where those who are here hear something else than those who dial from now on.</summary>
-    /// <param name="told">Why sessions end.</param>
-    /// <param name="next">Why nobody is let in. Who is refused because nobody leads is held back for a moment, in which this seed may lead again.</param>
+    /// <summary>Steps down with different refusals for existing sessions and for new connections.</summary>
+    /// <param name="told">The refusal for existing sessions.</param>
+    /// <param name="next">
+    /// The refusal for new connections. If its reason is that there is no leader, they first wait briefly in case this seed
+    /// node leads again.
+    /// </param>
     public void StepDown(Refusal told, Refusal next) => Change(new Admission(null, next), () => { }, told);
 
     /// <summary>
-    /// This seed gives the lead up and stops: nobody is let in any more. Who is here hears of it only when the server stops, after the seeds that
-    /// stand by: told before, nodes would be sent back here by a seed that still follows this one.
+    /// Stops admitting nodes because this seed node is shutting down. Existing sessions are notified only when the server
+    /// stops, after the standbys. Otherwise a standby would redirect them back here.
     /// </summary>
     public void Part(Refusal refusal)
     {
@@ -145,11 +161,10 @@ internal sealed class SessionHub : IClientLinks
     }
 
     /// <summary>
-    /// The model that is asked for next, where it is short enough to travel with its tasks; nodes fetch any other. Called before the first
-    /// such task is sent.
+    /// Sets the model to send inline with the next tasks, if it is small enough. Call it before sending the first such task.
     /// </summary>
     /// <param name="digest">SHA-256 of the file.</param>
-    /// <param name="file">Its bytes, not changed afterwards; none where it is long.</param>
+    /// <param name="file">The file's bytes, which must not be modified afterwards; empty if the model is too large.</param>
     public void Enclose(Sha256Digest digest, ReadOnlyMemory<byte> file) =>
         _short = file.IsEmpty || file.Length > _limits.EnclosedBytesMax ? null : new ShortModel(digest, new EnclosedBody(file));
 
@@ -211,10 +226,12 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>Whether that node has its session here without having named a lane.</summary>
+    /// <summary>Whether the node has a session here that did not name a lane.</summary>
     internal bool IsOnlyLaneOf(ClientId node) => _sessions.TryGetValue(node, out NodeSession? session) && session.Run is null;
 
-    /// <summary>The terms of this lane's aggregator; null if it has none. While one is expected, waits for it up to that long.</summary>
+    /// <summary>
+    /// Returns the terms of this lane's aggregator, or null if it has none. If one is expected, waits for it up to the timeout.
+    /// </summary>
     internal async Task<LeaderTerms?> TermsAsync(PeerIdentity node, TimeSpan patience, CancellationToken cancellation)
     {
         long began = _time.GetTimestamp();
@@ -234,7 +251,9 @@ internal sealed class SessionHub : IClientLinks
         return admission.Terms;
     }
 
-    /// <summary>Welcomes a session, in place of an older one of its site; or says why not.</summary>
+    /// <summary>
+    /// Welcomes a session, replacing an older session of the same site. Returns the refusal if it is not admitted.
+    /// </summary>
     internal Refusal? Enter(NodeSession session, LeaderTerms terms, WelcomeTerms welcome)
     {
         byte[] frame = SessionFrames.Of(new WireMessage.Welcome(welcome));
@@ -259,7 +278,7 @@ internal sealed class SessionHub : IClientLinks
             _names[session.Client] = session.Identity.Name;
             _left.TryRemove(session.Client, out _);
 
-            // The welcome is the first frame: nothing is sent to a session that is not in the table yet.
+            // Send the welcome before adding the session to the table, so that it is the first frame.
             session.Send(frame);
             (session.Terms, session.Version) = (terms, welcome.Version);
             _sessions[session.Client] = session;
@@ -275,7 +294,7 @@ internal sealed class SessionHub : IClientLinks
 
     private static void Replace(NodeSession older, Incarnation newer)
     {
-        // The same process again has lost its old connection and needs no word about it.
+        // If the same process has reconnected, its old connection is dead and needs no notice.
         older.Close(WebSocketCloseStatus.PolicyViolation, Reasons.Superseded,
             older.Incarnation == newer ? default(ReadOnlyMemory<byte>) : SessionFrames.Of(new ClientMessage.Superseded(newer)));
     }
@@ -300,7 +319,10 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>Puts a message into the aggregator's mailbox; while it is full this session is not read, so that its node feels it.</summary>
+    /// <summary>
+    /// Delivers a message to the aggregator's mailbox. While the mailbox is full, the session is not read, which applies
+    /// backpressure to the node.
+    /// </summary>
     internal async Task<TellResult> Deliver(LeaderTerms terms, RunInput input)
     {
         long began = _time.GetTimestamp();
@@ -325,7 +347,7 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>A session has ended. The aggregator hears of it, unless a newer one has replaced it.</summary>
+    /// <summary>Removes an ended session and notifies the aggregator, unless a newer session has replaced it.</summary>
     internal void Leave(NodeSession session)
     {
         if (session.Terms is { } terms && _sessions.TryRemove(new KeyValuePair<ClientId, NodeSession>(session.Client, session)))
@@ -358,7 +380,9 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>Ten thousand nodes that wait need not hear of each round that a thousand others take part in.</summary>
+    /// <summary>
+    /// Notifies only the nodes that had a task, so that thousands of idle nodes do not receive a message every round.
+    /// </summary>
     private void TellOfCommit(int round, byte[] frame)
     {
         foreach ((ClientId client, int asked) in _untold)
@@ -370,7 +394,7 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>An older node would take a receipt that is signed for the round as damaged, and end the session.</summary>
+    /// <summary>An older node would reject a receipt with a per-round signature as malformed and end the session.</summary>
     private static bool MayRead(NodeSession session, ClientMessage message) =>
         message is not ClientMessage.Receipted || session.Version >= ProtocolVersion.RoundReceipts;
 
@@ -392,11 +416,12 @@ internal sealed class SessionHub : IClientLinks
 
         if (!isTaken)
         {
-            Refusals!.Note(session.Identity, "session", Reasons.TooSlow, $"{_limits.SessionQueueMax} frames wait for it; it does not read and is cut off.");
+            Refusals!.Note(session.Identity, "session", Reasons.TooSlow, $"{_limits.SessionQueueMax} frames are queued for the "
+                + "node; it is not reading and is disconnected.");
         }
     }
 
-    /// <summary>Under the lock.</summary>
+    /// <summary>The caller must hold the lock.</summary>
     private void Await(NodeSession session)
     {
         if (_patient.Count == 0)
@@ -407,7 +432,7 @@ internal sealed class SessionHub : IClientLinks
         _patient.Add(session);
     }
 
-    /// <summary>Most of them have been sent by now, with what came after them.</summary>
+    /// <summary>Releases the delayed messages. Most have already been sent together with a later message.</summary>
     private void SendPatient()
     {
         lock (_held)
@@ -425,20 +450,20 @@ internal sealed class SessionHub : IClientLinks
 
     private sealed record Admission(LeaderTerms? Terms, Refusal? Refusal)
     {
-        /// <summary>Completes when another one has taken its place.</summary>
+        /// <summary>Completes when this admission state is replaced.</summary>
         public TaskCompletionSource Over { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }
 
-/// <summary>A connected node, for status.</summary>
-/// <param name="Examples">How many examples it announced last; null before its first greeting.</param>
-/// <param name="Centres">How many centres are behind it, where it is a region; else null.</param>
+/// <summary>A connected node in status reports.</summary>
+/// <param name="Examples">The number of examples in its last heartbeat; null before the first.</param>
+/// <param name="Centres">The number of sites behind it if it is a region; otherwise null.</param>
 internal sealed record SessionRow(ClientId Client, string Name, Incarnation Incarnation, string Software, DateTimeOffset ConnectedAt, long? Examples, int? Centres = null)
 {
-    /// <summary>When its last frame came.</summary>
+    /// <summary>When its last frame arrived.</summary>
     public DateTimeOffset HeardAt { get; init; }
 }
 
 /// <summary>A node has refused a run because it is set up for another model.</summary>
-/// <param name="Reason">The node's own words, in one line.</param>
+/// <param name="Reason">The node's reason, on one line.</param>
 internal sealed record NodeObjection(ClientId Client, string Name, string RunId, string Reason);

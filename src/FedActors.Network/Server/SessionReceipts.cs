@@ -1,15 +1,15 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Receipts of one session without what was said in it before: certificates are most of a receipt, and the same in every round. Offers are read by one
-/// thread and receipts written by another.
+/// Deduplicates the certificates in one session's receipts. They make up most of a receipt and are the same in every round. One
+/// thread reads offers and another writes receipts.
 /// </summary>
 internal sealed class SessionReceipts
 {
     private readonly SaidOnce _node = new(), _seed = new();
     private volatile ReceiptSeal? _offered;
 
-    /// <summary>Adds to an offer what the node has said before.</summary>
+    /// <summary>Restores the certificate that the node omitted from an offer because it sent it earlier.</summary>
     public WireMessage Complete(WireMessage message)
     {
         if (message is not WireMessage.FromNode { Message: AggregatorMessage.UpdateReady { Note.Seal: { } seal } offer } node)
@@ -22,14 +22,16 @@ internal sealed class SessionReceipts
         return node with { Message = offer with { Note = offer.Note with { Seal = whole } } };
     }
 
-    /// <summary>The frame of a receipt, the whole one where its update was not offered last in this session.</summary>
+    /// <summary>
+    /// Returns a receipt's frame. The short form is used only for the update most recently offered in this session.
+    /// </summary>
     public byte[] FrameOf(ClientMessage.Receipted message, int version) => SessionFrames.Of(
         version >= ProtocolVersion.ShortReceipts && message.Receipt.Signed.Seal.Nonce == _offered?.Nonce
             ? new WireMessage.Countersigned(ShortReceipt.Of(message.Receipt, _seed.Say(message.Receipt.Certificate)))
             : new WireMessage.FromSeed(message));
 }
 
-/// <summary>Messages as the bytes of a frame: written once, however many sessions they go to.</summary>
+/// <summary>Serialises a message to frame bytes once, so that it can be sent to many sessions.</summary>
 internal static class SessionFrames
 {
     [ThreadStatic]

@@ -34,7 +34,7 @@ internal sealed class SessionSweep(SeedServerOptions seed, RefusalLog refusals) 
         }
         catch (Exception error)
         {
-            // The next sweep tries again; a timer's exception would end the process.
+            // An exception in a timer callback would crash the process. The next sweep retries.
             refusals.Failed("the sweep of sessions", error);
         }
     }

@@ -1,8 +1,8 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// One update on its way in, or waiting for its fold. Its head is judged as soon as it is there, its digest when it is complete. One
-/// request writes at a time; a newer one takes the place of an older one, which may hang on a dead connection.
+/// One update that is being uploaded or is waiting to be added to the sum. Its header is validated on arrival, and its digest
+/// when it is complete. One request writes at a time, and a newer request preempts an older one, whose connection may be dead.
 /// </summary>
 internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest digest, long total, SpoolPlace place, long received)
 {
@@ -16,10 +16,10 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
 
     public ClientId Client => client;
 
-    /// <summary>The task it came for; other attempts at the same round may use it too.</summary>
+    /// <summary>The task for which the update was uploaded. Other attempts at the same round can use it too.</summary>
     public TaskKey Key => key;
 
-    /// <summary>SHA-256 of its float32 values.</summary>
+    /// <summary>The SHA-256 of the update's float32 values.</summary>
     public Sha256Digest Digest => digest;
 
     public long Total => total;
@@ -28,27 +28,27 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
 
     public long Received => Volatile.Read(ref _received);
 
-    /// <summary>Its values, once they are all here and their digest is right.</summary>
+    /// <summary>The update's values; null until they are complete and verified.</summary>
     public IUpdateSource? Source { get; private set; }
 
     public DateTimeOffset CompletedAt { get; set; }
 
-    /// <summary>Whether the aggregator has it in hand.</summary>
+    /// <summary>Whether the aggregator is using the update.</summary>
     public bool IsLent { get; set; }
 
-    /// <summary>Whether its head has come and is right.</summary>
+    /// <summary>Whether the header has arrived and is valid.</summary>
     public bool HasHead => _layout is not null;
 
-    /// <summary>Whether its values were hashed while they came, so that the digest costs nothing any more.</summary>
+    /// <summary>Whether the values were hashed on arrival, so that no separate hashing pass is needed.</summary>
     public bool IsHashed => _hash is not null;
 
-    /// <summary>Whether it was thrown away while somebody had it in hand.</summary>
+    /// <summary>Whether the update was removed from the spool while still in use.</summary>
     public bool IsRemoved { get; set; }
 
     public UploadReceipt ReceiptFor(TaskKey task) => new(client, task.Round, task.Attempt, task.Slot, digest, total, CompletedAt);
 
-    /// <summary>Waits until the request before has let go, telling it to; then only this one writes.</summary>
-    /// <param name="interrupt">Called when a newer request wants this one's place.</param>
+    /// <summary>Interrupts the previous writer and waits for it to finish, then grants exclusive write access.</summary>
+    /// <param name="interrupt">Called when a newer request preempts this one.</param>
     public async Task<WriterTurn> Enter(Action interrupt)
     {
         var turn = new WriterTurn(interrupt);
@@ -68,7 +68,7 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
         return turn;
     }
 
-    /// <summary>The request whose turn it is writes no more: the file is closed until somebody needs it, unless the aggregator has it in hand.</summary>
+    /// <summary>Closes the file after a request has finished writing, unless the aggregator is using it.</summary>
     public void Rest()
     {
         lock (this)
@@ -80,7 +80,7 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
         }
     }
 
-    /// <summary>Writes the next bytes, and judges the head once it is here.</summary>
+    /// <summary>Writes the next bytes, and validates the header once it is complete.</summary>
     public Problem? Append(in ReadOnlySequence<byte> bytes, UpdateForm form)
     {
         long position = _received;
@@ -99,7 +99,7 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
         return null;
     }
 
-    /// <summary>All bytes are here: checks their digest. Takes as long as hashing them where that could not be done on the way.</summary>
+    /// <summary>Verifies the digest of the complete update. This hashes all values unless they were hashed on arrival.</summary>
     public Problem? Verify(UpdateForm form)
     {
         if (ReadHead(form) is { } problem)
@@ -109,7 +109,8 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
 
         if (_layout is not { } layout)
         {
-            return new Problem(400, Reasons.Truncated, $"The update's file of {total} bytes ends within its head.", Retryable: false);
+            return new Problem(400, Reasons.Truncated, $"The update's file of {total} bytes ends within its "
+                + "header.", Retryable: false);
         }
 
         IUpdateSource source;
@@ -122,13 +123,14 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
             return UpdateForm.ProblemOf(flaw, total);
         }
 
-        // Compressed ones stay so: in memory they would be many times as long as what was counted for them.
+        // Compressed updates stay compressed, because decoding would exceed the memory reserved for them many times over.
         float[]? values = place is MemoryPlace && layout is SafetensorsLayout ? Read(source) : null;
         Sha256Digest found = HashOf(source, values);
         if (found != digest)
         {
             return new Problem(400, Reasons.DigestMismatch,
-                $"The values have the digest {found.Short}; the address says {digest.Short}. What had come is thrown away; send it from the beginning.", Retryable: true, Offset: 0);
+                $"The values have the digest {found.Short}, but the path specifies {digest.Short}. The upload was discarded; "
+                + "send it again from the beginning.", Retryable: true, Offset: 0);
         }
 
         Source = values is null ? source : new Core.Vectors.UpdateVector(values);
@@ -217,21 +219,21 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
     }
 }
 
-/// <summary>One request's turn at writing an update; disposing it lets the next one in.</summary>
+/// <summary>One request's exclusive access for writing an update. Disposing it admits the next request.</summary>
 internal sealed class WriterTurn(Action interrupt) : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Whether a newer request waits for this one to let go.</summary>
+    /// <summary>Whether a newer request is waiting for this one to finish.</summary>
     public bool IsInterrupted { get; private set; }
 
     public Task Ended => _ended.Task;
 
-    /// <summary>Asks it to let go; without effect where it has.</summary>
+    /// <summary>Asks the writer to stop. It has no effect if the writer has finished.</summary>
     public void Interrupt()
     {
-        // A request that has ended has given its reader back, which may serve another request by now.
+        // Do not interrupt a finished request, because its reader may already be serving another request.
         lock (_lock)
         {
             if (!_ended.Task.IsCompleted)

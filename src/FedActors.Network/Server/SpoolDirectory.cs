@@ -1,8 +1,8 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// The files of a spool, in a directory of its run: <c>client-7/DIGEST.ROUND.ATTEMPT.SLOT.BYTES.part</c>, renamed to <c>.update</c> when complete. The name holds all
-/// that a later process must know.
+/// The spool files in a run's directory: <c>client-7/DIGEST.ROUND.ATTEMPT.SLOT.BYTES.part</c>, renamed to <c>.update</c> when
+/// complete. The name contains everything that a later process needs to resume.
 /// </summary>
 internal sealed class SpoolDirectory
 {
@@ -13,8 +13,8 @@ internal sealed class SpoolDirectory
 
     private readonly Func<string, string, SpoolPlace> _place;
 
-    /// <summary>Over a directory, made where it is missing.</summary>
-    /// <param name="place">Makes a new file, given its path now and that once it is complete.</param>
+    /// <summary>Opens the directory, creating it if necessary.</summary>
+    /// <param name="place">Creates a file, given its initial path and its path when complete.</param>
     public SpoolDirectory(string root, Func<string, string, SpoolPlace> place)
     {
         (_root, _place) = (root, place);
@@ -24,13 +24,14 @@ internal sealed class SpoolDirectory
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(root, $"updates cannot be kept there: {error.Message} Give a directory that this user may write to.");
+            throw new MalformedInputException(root, $"updates cannot be stored there: {error.Message} Specify a directory that "
+                + "this user can write to.");
         }
     }
 
     /// <summary>
-    /// The directory for a run's updates below that of all runs. What is there of other runs is thrown away: rounds, attempts and slots
-    /// count from one in each, so that an update of one would be taken for another's.
+    /// Returns a run's spool directory and deletes those of other runs. Rounds, attempts and slots restart in each run, so
+    /// another run's update could be mistaken for this run's.
     /// </summary>
     public static string OfRun(string root, string runId)
     {
@@ -47,13 +48,14 @@ internal sealed class SpoolDirectory
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(root, $"updates of other runs cannot be removed there: {error.Message} Give a directory that is this seed's alone.");
+            throw new MalformedInputException(root, $"updates of other runs cannot be removed there: {error.Message} Specify a "
+                + "directory that only this seed node uses.");
         }
 
         return Path.Combine(root, name);
     }
 
-    /// <summary>What an earlier process left. Files that are not of this form are left alone.</summary>
+    /// <summary>Returns the updates that an earlier process left. Other files are ignored.</summary>
     public IEnumerable<SpoolBody> TakeStock()
     {
         foreach (string directory in Directory.EnumerateDirectories(_root, Prefix + "*"))
@@ -81,7 +83,9 @@ internal sealed class SpoolDirectory
         return new SpoolBody(client, key, digest, total, _place(stem + Partial, stem + Whole), 0);
     }
 
-    /// <summary>Of a run, or of a client as earlier releases had it: nothing else is touched.</summary>
+    /// <summary>
+    /// Whether a directory belongs to a run, or to a client in the layout of earlier releases. No other directory is deleted.
+    /// </summary>
     private static bool IsSpool(string name) =>
         (name.StartsWith(Run, StringComparison.Ordinal) && name.Length == Run.Length + RunDigits && name[Run.Length..].All(char.IsAsciiHexDigitLower))
         || (name.StartsWith(Prefix, StringComparison.Ordinal) && int.TryParse(name.AsSpan(Prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out _));
@@ -102,7 +106,7 @@ internal sealed class SpoolDirectory
         long length = place.Length;
         if (length > total || (isWhole && length < total))
         {
-            // Damaged, as after a power cut: the node sends it again.
+            // The file is damaged, for example by a power failure. The node will upload it again.
             place.Remove(isRead: false);
             return null;
         }

@@ -2,38 +2,40 @@ using Microsoft.Win32.SafeHandles;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Where the bytes of one update lie while it arrives and waits.</summary>
+/// <summary>The storage for one update's bytes while it is uploaded and waits.</summary>
 internal abstract class SpoolPlace
 {
-    /// <summary>Writes bytes at a place; called by one thread at a time, in order.</summary>
+    /// <summary>Writes bytes at an offset. Calls must be sequential and must not overlap.</summary>
     public abstract void Write(in ReadOnlySequence<byte> bytes, long position);
 
-    /// <summary>Fills the destination with bytes that were written; safe for many threads.</summary>
+    /// <summary>Reads previously written bytes. Thread-safe.</summary>
     public abstract void Read(long position, Span<byte> destination);
 
-    /// <summary>Whoever calls is about to read, and must be able to go on even if the update is thrown away meanwhile.</summary>
+    /// <summary>Keeps the content readable for the caller even if the update is removed meanwhile.</summary>
     public virtual void Hold()
     {
     }
 
-    /// <summary>Nobody writes or reads now: what keeping it at hand costs is given back until somebody does.</summary>
+    /// <summary>Releases resources, such as the file handle, until the next read or write.</summary>
     public virtual void Rest()
     {
     }
 
-    /// <summary>Marks the update as complete, so that it is known as such after a restart.</summary>
+    /// <summary>Marks the update as complete, so that it is recognised after a restart.</summary>
     public virtual void Complete()
     {
     }
 
-    /// <summary>Throws the bytes away.</summary>
-    /// <param name="isRead">Whether somebody may be reading them at this moment, who must be able to go on.</param>
+    /// <summary>Deletes the content.</summary>
+    /// <param name="isRead">Whether a reader may be active and must be able to finish.</param>
     public virtual void Remove(bool isRead)
     {
     }
 }
 
-/// <summary>A small update in memory: cheaper than a file by far, and its node has it still if this process dies.</summary>
+/// <summary>
+/// A small update in memory. This is much cheaper than a file, and the node can resend it if this process dies.
+/// </summary>
 internal sealed class MemoryPlace(int length) : SpoolPlace
 {
     private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(length);
@@ -43,13 +45,16 @@ internal sealed class MemoryPlace(int length) : SpoolPlace
     public override void Read(long position, Span<byte> destination) => _bytes.AsSpan((int)position, destination.Length).CopyTo(destination);
 }
 
-/// <summary>An update in a file of the spool. Nothing is forced to disk: a process that dies loses nothing, and the digest tells after a power cut.</summary>
+/// <summary>
+/// An update in a spool file. It is never flushed: a process crash loses nothing, and the digest detects damage from a power
+/// failure.
+/// </summary>
 internal sealed class FilePlace : SpoolPlace
 {
     private readonly Lock _opening = new();
     private readonly string _completePath;
     private string _path;
-    // A thousand updates that wait must not be a thousand open files.
+    // Opened on demand, so that a thousand waiting updates do not hold a thousand file handles.
     private SafeFileHandle? _file;
 
     private FilePlace(string path, string completePath) => (_path, _completePath) = (path, completePath);
@@ -77,7 +82,7 @@ internal sealed class FilePlace : SpoolPlace
             int count = RandomAccess.Read(file, destination, position);
             if (count == 0)
             {
-                throw new EndOfStreamException($"The spool file {_path} is shorter than it was.");
+                throw new EndOfStreamException($"The spool file {_path} was truncated.");
             }
 
             position += count;

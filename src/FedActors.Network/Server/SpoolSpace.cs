@@ -1,6 +1,6 @@
 namespace FedActors.Network.Server;
 
-/// <summary>The bytes that the spools of all lanes hold together, within the seed's limits. Safe for many threads.</summary>
+/// <summary>Tracks the total size of all lanes' spools against the seed node's limits. Thread-safe.</summary>
 internal sealed class SpoolSpace(ServerLimits limits)
 {
     private long _disk;
@@ -13,7 +13,7 @@ internal sealed class SpoolSpace(ServerLimits limits)
 
     public bool TryTakeDisk(long bytes) => TryTake(ref _disk, bytes, limits.SpoolBytesMax);
 
-    /// <summary>Counts a file that is on the disk already, whatever the limit.</summary>
+    /// <summary>Accounts for a file that is already on disk, even if it exceeds the limit.</summary>
     public void TakeDisk(long bytes) => Interlocked.Add(ref _disk, bytes);
 
     public void Return(long bytes, bool inMemory) => Interlocked.Add(ref inMemory ? ref _memory : ref _disk, -bytes);

@@ -2,20 +2,23 @@ using System.Diagnostics;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Asks the store what operators want to know: a few questions at a time, and nobody waits for a store that is away.</summary>
+/// <summary>
+/// Runs store queries for operator requests with limited concurrency, and fails fast if the store is unreachable.
+/// </summary>
 internal sealed class StoreQuestions(ISeedView view)
 {
     private const int AtOnceMax = 4;
 
-    // A hanging store is noticed by the leadership within two seconds; whoever waits for it is then told. The rest is a bound below the 10 s that clients wait.
+    // The leadership detects a hung store within two seconds, and polling passes that on to waiting requests. The overall
+    // timeout is below the clients' 10 s.
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250), AnswerMax = TimeSpan.FromSeconds(8);
 
-    // The view may ask the store, which must not be flooded from here.
+    // Limits concurrency, so that operator requests cannot flood the store.
     private readonly SemaphoreSlim _asking = new(AtOnceMax);
 
-    /// <summary>Asks one.</summary>
-    /// <param name="longer">How much longer than usual the answer may take.</param>
-    /// <returns>The answer, or why there is none; neither where there is no such thing.</returns>
+    /// <summary>Runs one query.</summary>
+    /// <param name="longer">Additional time to allow beyond the usual timeout.</param>
+    /// <returns>The answer or the problem; both are null if the requested item does not exist.</returns>
     public async Task<(TAnswer? Answer, Problem? Problem)> Ask<TAnswer>(
         Func<(TAnswer? Answer, Problem? Problem)> ask, CancellationToken cancellation, TimeSpan longer = default)
         where TAnswer : class
@@ -33,7 +36,8 @@ internal sealed class StoreQuestions(ISeedView view)
             cancellation.ThrowIfCancellationRequested();
             if ((StoreAway() ?? Late(Stopwatch.GetElapsedTime(begun) - longer)) is { } problem)
             {
-                // What has not had its turn must not be done after it was refused; what the store has been asked cannot be taken back.
+                // Cancel a query that has not started, so that it cannot run after the refusal. A running query cannot be
+                // cancelled.
                 await turn.CancelAsync();
                 return (null, problem);
             }
@@ -42,12 +46,12 @@ internal sealed class StoreQuestions(ISeedView view)
         return await asked;
     }
 
-    /// <summary>How long a store has been silent, as the beginning of a sentence.</summary>
+    /// <summary>Returns the start of a sentence that says since when the store has been unreachable.</summary>
     public static string Silence(StoreStatus store) => $"The {store.Kind} store has not answered{(store.Since is { } moment ? $" since {moment:u}" : "")}";
 
     public static Problem Unavailable(string detail) => new(503, Reasons.StoreUnavailable, detail, Retryable: true, RetryAfterMilliseconds: 1000);
 
-    /// <summary>Asks when there is a place, and keeps the place until the store has answered, however long somebody waits for it.</summary>
+    /// <summary>Waits for a free slot and holds it until the store answers, even if the caller has stopped waiting.</summary>
     private async Task<(TAnswer? Answer, Problem? Problem)> InTurn<TAnswer>(Func<(TAnswer? Answer, Problem? Problem)> ask, CancellationToken cancellation)
         where TAnswer : class
     {
@@ -58,7 +62,7 @@ internal sealed class StoreQuestions(ISeedView view)
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            return (null, Unavailable($"The seed cannot find out now: {error.Message}"));
+            return (null, Unavailable($"The seed node cannot answer now: {error.Message}"));
         }
         finally
         {
@@ -66,11 +70,12 @@ internal sealed class StoreQuestions(ISeedView view)
         }
     }
 
-    /// <summary>Nodes may hear this too, so that the reason is left to the status.</summary>
+    /// <summary>Nodes can receive this problem too, so the cause is available only in the status.</summary>
     private Problem? StoreAway() => view.Status().Store is { IsReachable: false } store
-        ? Unavailable($"{Silence(store)}; the seed's status says why.")
+        ? Unavailable($"{Silence(store)}; the seed node's status has the reason.")
         : null;
 
     private static Problem? Late(TimeSpan waited) =>
-        waited < AnswerMax ? null : Unavailable($"The store has not answered within {AnswerMax.TotalSeconds:0} s; what was asked of it may still be done.");
+        waited < AnswerMax ? null : Unavailable($"The store has not answered within {AnswerMax.TotalSeconds:0} s; the request "
+            + "may still take effect.");
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Network.Server;
 
-/// <summary>Lets so many through a second in the long run, and a burst at once. Safe for many threads.</summary>
+/// <summary>A thread-safe token bucket with a sustained rate and a burst size.</summary>
 internal sealed class TokenBucket
 {
     private readonly Lock _lock = new();
@@ -15,9 +15,9 @@ internal sealed class TokenBucket
         _filledAt = time.GetTimestamp();
     }
 
-    /// <summary>Takes that many if there is at least one.</summary>
-    /// <param name="count">How many; what is missing is owed, so that a large taker waits afterwards.</param>
-    /// <returns>How long to wait for the next try; zero where they were taken.</returns>
+    /// <summary>Takes tokens if at least one is available.</summary>
+    /// <param name="count">The number of tokens. The balance can become negative, which delays later callers.</param>
+    /// <returns>Zero if the tokens were taken; otherwise the time to wait before retrying.</returns>
     public TimeSpan Take(double count)
     {
         lock (_lock)
@@ -35,7 +35,7 @@ internal sealed class TokenBucket
         }
     }
 
-    /// <summary>Takes that many whatever there is: what has been used up already is accounted for.</summary>
+    /// <summary>Takes tokens unconditionally, to account for usage that has already happened.</summary>
     public void Charge(double count)
     {
         lock (_lock)

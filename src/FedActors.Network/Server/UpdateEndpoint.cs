@@ -7,18 +7,18 @@ using Microsoft.Net.Http.Headers;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Takes updates in pieces and goes on where an earlier request broke off. Everything that can be refused is refused before bytes are
-/// taken; sending the same update again gets the same receipt.
+/// Accepts resumable, chunked uploads of updates. Requests are validated before their body is read, and uploading the same
+/// update again returns the same receipt.
 /// </summary>
 internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, NetworkMetrics metrics, TimeProvider time)
 {
-    // Longer files are hashed on a thread of their own, so that sessions do not wait.
+    // Larger files are hashed on a dedicated thread, so that sessions are not delayed.
     private const long HashInPlaceBytesMax = 1 << 20;
 
-    // After so much of a body the thread serves whoever waits.
+    // The thread yields after this many bytes of a body.
     private const long TurnBytes = 1 << 20;
 
-    // So often a body under way is held against the round it is for: a slow one must not hold room for a round that is over.
+    // An upload in progress is revalidated at this interval, so that a slow one does not hold spool space for a closed round.
     private static readonly TimeSpan JudgeAgain = TimeSpan.FromSeconds(1);
 
     private readonly SemaphoreSlim _hashing = new(Math.Max(1, Environment.ProcessorCount / 2));
@@ -28,7 +28,8 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
         Peer peer = Peer.Of(context);
         if (UpdateAddress.Read($"{context.GetRouteValue("address")}") is not { } address)
         {
-            return new Problem(404, Reasons.NotFound, "An update's address is /v1/updates/ROUND.ATTEMPT.SLOT/DIGEST, the digest as 64 lower-case hexadecimal digits.", Retryable: false);
+            return new Problem(404, Reasons.NotFound, "The path of an update must be /v1/updates/ROUND.ATTEMPT.SLOT/DIGEST, "
+                + "with the digest as 64 lower-case hexadecimal digits.", Retryable: false);
         }
 
         string? run = LaneRouter.RunOf(context.Request);
@@ -50,7 +51,8 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
 
         if (PieceRange.Read(context.Request) is not { } range)
         {
-            return new Problem(400, Reasons.BadLength, "An update comes with Content-Length and Content-Range: bytes FIRST-LAST/TOTAL, and the two must agree.", Retryable: false);
+            return new Problem(400, Reasons.BadLength, "An update requires the headers Content-Length and Content-Range: bytes "
+                + "FIRST-LAST/TOTAL, and the two must agree.", Retryable: false);
         }
 
         return receipt is not null ? await Acknowledge(context, receipt) : await Take(context, lane, peer, address, range);
@@ -86,13 +88,15 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
         TimeSpan wait = peer.Quota.UploadBytes.Take(0);
         if (wait > TimeSpan.Zero)
         {
-            return IdentityQuota.Exceeded($"more than {limits.UploadBytesPerSecond:0} bytes a second came from {peer.Identity.Name}", wait);
+            return IdentityQuota.Exceeded($"{peer.Identity.Name} sent more than {limits.UploadBytesPerSecond:0} bytes per "
+                + "second", wait);
         }
 
         Places.Pool uploads = peer.Quota.PlacesFor(context.Request).Uploads;
         if (!uploads.TryTake())
         {
-            return IdentityQuota.Exceeded($"{uploads.Size} uploads of {peer.Identity.Name} are under way already", TimeSpan.FromMilliseconds(200));
+            return IdentityQuota.Exceeded($"{uploads.Size} uploads of {peer.Identity.Name} are already in "
+                + "progress", TimeSpan.FromMilliseconds(200));
         }
 
         try
@@ -115,7 +119,8 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
         }
         catch (IOException error) when (error is not BadHttpRequestException && DiskRoom.IsUsedUp(error))
         {
-            return new Problem(507, Reasons.SpoolFull, "The seed's disk is full; its operator must make room. Try again later.", Retryable: true, RetryAfterMilliseconds: 5000);
+            return new Problem(507, Reasons.SpoolFull, "The seed node's disk is full; its operator must free space. Try again "
+                + "later.", Retryable: true, RetryAfterMilliseconds: 5000);
         }
         finally
         {
@@ -126,8 +131,10 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
     private Problem? Excess(PieceRange range, UpdateForm form)
     {
         long most = Math.Min(limits.UploadBytesMax, form.BytesMax);
-        return range.Total > most ? new Problem(413, Reasons.TooLarge, $"The update's file has {range.Total} bytes; at most {most} are taken for this model.", Retryable: false)
-            : range.Length > limits.ChunkBytesMax ? new Problem(413, Reasons.TooLarge, $"The piece has {range.Length} bytes; at most {limits.ChunkBytesMax} are taken in one request.", Retryable: false)
+        return range.Total > most ? new Problem(413, Reasons.TooLarge, $"The update's file has {range.Total} bytes; the limit "
+            + $"for this model is {most}.", Retryable: false)
+            : range.Length > limits.ChunkBytesMax ? new Problem(413, Reasons.TooLarge, $"The chunk has {range.Length} bytes; "
+                + $"the limit for one request is {limits.ChunkBytesMax}.", Retryable: false)
             : null;
     }
 
@@ -138,7 +145,8 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
             if (range.From != body.Received)
             {
                 return new Problem(409, Reasons.OffsetMismatch,
-                    $"The piece begins at byte {range.From}; {body.Received} of {body.Total} bytes are here. Go on from there.", Retryable: true, Offset: body.Received);
+                    $"The chunk begins at byte {range.From}, but {body.Received} of {body.Total} bytes have been received. "
+                    + "Resume from there.", Retryable: true, Offset: body.Received);
             }
 
             if (await Receive(context, lane, peer, address, range, form, body, turn) is { } problem)
@@ -172,7 +180,7 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
     }
 
     private static Problem Replaced() =>
-        new(409, Reasons.UploadReplaced, "Another update of this node has taken this one's place.", Retryable: true, Offset: 0);
+        new(409, Reasons.UploadReplaced, "Another update from this node has replaced this one.", Retryable: true, Offset: 0);
 
     private async Task<Problem?> Receive(HttpContext context, SessionHub lane, Peer peer, UpdateAddress address, PieceRange range, UpdateForm form, SpoolBody body, WriterTurn turn)
     {
@@ -187,7 +195,8 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
             {
                 reader.AdvanceTo(result.Buffer.Start);
                 stretch.Write();
-                return new Problem(409, Reasons.UploadReplaced, "A newer request for the same update has taken this one's place.", Retryable: true, Offset: body.Received);
+                return new Problem(409, Reasons.UploadReplaced, "A newer request for the same update has replaced this "
+                    + "one.", Retryable: true, Offset: body.Received);
             }
 
             ReadOnlySequence<byte> bytes = result.Buffer;
@@ -201,7 +210,8 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
             }
             finally
             {
-                // Also where the disk is full: what is left of the body can only then be read to its end, and the node hears the answer.
+                // Advance even if the disk is full. Otherwise the rest of the body cannot be drained, and the node never gets
+                // the response.
                 reader.AdvanceTo(bytes.End);
             }
 
@@ -222,7 +232,7 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
             taken += count;
             if (taken >= TurnBytes)
             {
-                // A node that sends as fast as this seed takes would keep the thread to the end of its body.
+                // Yield, because a node that sends as fast as the server reads would hold the thread for its whole body.
                 taken = 0;
                 await Task.Yield();
             }
@@ -232,7 +242,7 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
                 judged = time.GetTimestamp();
                 if (lane.Tasks.Judge(peer.Client, address.Key, address.Body, out _) is { } over)
                 {
-                    // The round has closed at its deadline, or before.
+                    // The round has closed during the upload.
                     return over;
                 }
             }
@@ -282,14 +292,17 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
         context.Response.Headers[WirePaths.UploadOffset] = offset.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>Which bytes of an update a request brings.</summary>
-/// <param name="Total">How many the whole file has.</param>
+/// <summary>The byte range of an update that one request carries.</summary>
+/// <param name="Total">The length of the whole file.</param>
 internal readonly record struct PieceRange(long From, long Length, long Total)
 {
-    /// <summary>Whether the request brings nothing and only asks how far the update has come.</summary>
+    /// <summary>Whether the request has no content and only queries the upload's progress.</summary>
     public bool IsQuestion => From < 0;
 
-    /// <summary>Reads <c>Content-Range: bytes a-b/total</c> (the whole file without it, a question with <c>bytes */total</c>); null where it is none.</summary>
+    /// <summary>
+    /// Parses <c>Content-Range: bytes a-b/total</c>. No header means the whole file, and <c>bytes */total</c> is a progress
+    /// query. Returns null if the header is invalid.
+    /// </summary>
     public static PieceRange? Read(HttpRequest request)
     {
         if (request.ContentLength is not { } length)
@@ -314,10 +327,10 @@ internal readonly record struct PieceRange(long From, long Length, long Total)
     }
 }
 
-/// <summary>What the address of an update says: <c>ROUND.ATTEMPT.SLOT/DIGEST</c>.</summary>
+/// <summary>The parts of an update's path: <c>ROUND.ATTEMPT.SLOT/DIGEST</c>.</summary>
 internal readonly record struct UpdateAddress(TaskKey Key, Sha256Digest Body)
 {
-    /// <summary>Reads one; null where the text is none.</summary>
+    /// <summary>Parses a path. Returns null if it is invalid.</summary>
     public static UpdateAddress? Read(string text)
     {
         string[] parts = text.Split('/', 3);

@@ -1,25 +1,29 @@
 namespace FedActors.Network.Server;
 
-/// <summary>What the file of an update must look like in the present run.</summary>
-/// <param name="Compression">In how few bytes updates travel; all of the model's tensors as float32 are taken too.</param>
-/// <param name="IsMasked">Whether updates are masked or encrypted: elements of a ring instead of the model's tensors, and a weight after them.</param>
-/// <param name="IsEncrypted">Whether there may be more of them; how many exactly the sum judges.</param>
+/// <summary>The required format of an update's file in the current run.</summary>
+/// <param name="Compression">The compression of updates. Uncompressed float32 tensors are also accepted.</param>
+/// <param name="IsMasked">
+/// Whether updates are masked or encrypted. They then contain ring elements and a weight instead of the model's tensors.
+/// </param>
+/// <param name="IsEncrypted">
+/// Whether updates are encrypted and can therefore be longer. The sum validates their exact length.
+/// </param>
 internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compression, int HeadBytesMax, bool IsMasked = false, bool IsEncrypted = false)
 {
     private const int MetricElements = MetricDigits.SlotsMax * MetricDigits.SlotLength;
 
     private readonly CodePlan? _plan = Compression.IsPlain || IsMasked ? null : new CodePlan(Compression, SharedLayout.PartsOf(Shape));
 
-    /// <summary>Whether the sum of a region's centres is taken in the place of one update.</summary>
+    /// <summary>Whether a region's sum is accepted instead of a single update.</summary>
     public bool TakesSums { get; init; }
 
-    /// <summary>If the round asks a query: how many int64 values an answer has.</summary>
+    /// <summary>The number of int64 values in an answer, if the round is a query.</summary>
     public int? AnswerLength { get; private init; }
 
-    // Nodes of one release write the same head each time: most are recognised without being read.
+    // Caches the last header. Nodes of one release always write the same header, so most need no parsing.
     private volatile Seen? _last;
 
-    /// <summary>The longest file. What is encrypted is longer than a model, which is a short one then.</summary>
+    /// <summary>The maximum file size. An encrypted update is larger than its model, but such models are small.</summary>
     public long BytesMax => AnswerLength is { } values ? ((long)values * sizeof(long)) + HeadBytesMax :
         Math.Max(Math.Max((TakesSums ? RegionBody.LengthFor(Shape.Dimension) : Shape.Dimension) * sizeof(float), _plan?.Bytes ?? 0), IsEncrypted ? SecAggSetting.KeyCohortMax * SecAggSetting.SumLengthMax : 0) + HeadBytesMax
         + (IsMasked ? MetricElements * sizeof(float) : 0);
@@ -27,14 +31,15 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
     public static UpdateForm OfAnswers(int length, int headBytesMax) =>
         new(ModelShape.Flat(2 * length), UpdateCompression.None, headBytesMax) { AnswerLength = length };
 
-    /// <summary>The head's length by the first eight bytes.</summary>
+    /// <summary>Reads the header's length from the first eight bytes.</summary>
     public Problem? HeadLength(ReadOnlySpan<byte> prefix, long total, out int length)
     {
         try
         {
             length = UpdateLayout.HeadLength(prefix, total);
             return length <= HeadBytesMax ? null
-                : new Problem(422, Reasons.BadTensors, $"The file's head claims {length} bytes; at most {HeadBytesMax} are taken.", Retryable: false);
+                : new Problem(422, Reasons.BadTensors, $"The file's header claims {length} bytes; the limit is "
+                    + $"{HeadBytesMax}.", Retryable: false);
         }
         catch (SafetensorsException flaw)
         {
@@ -43,7 +48,7 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
         }
     }
 
-    /// <summary>Where the values lie, by the head.</summary>
+    /// <summary>Parses the header to find the layout of the values.</summary>
     public Problem? Read(ReadOnlySpan<byte> head, long total, out UpdateLayout? layout)
     {
         if (_last is { } last && last.Total == total && head.SequenceEqual(last.Head))
@@ -75,7 +80,7 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
         SafetensorsException refused;
         try
         {
-            // Whether the round has room for metrics is for its sum to check.
+            // The sum checks whether the round has room for metrics.
             int ring = Shape.Dimension + 1, extra = total > ((long)ring + MetricElements) * sizeof(float) ? MetricElements : 0;
             return IsMasked ? SafetensorsLayout.ReadRing(head, total, ring, IsEncrypted ? int.MaxValue : ring + extra)
                 : _plan is not null ? CodedLayout.Read(head, total, _plan)
@@ -94,14 +99,14 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
             }
             catch (SafetensorsException)
             {
-                // Who sent neither hears what was wanted.
+                // The file matches neither format, so report the error for the expected one.
             }
         }
 
         return TakesSums ? SafetensorsLayout.ReadSum(head, total, Shape.Dimension) : throw refused;
     }
 
-    /// <summary>The refusal that says what is wrong with a file.</summary>
+    /// <summary>Converts a safetensors error to a problem response.</summary>
     public static Problem ProblemOf(SafetensorsException flaw, long total)
     {
         (int status, string reason) = flaw.Fault switch

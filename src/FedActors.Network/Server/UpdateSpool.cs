@@ -1,13 +1,13 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Updates that arrive and wait for their fold: large ones as files, small ones in memory. Bounded in all and for each client. What an
-/// earlier process of this seed left is taken stock of and goes on from where it was. Safe for many threads.
+/// Holds updates until they are added to the sum: large ones in files and small ones in memory, with total and per-client
+/// limits. Uploads left by this seed node's previous process are resumed. Thread-safe.
 /// </summary>
 internal sealed class UpdateSpool : IUpdateStore
 {
-    // What one client may have in the aggregator's hands: more than the tasks of one client that are remembered. What lies beyond was lent to
-    // one that leads no more, and nobody gives it back.
+    // The maximum number of a client's updates that the aggregator can hold, which exceeds the number of tracked tasks. Any
+    // excess belongs to a previous aggregator and would never be released.
     private const int LentPerClientMax = 16;
 
     private readonly SpoolDirectory _directory;
@@ -16,14 +16,14 @@ internal sealed class UpdateSpool : IUpdateStore
     private readonly Dictionary<ClientId, List<SpoolBody>> _bodies = [];
     private readonly SpoolSpace _space;
 
-    // Who has greeted as a region.
+    // The clients whose heartbeat identified them as regions.
     private readonly ConcurrentDictionary<ClientId, bool> _regions = [];
     private UpdateForm? _form, _formOfRegions;
 
-    /// <summary>A spool over a directory.</summary>
-    /// <param name="root">The directory for all runs, made where it is missing; this seed's alone.</param>
-    /// <param name="runId">Whose updates are kept; those of other runs are thrown away.</param>
-    /// <param name="space">Shared with the spools of other lanes; null for one of its own.</param>
+    /// <summary>Opens a spool in a directory.</summary>
+    /// <param name="root">The directory for all runs, used only by this seed node. It is created if missing.</param>
+    /// <param name="runId">The run whose updates are kept. Those of other runs are deleted.</param>
+    /// <param name="space">The size accounting shared with other lanes' spools; null for separate accounting.</param>
     /// <exception cref="MalformedInputException">The directory cannot be used.</exception>
     public UpdateSpool(string root, string runId, ServerLimits limits, SpoolSpace? space = null)
         : this(root, runId, limits, FilePlace.Create, space)
@@ -52,7 +52,7 @@ internal sealed class UpdateSpool : IUpdateStore
         }
     }
 
-    /// <summary>What updates must look like; null until this seed has led.</summary>
+    /// <summary>The required format of updates; null until this seed node has been the leader.</summary>
     internal UpdateForm? Form
     {
         get => Volatile.Read(ref _form);
@@ -63,7 +63,9 @@ internal sealed class UpdateSpool : IUpdateStore
         }
     }
 
-    /// <summary>The same for one client: a region may send the sum of its centres in the place of an update.</summary>
+    /// <summary>
+    /// Returns the required format for one client. A region may send the sum of its sites instead of an update.
+    /// </summary>
     internal UpdateForm? FormFor(ClientId client) => _regions.ContainsKey(client) ? Volatile.Read(ref _formOfRegions) : Volatile.Read(ref _form);
 
     internal void Greet(ClientId client, bool isRegion)
@@ -88,7 +90,7 @@ internal sealed class UpdateSpool : IUpdateStore
 
         lock (body)
         {
-            // What an earlier process left has not been checked by this one.
+            // An update left by an earlier process has not been verified yet.
             if (body.Source is null && body.Verify(form) is not null)
             {
                 Remove(body);
@@ -101,14 +103,14 @@ internal sealed class UpdateSpool : IUpdateStore
             }
             catch (IOException)
             {
-                // Somebody has deleted it, or no file can be opened: its node is asked for it again.
+                // The file was deleted or cannot be opened, so the node will be asked to upload it again.
                 Remove(body);
                 return null;
             }
 
             lock (_lock)
             {
-                // From here on it does not give way to others; it may have, a moment ago.
+                // From now on the update cannot be evicted, but it may just have been.
                 body.IsLent = !body.IsRemoved;
             }
 
@@ -120,7 +122,7 @@ internal sealed class UpdateSpool : IUpdateStore
     {
         if (Peek(client, digest) is { } body)
         {
-            // Whoever had it in hand is done with it.
+            // The aggregator has finished with the update.
             body.IsLent = false;
             Remove(body);
         }
@@ -134,7 +136,7 @@ internal sealed class UpdateSpool : IUpdateStore
         }
     }
 
-    /// <summary>Throws away what came for rounds before that one.</summary>
+    /// <summary>Discards the updates of rounds before the given one.</summary>
     internal void DropBefore(int round)
     {
         SpoolBody[] old;
@@ -149,7 +151,7 @@ internal sealed class UpdateSpool : IUpdateStore
         }
     }
 
-    /// <summary>The update of that client and digest, whole or in part; null where nothing of it has come.</summary>
+    /// <summary>Returns the client's complete or partial update with the given digest, or null if none has arrived.</summary>
     internal SpoolBody? Peek(ClientId client, Sha256Digest digest)
     {
         lock (_lock)
@@ -158,11 +160,11 @@ internal sealed class UpdateSpool : IUpdateStore
         }
     }
 
-    /// <summary>The update to write to: the one that is here, or a new one for which room is made.</summary>
-    /// <param name="key">For which task; another update for the same task gives way, unless the aggregator has it in hand.</param>
-    /// <param name="digest">SHA-256 of its values.</param>
-    /// <param name="total">The length of its file.</param>
-    /// <param name="body">Null where a problem is returned.</param>
+    /// <summary>Returns the existing update to resume, or reserves space for a new one.</summary>
+    /// <param name="key">The task. Another update for the same task is evicted unless the aggregator is using it.</param>
+    /// <param name="digest">The SHA-256 of the update's values.</param>
+    /// <param name="total">The length of the update's file.</param>
+    /// <param name="body">The update; null if a problem is returned.</param>
     internal Problem? Open(ClientId client, TaskKey key, Sha256Digest digest, long total, out SpoolBody? body)
     {
         lock (_lock)
@@ -179,7 +181,8 @@ internal sealed class UpdateSpool : IUpdateStore
             if (!inMemory && !_space.TryTakeDisk(total))
             {
                 return new Problem(503, Reasons.SpoolFull,
-                    $"The spool holds {_space.DiskBytes} bytes; {total} more would exceed its {_limits.SpoolBytesMax}. Try again when updates have been folded.",
+                    $"The spool holds {_space.DiskBytes} bytes; {total} more would exceed its limit of {_limits.SpoolBytesMax}. "
+                    + "Try again after some updates have been aggregated.",
                     Retryable: true, RetryAfterMilliseconds: 1000);
             }
 
@@ -201,8 +204,8 @@ internal sealed class UpdateSpool : IUpdateStore
     }
 
     /// <summary>
-    /// Lets give way what the new update replaces, and the oldest beyond what one client may have here. What the aggregator has in hand stays
-    /// and does not count: it may have been answered as counted, and then nobody sends it again.
+    /// Evicts the updates that the new one replaces, and the oldest ones beyond the per-client limit. Updates that the
+    /// aggregator is using are kept and not counted, because they may already be acknowledged and would never be resent.
     /// </summary>
     private void MakeRoom(List<SpoolBody> own, TaskKey key, Sha256Digest digest)
     {
@@ -222,7 +225,7 @@ internal sealed class UpdateSpool : IUpdateStore
         }
     }
 
-    /// <summary>All bytes of an update have come: checks them, once, and keeps the update where they are right.</summary>
+    /// <summary>Verifies a fully received update once, and marks it complete if it is valid.</summary>
     internal Problem? Verify(SpoolBody body, UpdateForm form, DateTimeOffset now)
     {
         lock (body)
@@ -243,7 +246,7 @@ internal sealed class UpdateSpool : IUpdateStore
         }
     }
 
-    /// <summary>All of an update is here and right, so that a later process need not ask for it again.</summary>
+    /// <summary>Marks a verified update as complete, so that a later process need not request it again.</summary>
     private void Complete(SpoolBody body)
     {
         lock (_lock)
@@ -255,7 +258,7 @@ internal sealed class UpdateSpool : IUpdateStore
         }
     }
 
-    /// <summary>Takes an update out and throws its bytes away; one that is gone already is no error.</summary>
+    /// <summary>Removes an update and deletes its content. Idempotent.</summary>
     internal void Remove(SpoolBody body)
     {
         lock (_lock)
@@ -273,7 +276,7 @@ internal sealed class UpdateSpool : IUpdateStore
 
             _space.Return(body.Total, inMemory: body.Place is MemoryPlace);
 
-            // A request that writes to it, or a fold that reads it, goes on with the open file; nobody else finds it any more.
+            // An active writer or reader continues with its open handle, but nobody else can find the file.
             body.Place.Remove(isRead: body.IsLent || body.Source is null);
         }
     }

@@ -3,36 +3,40 @@ using Microsoft.AspNetCore.Http;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Connections of other seeds that want to know at once when this process is gone. Nothing is said on them.</summary>
+/// <summary>
+/// Holds the idle connections through which standbys detect this process's death immediately. No messages are sent on them.
+/// </summary>
 internal sealed class WatcherHub(ServerLimits limits)
 {
     private readonly ConcurrentDictionary<WebSocket, string> _open = new();
     private int _count;
     private volatile bool _isClosed;
 
-    /// <summary>Who they are, in order.</summary>
+    /// <summary>The sorted names of the connected standbys.</summary>
     public IReadOnlyList<string> Names => [.. _open.Values.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 
-    /// <summary>Holds one such connection until either side ends it.</summary>
+    /// <summary>Serves one monitoring connection until either side closes it.</summary>
     public async Task<Problem?> Accept(HttpContext context)
     {
         if (!context.WebSockets.IsWebSocketRequest)
         {
-            return new Problem(400, Reasons.Malformed, $"{WirePaths.Peer} is a WebSocket; ask for the upgrade.", Retryable: false);
+            return new Problem(400, Reasons.Malformed, $"{WirePaths.Peer} requires a WebSocket upgrade "
+                + "request.", Retryable: false);
         }
 
         try
         {
             if (Interlocked.Increment(ref _count) > limits.WatchersMax)
             {
-                return new Problem(503, Reasons.Overloaded, $"{limits.WatchersMax} seeds watch this one already.", Retryable: true, RetryAfterMilliseconds: 5000);
+                return new Problem(503, Reasons.Overloaded, $"{limits.WatchersMax} seed nodes are already monitoring this "
+                    + "one.", Retryable: true, RetryAfterMilliseconds: 5000);
             }
 
             using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync();
             _open.TryAdd(socket, Peer.Of(context).Identity.Name);
             if (_isClosed)
             {
-                // It has connected while the others were told.
+                // This standby connected while the others were being notified of the shutdown.
                 Close();
             }
 
@@ -53,7 +57,7 @@ internal sealed class WatcherHub(ServerLimits limits)
         }
     }
 
-    /// <summary>Says goodbye to all, so that they need not find out; returns whether there are any.</summary>
+    /// <summary>Notifies all standbys of the shutdown. Returns whether any was connected.</summary>
     public bool Close()
     {
         _isClosed = true;
@@ -81,16 +85,16 @@ internal sealed class WatcherHub(ServerLimits limits)
         }
         catch (Exception error) when (error is WebSocketException or OperationCanceledException or IOException)
         {
-            // The other seed is gone; it dials again when it is back.
+            // The other seed node is gone. It reconnects when it is back.
             socket.Abort();
         }
     }
 }
 
-/// <summary>The last word on a connection that somebody else reads.</summary>
+/// <summary>Closes a WebSocket that another task is reading.</summary>
 internal static class Goodbye
 {
-    /// <summary>Says it; whoever is gone already, or says goodbye itself, need not hear it.</summary>
+    /// <summary>Sends the close frame. Errors are ignored if the peer is already gone or closing.</summary>
     public static async Task Say(WebSocket socket, WebSocketCloseStatus status, string reason)
     {
         try

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// What has come of a long update and not been written yet: TLS hands over 16 KiB at a time, and a file takes eight times as much in little
-/// more time. What nothing follows for a moment is written, and whatever ends the request.
+/// Buffers writes of a large update, because TLS delivers 16 KiB at a time and writing eight times as much takes little longer.
+/// The buffer is flushed after a short idle time and when the request ends.
 /// </summary>
 internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider time) : IDisposable
 {
@@ -18,11 +18,13 @@ internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider 
     private byte[]? _buffer;
     private int _length;
 
-    /// <summary>How many bytes of the update have come, written or not.</summary>
+    /// <summary>The number of bytes received, including those still buffered.</summary>
     public long Received => body.Received + _length;
 
     /// <summary>Waits for the next bytes of the request.</summary>
-    /// <exception cref="IOException">The disk does not take what had come before; what has come since is passed over.</exception>
+    /// <exception cref="IOException">
+    /// The buffered bytes could not be written. Bytes received since then are discarded.
+    /// </exception>
     public async ValueTask<ReadResult> Next(PipeReader reader, CancellationToken cancellation)
     {
         ValueTask<ReadResult> next = Read(reader, cancellation);
@@ -44,7 +46,7 @@ internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider 
         }
         catch (IOException error)
         {
-            // The rest of a body can only be passed over by whoever does not wait for it any more.
+            // Finish the pending read first, because the rest of the body cannot be drained while a read is outstanding.
             reader.AdvanceTo((await read).Buffer.End);
             ExceptionDispatchInfo.Throw(error);
         }
@@ -52,7 +54,10 @@ internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider 
         return await read;
     }
 
-    /// <summary>A connection that ends within a TLS record is told as any other trouble with files is: here nobody can mistake the two.</summary>
+    /// <summary>
+    /// A connection that ends within a TLS record throws a plain IOException. Translate it so that it is not mistaken for a
+    /// disk error.
+    /// </summary>
     private static async ValueTask<ReadResult> Read(PipeReader reader, CancellationToken cancellation)
     {
         try
@@ -65,7 +70,10 @@ internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider 
         }
     }
 
-    /// <summary>Takes the next bytes. A short update is written as it comes, and a long one's head, so that it is judged at once.</summary>
+    /// <summary>
+    /// Adds the next bytes. A small update and a large update's header are written immediately, so that the header is validated
+    /// early.
+    /// </summary>
     public Problem? Add(in ReadOnlySequence<byte> bytes)
     {
         if (body.Total <= StretchBytes || !body.HasHead)
@@ -89,13 +97,13 @@ internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider 
         return null;
     }
 
-    /// <summary>Writes what waits.</summary>
-    /// <exception cref="IOException">The disk does not take it; its node sends it again.</exception>
+    /// <summary>Writes the buffered bytes.</summary>
+    /// <exception cref="IOException">The bytes could not be written. The node will send them again.</exception>
     public void Write()
     {
         if (_length > 0)
         {
-            // Let go of first: it is not here where the disk did not take it.
+            // Clear the buffer first, so that the bytes do not count as received if the write fails.
             var bytes = new ReadOnlySequence<byte>(_buffer!, 0, _length);
             _length = 0;
             Problem? problem = body.Append(bytes, form);
@@ -111,7 +119,7 @@ internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider 
         }
         catch (IOException)
         {
-            // The request has ended for another reason, which is told; the node asks from where on to send.
+            // The request has already failed for another reason, which is reported. The node will query the offset and resume.
             _length = 0;
         }
 

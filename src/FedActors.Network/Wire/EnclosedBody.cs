@@ -1,16 +1,17 @@
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// A body that travels within its message, because it is so short that a request of its own would cost more: a model with the task that asks
-/// for it, an update with its offer. It is a courtesy: who finds none, or a wrong one, fetches or asks for the body as for any other.
+/// A small body that is sent inline to save a request: a model with its task, or an update with its offer. It is only an
+/// optimisation: if it is missing or invalid, the body is transferred separately.
 /// </summary>
-/// <param name="file">The bytes of a safetensors file, not changed afterwards.</param>
+/// <param name="file">The bytes of a safetensors file, which must not be modified afterwards.</param>
 internal sealed class EnclosedBody(ReadOnlyMemory<byte> file) : IEquatable<EnclosedBody>
 {
     public const int BytesMax = ServerLimits.EnclosedBytesTop;
 
     public ReadOnlyMemory<byte> File { get; } = file.Length <= BytesMax ? file
-        : throw new ArgumentException($"A body of {file.Length} bytes cannot be enclosed; at most {BytesMax} can.", nameof(file));
+        : throw new ArgumentException($"A body of {file.Length} bytes cannot be sent inline; the limit is "
+            + $"{BytesMax}.", nameof(file));
 
     public bool Equals(EnclosedBody? other) => other is not null && File.Span.SequenceEqual(other.File.Span);
 

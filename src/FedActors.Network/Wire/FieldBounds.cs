@@ -6,12 +6,12 @@ using System.Text.Json.Serialization.Metadata;
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// What one field may be. Without attributes whole numbers are zero or more, other numbers finite, and texts as long as a name; of a list, range and length of
-/// texts are those of its elements.
+/// The constraints on one field. By default, integers are non-negative, other numbers are finite, and strings have the length
+/// limit of names. For a list, the range and string length apply to its elements.
 /// </summary>
 internal sealed class FieldBounds
 {
-    /// <summary>The greatest whole number that every language's JSON reader keeps exactly: 2^53 - 1.</summary>
+    /// <summary>The largest integer that all JSON parsers represent exactly: 2^53 - 1.</summary>
     private const long WholeMax = 9_007_199_254_740_991;
 
     private readonly (double Min, double Max, bool IsMaxExclusive)? _range;
@@ -35,18 +35,18 @@ internal sealed class FieldBounds
 
     public string Name { get; }
 
-    /// <summary>The words that are allowed; null for any.</summary>
+    /// <summary>The allowed values; null for any.</summary>
     public string[]? Words { get; }
 
-    /// <summary>Whether it is a sentence for people, which is cut to its greatest length.</summary>
+    /// <summary>Whether the field is human-readable text, which is truncated to its maximum length when written.</summary>
     public bool IsSentence { get; }
 
-    /// <summary>Whether null says the same as no such field, which stands for <see cref="Absent"/>.</summary>
+    /// <summary>Whether the field may be null or omitted, both of which mean <see cref="Absent"/>.</summary>
     public bool IsOptional { get; }
 
     public object? Absent { get; }
 
-    /// <summary>How many elements a list may have.</summary>
+    /// <summary>The maximum number of elements in a list.</summary>
     public int CountMax { get; }
 
     public FieldBounds OfElement() => new(this);
@@ -76,11 +76,11 @@ internal sealed class FieldBounds
     public string Text(ref Utf8JsonReader json)
     {
         string? text = json.TokenType == JsonTokenType.String ? json.GetString() : null;
-        return text is null || text.Length > _lengthMax ? throw Refused($"a text of at most {_lengthMax} characters")
+        return text is null || text.Length > _lengthMax ? throw Refused($"a string of at most {_lengthMax} characters")
             : Words is null || Words.Contains(text) ? text : throw Refused($"one of {string.Join(", ", Words)}");
     }
 
-    /// <summary>The place of the text among the words.</summary>
+    /// <summary>Reads a string and returns its index among the allowed values.</summary>
     public int Word(ref Utf8JsonReader json, string[] words)
     {
         for (int i = 0; json.TokenType == JsonTokenType.String && i < words.Length; i++)
@@ -97,12 +97,12 @@ internal sealed class FieldBounds
     public ulong Digits(ref Utf8JsonReader json) =>
         json.TokenType == JsonTokenType.String && !json.ValueIsEscaped && Utf8Parser.TryParse(json.ValueSpan, out ulong value, out int used) && used == json.ValueSpan.Length
             ? value
-            : throw Refused($"a text of decimal digits, at most {ulong.MaxValue}");
+            : throw Refused($"a string of decimal digits, at most {ulong.MaxValue}");
 
     public Guid Hex128(ref Utf8JsonReader json) =>
         json.TokenType == JsonTokenType.String && !json.ValueIsEscaped && Utf8Parser.TryParse(json.ValueSpan, out Guid value, out int used, 'N') && used == json.ValueSpan.Length
             ? value
-            : throw Refused("a text of 32 hexadecimal digits");
+            : throw Refused("a string of 32 hexadecimal digits");
 
     public Sha256Digest Digest(ref Utf8JsonReader json)
     {
@@ -110,14 +110,15 @@ internal sealed class FieldBounds
         return json.TokenType == JsonTokenType.String && json.ValueSpan.Length == Sha256Digest.Digits
             && Convert.FromHexString(json.ValueSpan, bytes, out _, out int written) == System.Buffers.OperationStatus.Done && written == bytes.Length
                 ? new Sha256Digest(bytes)
-                : throw Refused("a text of 64 hexadecimal digits");
+                : throw Refused("a string of 64 hexadecimal digits");
     }
 
     public byte[] Bytes(ref Utf8JsonReader json) =>
         json.TokenType == JsonTokenType.String && !json.ValueIsEscaped && json.ValueSpan.Length <= (_lengthMax + 2) / 3 * 4
         && json.TryGetBytesFromBase64(out byte[]? bytes) && bytes.Length >= _lengthMin && bytes.Length <= _lengthMax
             ? bytes
-            : throw Refused($"a text in base64 of {(_lengthMin == _lengthMax ? $"{_lengthMax}" : $"{_lengthMin} to {_lengthMax}")} bytes");
+            : throw Refused("a base64 string of "
+                + $"{(_lengthMin == _lengthMax ? $"{_lengthMax}" : $"{_lengthMin} to {_lengthMax}")} bytes");
 
     public JsonException Refused(string wanted) => new($"\"{Name}\" must be {wanted}");
 }

@@ -1,6 +1,8 @@
 namespace FedActors.Network.Wire;
 
-/// <summary>How each type of value is written, and read within the bounds of its field. Records are left to the serializer.</summary>
+/// <summary>
+/// The JSON converters that write each type of value and read it within its field's bounds. Records are left to the serializer.
+/// </summary>
 internal static class FieldConverters
 {
     private delegate T Reader<T>(ref Utf8JsonReader json);
@@ -37,7 +39,9 @@ internal static class FieldConverters
     private static double Finite(double value, FieldBounds field) => double.IsFinite(value) ? value
         : throw new WireException(Reasons.Malformed, $"\"{field.Name}\" is {value}; only finite numbers can be sent.");
 
-    /// <summary>A digest covers its bits, so that a number that no float32 is would be another on each side.</summary>
+    /// <summary>
+    /// Digests cover the value's bits, so a number that is not exactly a float32 could differ between the two sides.
+    /// </summary>
     private static float Single(ref Utf8JsonReader json, FieldBounds field) =>
         field.Finite(ref json) is var value && (float)value == value ? (float)value : throw field.Refused("a number that float32 holds exactly");
 
@@ -62,7 +66,7 @@ internal static class FieldConverters
 
     private sealed class Value<T>(FieldBounds field, Reader<T> read, Action<Utf8JsonWriter, T> write) : JsonConverter<T>
     {
-        // Null is refused by name where it is not allowed.
+        // Handle null here, so that the error names the field if null is not allowed.
         public override bool HandleNull => true;
 
         public override T Read(ref Utf8JsonReader json, Type type, JsonSerializerOptions options) =>
@@ -78,7 +82,7 @@ internal static class FieldConverters
         public override void Write(Utf8JsonWriter json, T? written, JsonSerializerOptions options) => value.Write(json, written!.Value, options);
     }
 
-    /// <summary>An enumeration's names in small letters with hyphens.</summary>
+    /// <summary>Converts an enumeration to and from its kebab-case names.</summary>
     private sealed class Word<T>(FieldBounds field) : JsonConverter<T> where T : struct, Enum
     {
         private static readonly T[] s_values = Enum.GetValues<T>();
@@ -93,7 +97,9 @@ internal static class FieldConverters
         public override void Write(Utf8JsonWriter json, T value, JsonSerializerOptions options) => json.WriteStringValue(_words[Array.IndexOf(s_values, value)]);
     }
 
-    /// <summary>A record within another. The serializer would do the same, and allocate a stack for each message.</summary>
+    /// <summary>
+    /// Converts a nested record. The serializer's default path is equivalent, but allocates a stack for each message.
+    /// </summary>
     private sealed class Record<T> : JsonConverter<T>
     {
         private JsonConverter<T>? _own;

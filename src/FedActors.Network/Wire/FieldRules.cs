@@ -5,12 +5,13 @@ using System.Text.Json.Serialization.Metadata;
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// How the properties of a record become the fields of its text. A field is required unless its property may be null or has a <see cref="DefaultValueAttribute"/>,
-/// with which it is left out. Ranges and lengths are those of the property's attributes (see <see cref="FieldBounds"/>).
+/// Maps a record's properties to JSON fields. A field is required unless its property is nullable or has a
+/// <see cref="DefaultValueAttribute"/>; default values are omitted. Ranges and lengths come from the property's attributes (see
+/// <see cref="FieldBounds"/>).
 /// </summary>
 internal static class FieldRules
 {
-    // How the first release said it, and nodes of that release still read it.
+    // Half precision as the first release encoded it, which nodes of that release still expect.
     private static UpdateCompression Half { get; } = UpdateCompression.None with { Values = ValueCode.Float16 };
 
     public static void Apply(JsonTypeInfo type)
@@ -28,7 +29,7 @@ internal static class FieldRules
             }
             else if (field.Order == 0)
             {
-                // What a record computes from the others is not said, unless it has a place among them.
+                // Computed properties are not serialised unless they have an explicit order.
                 type.Properties.Remove(field);
             }
         }
@@ -37,7 +38,7 @@ internal static class FieldRules
         {
             JsonPropertyInfo first = type.CreateJsonPropertyInfo(typeof(string), "type");
             first.Get = _ => kind;
-            // Of a record without fields the serializer notices a doubled one only where it has somewhere to put it.
+            // For a record without fields, the serializer detects a duplicate "type" only if the property has a setter.
             first.Set = type.Properties.Count == 0 ? (_, _) => { } : null;
             type.Properties.Insert(0, first);
         }
@@ -46,11 +47,11 @@ internal static class FieldRules
         {
             case nameof(LocalTraining): SayPrecision(type); break;
             case nameof(ExamplePrivacy):
-                // Both or neither, so that nodes of the first release take what they know.
+                // Write both fields or neither, so that nodes of the first release still accept the message.
                 Named(type, "restartEpochs").ShouldSerialize = (owner, _) => ((ExamplePrivacy)owner).Mechanism != ExampleMechanism.Sgd;
                 break;
             case nameof(UpdateCompression):
-                // Nodes keep it on their disks under the properties' own names.
+                // Rename the fields only on the wire, because nodes store this record on disk under its property names.
                 Named(type, "topShare").Name = "topK";
                 Named(type, "blockSize").Name = "block";
                 type.OnDeserialized = read => Refuse(((UpdateCompression)read).Flaw());
@@ -73,7 +74,7 @@ internal static class FieldRules
         }
     }
 
-    /// <summary>Half precision goes by a field of its own, "precision"; "compression" is there for anything else.</summary>
+    /// <summary>Half precision has its own field, "precision". The field "compression" covers all other cases.</summary>
     private static void SayPrecision(JsonTypeInfo type)
     {
         JsonPropertyInfo compression = Named(type, "compression"), precision = type.CreateJsonPropertyInfo(typeof(ValueCode), "precision");

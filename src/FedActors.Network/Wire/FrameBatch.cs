@@ -1,20 +1,23 @@
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// The connection below a WebSocket. Frames that are known to be followed by others are held back and go out with the last of them: one TLS
-/// record, one call of the system and one wake-up at the other side, where each frame would have cost all three. For one WebSocket, which writes
-/// one frame at a time.
+/// The stream under a WebSocket, which batches frames that are known to be followed by others. A batch needs one TLS record,
+/// one system call and one wake-up of the peer, instead of one for each frame. It serves one WebSocket, which writes one frame
+/// at a time.
 /// </summary>
-/// <param name="inner">The connection; disposed with this.</param>
+/// <param name="inner">The underlying connection; disposed with this instance.</param>
 internal class FrameBatch(Stream inner) : Stream
 {
-    // Beyond this a write costs more than the call that it saves.
+    // Beyond this size, copying costs more than the system call that it saves.
     private const int HeldMax = 1 << 14;
 
     private byte[] _held = [];
     private int _count;
 
-    /// <summary>Whether another frame follows at once. Set before each frame; a last one must follow.</summary>
+    /// <summary>
+    /// Whether another frame follows immediately. Set it before each frame; a batch must end with a frame for which it is
+    /// false.
+    /// </summary>
     public bool HasMore { get; set; }
 
     public override bool CanRead => true;
@@ -79,7 +82,7 @@ internal class FrameBatch(Stream inner) : Stream
         _count += frame.Length;
     }
 
-    /// <summary>The buffer is given back: ten thousand sessions that wait hold none.</summary>
+    /// <summary>Writes the batch and returns the buffer to the pool, so that idle sessions hold none.</summary>
     private async ValueTask WriteHeld(CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> frames = _held.AsMemory(0, _count);

@@ -3,7 +3,7 @@ namespace FedActors.Network.Wire;
 /// <summary>One kind of message: the value of its field "type", and the record whose properties are the other fields.</summary>
 internal sealed record Kind(string Name, Type Record);
 
-/// <summary>The closed set of messages of each side.</summary>
+/// <summary>The message types that each side may send.</summary>
 internal static class Kinds
 {
     public static readonly Kind[] OfNode =
@@ -40,11 +40,11 @@ internal static class Kinds
 
     public static Kind[] Of(WireSide side) => side == WireSide.Node ? OfNode : OfSeed;
 
-    /// <summary>The kind whose record that is; null for a record within a message.</summary>
+    /// <summary>Returns the kind for a record type, or null if the record is only nested within messages.</summary>
     public static Kind? Of(Type record) => OfNode.Concat(OfSeed).FirstOrDefault(kind => kind.Record == record);
 }
 
-/// <summary>Who wrote a frame: each side has its own closed set of messages.</summary>
+/// <summary>The sender of a frame. Each side has its own set of message types.</summary>
 internal enum WireSide
 {
     Node,
@@ -52,10 +52,10 @@ internal enum WireSide
     Seed,
 }
 
-/// <summary>The text of a message whose record has another shape.</summary>
+/// <summary>The wire form of a message whose JSON differs in shape from its record.</summary>
 internal interface IFrame
 {
-    /// <summary>The message.</summary>
-    /// <exception cref="WireException">Its fields do not go together.</exception>
+    /// <summary>Converts the frame to its message.</summary>
+    /// <exception cref="WireException">The fields are inconsistent.</exception>
     WireMessage ToMessage();
 }

@@ -2,21 +2,21 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Network.Wire;
 
-/// <summary>A refusal over HTTP (RFC 9457), with what programs need beside the sentence for people.</summary>
-/// <param name="Offset">How many bytes of the update have been received, where that was the question.</param>
+/// <summary>An HTTP refusal (RFC 9457 problem details), with machine-readable fields in addition to the message.</summary>
+/// <param name="Offset">The number of bytes of the update that were received, for problems with uploads.</param>
 internal sealed record Problem(
     [property: Range(100, 599)] int Status, string Reason, [property: Sentence] string Detail, bool Retryable, string? Leader = null, int? RetryAfterMilliseconds = null,
     long? Offset = null)
 {
-    /// <summary>The kind of problem as an address; nothing is served there.</summary>
+    /// <summary>The problem type as a URN, which cannot be dereferenced.</summary>
     [JsonPropertyOrder(-2)]
     public string Type => "urn:fedactors:problem:" + Reason;
 
-    /// <summary>The reason as words.</summary>
+    /// <summary>The reason code as readable text.</summary>
     [JsonPropertyOrder(-1)]
     public string Title => Reason.Length == 0 ? "" : char.ToUpperInvariant(Reason[0]) + Reason[1..].Replace('-', ' ');
 
-    /// <summary>A refusal as it is answered over HTTP, with its reason's status.</summary>
+    /// <summary>Converts a refusal to a problem with the HTTP status for its reason.</summary>
     public static Problem From(Refusal refusal) => new(
         Reasons.StatusOf(refusal.Reason), refusal.Reason, refusal.Detail, refusal.Retryable, refusal.Leader, refusal.RetryAfterMilliseconds);
 
@@ -28,10 +28,10 @@ internal sealed record Problem(
         : throw new WireException(Reasons.TooLarge, $"the problem has {utf8.Length} bytes; at most {WireLimits.MessageBytesMax} are allowed.");
 }
 
-/// <summary>Why something was refused, in a form that both a program and a person can act on.</summary>
-/// <param name="Reason">A stable word with hyphens, from the table in docs/PROTOCOL.md.</param>
-/// <param name="Detail">A sentence for people: what was asked, found and allowed.</param>
+/// <summary>The reason for a refusal, in both machine-readable and human-readable form.</summary>
+/// <param name="Reason">A stable reason code from the table in docs/PROTOCOL.md.</param>
+/// <param name="Detail">A message that states what was requested, what was found and what is allowed.</param>
 /// <param name="Retryable">Whether the same request may succeed later.</param>
-/// <param name="Leader">The leading seed's https address, where another one must be asked.</param>
-/// <param name="RetryAfterMilliseconds">How long to wait before the next try, where that is known.</param>
+/// <param name="Leader">The leader's https address, if the request must be sent there.</param>
+/// <param name="RetryAfterMilliseconds">How long to wait before retrying, if known.</param>
 internal sealed record Refusal(string Reason, [property: Sentence] string Detail, bool Retryable, string? Leader = null, int? RetryAfterMilliseconds = null);

@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Network.Wire;
 
-/// <summary>The text of a <see cref="QueryTask"/> within a task.</summary>
+/// <summary>The wire form of a <see cref="QueryTask"/> within a task.</summary>
 internal sealed record QueryTerms(
     [property: Range(1, (QueryBlob.BytesMax / sizeof(float)) + 1)] int QueryLength,
     [property: Range(1, Query.AnswerLengthMax + 1)] int AnswerLength,

@@ -1,8 +1,8 @@
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// The stable words for why something was refused; programs decide by them, people read the detail beside them. docs/PROTOCOL.md
-/// says of each what it means and what to do.
+/// The stable reason codes for refusals. Programs branch on these codes instead of the detail text. docs/PROTOCOL.md explains
+/// each code and its remedy.
 /// </summary>
 internal static class Reasons
 {
@@ -54,9 +54,8 @@ internal static class Reasons
     public const string SiteNumberTaken = "site-number-taken";
 
     /// <summary>
-    /// Whether nothing is amiss: a seed starts, stops or stands by, and nodes come again or go to the leader; or an update comes after its round, or
-    /// for a leader before this one, as happens each day where nodes are slow and seeds are restarted; or the run has ended, and nodes ask for the next;
-    /// or a connection that a node has given up reaches the seed after the one that took its place. A node that was held up asks for a model that is not kept any more.
+    /// Whether a refusal is routine and indicates no fault. Examples are a seed node that is starting, stopping or on standby,
+    /// a late update, an ended run, a replaced connection, and a request for a model that is no longer kept.
     /// </summary>
     public static bool IsOrdinary(string reason) => reason is NotLeader or NoLeader or ColumnsFirst or ScoresFirst or NotInCohort or NoResult
         or NoRound or ShuttingDown or StaleRound or RunEnded or Superseded or DialReplaced or UnknownBlob;

@@ -3,8 +3,8 @@ using System.ComponentModel.DataAnnotations;
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// The texts of what the aggregator asks in the stages of secure aggregation. A list that all of a cohort get alike is either in the message or, where it
-/// is long, in a letter that the message names.
+/// The wire forms of the aggregator's secure aggregation requests. A list that the whole cohort receives is either inline or,
+/// if it is long, in an attachment.
 /// </summary>
 internal static class SecureFrames
 {
@@ -15,7 +15,7 @@ internal static class SecureFrames
         SecAggAsk.Sign { Survivors: var list } => new SignSurvivorsFrame(message.Key, list.Context, letter is null ? list.Survivors : null, letter),
         SecAggAsk.Reveal { Request: var request } => new RevealSharesFrame(
             message.Key, request.Context, request.Alive, request.Dropped, request.Sum, letter is null ? SignedEntry.Of(request.Signatures) : null, letter),
-        _ => throw new InvariantBrokenException($"There is no text for {message.Ask.GetType().Name}."),
+        _ => throw new InvariantBrokenException($"There is no wire format for {message.Ask.GetType().Name}."),
     };
 
     public static WireMessage Ask(IFrame frame, TaskKey task, SecAggAsk ask, bool hasList, AttachmentNote? letter) => hasList == letter is null
@@ -49,7 +49,7 @@ internal sealed record RevealSharesFrame(
         this, Task, new SecAggAsk.Reveal(new UnmaskRequest(Context, Alive, Dropped, SignedEntry.Signatures(Signatures, Context), Sum)), Signatures is not null, Letter);
 }
 
-/// <summary>The texts of a node's answers in the stages of secure aggregation. Who speaks is the task's slot and is not said twice.</summary>
+/// <summary>The wire forms of a node's secure aggregation replies. The sender is the task's slot and is not repeated.</summary>
 internal static class SecuredFrames
 {
     public static object Of(AggregatorMessage.Secured message) => message.Reply switch
@@ -61,7 +61,7 @@ internal static class SecuredFrames
         SecAggReply.Signature { Signed: var signed } => new SurvivorSignatureFrame(message.Key, signed.Context, signed.Signature),
         SecAggReply.Revealed { Opened: var opened } =>
             new RevealedSharesFrame(message.Key, opened.Context, RevealedEntry.Of(opened.Alive), RevealedEntry.Of(opened.Dropped), opened.Sum),
-        _ => throw new InvariantBrokenException($"There is no text for {message.Reply.GetType().Name}."),
+        _ => throw new InvariantBrokenException($"There is no wire format for {message.Reply.GetType().Name}."),
     };
 
     public static WireMessage Answer(TaskKey task, SecAggReply reply) => new WireMessage.FromNode(new AggregatorMessage.Secured(task, reply));
@@ -96,7 +96,7 @@ internal sealed record RevealedSharesFrame(
         SecuredFrames.Answer(Task, new SecAggReply.Revealed(new RevealedShares(Context, Task.Slot, RevealedEntry.Shares(Alive), RevealedEntry.Shares(Dropped), Sum)));
 }
 
-/// <summary>A share in a list of secure aggregation, sealed for one neighbour.</summary>
+/// <summary>A share that is encrypted for one neighbour.</summary>
 internal sealed record SealedEntry([property: Range(0, WireLimits.SlotMax)] int Slot, [property: Length(SealedShare.Length, SealedShare.Length)] byte[] Sealed)
 {
     public static IReadOnlyList<SealedEntry> Of(IReadOnlyList<SealedShare> shares) => [.. shares.Select(share => new SealedEntry(share.Slot, share.Bytes))];
@@ -104,7 +104,7 @@ internal sealed record SealedEntry([property: Range(0, WireLimits.SlotMax)] int 
     public static IReadOnlyList<SealedShare> Shares(IReadOnlyList<SealedEntry> entries) => [.. entries.Select(entry => new SealedShare(entry.Slot, entry.Sealed))];
 }
 
-/// <summary>A share of one client's secret, in the clear.</summary>
+/// <summary>A decrypted share of one client's secret.</summary>
 internal sealed record RevealedEntry([property: Range(0, WireLimits.SlotMax)] int Owner, [property: Length(RevealedShare.Length, RevealedShare.Length)] byte[] Share)
 {
     public static IReadOnlyList<RevealedEntry> Of(IReadOnlyList<RevealedShare> shares) => [.. shares.Select(share => new RevealedEntry(share.Owner, share.Bytes))];
@@ -127,17 +127,17 @@ internal sealed record KeysEntry(
     [property: Length(AgreementPoint.Length, AgreementPoint.Length)] byte[] MaskKey, [property: Length(1, WireLimits.SignatureBytesMax)] byte[] Signature,
     [property: Length(1, WireLimits.CertificateBytesMax)] byte[] Certificate, [property: Length(KeysEntry.SumKeyMin, KeysEntry.SumKeyMax)] byte[]? SumKey)
 {
-    // As PaillierPublicKey.LengthOf has them.
+    // These lengths must match PaillierPublicKey.LengthOf.
     public const int SumKeyMin = PaillierPublicKey.BitsMin / 8 * 3, SumKeyMax = PaillierPublicKey.BitsMax / 8 * 3;
 
     public static IReadOnlyList<KeysEntry> Of(SecAggAsk.Share ask) => [.. ask.Cohort.Advertised.Zip(ask.Certificates, (keys, certificate) =>
         new KeysEntry(keys.Slot, keys.ShareKey.Bytes.ToArray(), keys.MaskKey.Bytes.ToArray(), keys.Signature, certificate, keys.SumKey?.ToArray()))];
 
-    /// <summary>The keys as the machines know them; one that is no point of the curve is refused here.</summary>
+    /// <summary>Converts wire keys to a key advertisement, rejecting points that are not on the curve.</summary>
     public static KeyAdvertisement Advertisement(Sha256Digest context, int slot, byte[] shareKey, byte[] maskKey, byte[] signature, byte[]? sumKey) => new(
-        context, slot, AgreementPoint.Read(shareKey) ?? throw Refused("\"shareKey\" is no point of the curve P-256"),
-        AgreementPoint.Read(maskKey) ?? throw Refused("\"maskKey\" is no point of the curve P-256"), signature,
-        sumKey is null ? null : PaillierPublicKey.Read(sumKey) ?? throw Refused("\"sumKey\" is no Paillier key"));
+        context, slot, AgreementPoint.Read(shareKey) ?? throw Refused("\"shareKey\" is not a point on the curve P-256"),
+        AgreementPoint.Read(maskKey) ?? throw Refused("\"maskKey\" is not a point on the curve P-256"), signature,
+        sumKey is null ? null : PaillierPublicKey.Read(sumKey) ?? throw Refused("\"sumKey\" is not a Paillier key"));
 
     public static SecAggAsk.Share Share(IReadOnlyList<KeysEntry>? entries, Sha256Digest context) => new(
         new NeighbourKeys(context, [.. (entries ?? []).Select(keys => Advertisement(context, keys.Slot, keys.ShareKey, keys.MaskKey, keys.Signature, keys.SumKey))]),

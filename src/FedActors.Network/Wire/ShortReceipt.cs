@@ -3,12 +3,12 @@ using System.ComponentModel;
 
 namespace FedActors.Network.Wire;
 
-/// <summary>What a node does not know yet of the receipt of an update that it has offered in the same session.</summary>
-/// <param name="Nonce">Which offer: that of its seal.</param>
-/// <param name="Record">Hash of the round's record.</param>
-/// <param name="Index">The receipt's place among them.</param>
-/// <param name="Path">The digests from the receipt to the root, one after the other.</param>
-/// <param name="Certificate">The aggregator's; empty where it is that of the session's last receipt.</param>
+/// <summary>The parts of a countersigned receipt that a node does not already have from its offer in the same session.</summary>
+/// <param name="Nonce">The nonce of the offer's seal, which identifies the offer.</param>
+/// <param name="Record">The hash of the round's record.</param>
+/// <param name="Index">The receipt's index among the round's receipts.</param>
+/// <param name="Path">The Merkle proof: the concatenated digests from the receipt to the root.</param>
+/// <param name="Certificate">The aggregator's certificate; empty if it is the same as in the session's previous receipt.</param>
 internal sealed record ShortReceipt(
     Guid Nonce,
     [property: Range(1, int.MaxValue)] RoundNumber Round,
@@ -25,10 +25,11 @@ internal sealed record ShortReceipt(
     [DefaultValue(null), Length(1, ReceiptSeal.CertificateBytesMax)]
     public byte[] Certificate { get; init; } = Certificate ?? [];
 
-    /// <summary>Why it is none, as a sentence; null where it is one.</summary>
-    public string? Validate() => Path.Length % DigestBytes == 0 ? null : $"\"path\" has {Path.Length} bytes, which are no digests";
+    /// <summary>Returns the reason why the receipt is malformed, or null if it is valid.</summary>
+    public string? Validate() => Path.Length % DigestBytes == 0 ? null : $"\"path\" has {Path.Length} bytes, which is not a "
+        + "whole number of digests";
 
-    /// <summary>Leaves out what the node has said itself.</summary>
+    /// <summary>Shortens a receipt by omitting the parts that the node itself sent.</summary>
     public static ShortReceipt Of(CountersignedReceipt receipt, byte[] certificate)
     {
         var path = new byte[receipt.Path.Count * DigestBytes];
@@ -41,18 +42,18 @@ internal sealed record ShortReceipt(
             receipt.Signed.Seal.Nonce, receipt.Round, receipt.Record, receipt.Root, receipt.Index, receipt.Count, path, certificate, receipt.Signature);
     }
 
-    /// <summary>The whole receipt.</summary>
-    /// <param name="signed">What the node has offered.</param>
+    /// <summary>Reconstructs the full receipt.</summary>
+    /// <param name="signed">The signed receipt that the node offered.</param>
     public CountersignedReceipt Complete(SignedReceipt signed, byte[] certificate) => new(
         signed, Record, Round, Root, Index, Count, [.. Path.Chunk(DigestBytes).Select(digest => new Sha256Digest(digest))], certificate, Signature);
 }
 
-/// <summary>A certificate that one side of a session says once, and again only when it has another. For one thread at a time.</summary>
+/// <summary>Tracks a certificate that one side of a session sends once, and again only if it changes. Not thread-safe.</summary>
 internal sealed class SaidOnce
 {
     private byte[]? _last;
 
-    /// <summary>What to say of it: nothing where it was the last one said.</summary>
+    /// <summary>Returns the bytes to send: the certificate, or an empty array if it was the last one sent.</summary>
     public byte[] Say(byte[] certificate)
     {
         if (_last is not null && certificate.AsSpan().SequenceEqual(_last))
@@ -63,11 +64,11 @@ internal sealed class SaidOnce
         return _last = certificate;
     }
 
-    /// <summary>Which one the other side means.</summary>
-    /// <exception cref="WireException">It has said none yet.</exception>
+    /// <summary>Returns the certificate that the peer sent, or its previous one if it sent none.</summary>
+    /// <exception cref="WireException">The peer has not sent any certificate yet.</exception>
     public byte[] Hear(byte[] said) => said.Length > 0 ? _last = said
         : _last ?? throw new WireException(Reasons.Malformed, "the session's first receipt has no certificate.");
 
-    /// <summary>What was to be said has not left.</summary>
+    /// <summary>Forgets the last certificate, because the message that carried it was not sent.</summary>
     public void Forget() => _last = null;
 }

@@ -3,7 +3,7 @@ using System.ComponentModel;
 
 namespace FedActors.Network.Wire;
 
-/// <summary>The text of <see cref="ClientMessage.TrainTask"/>, with the model where that is short.</summary>
+/// <summary>The wire form of <see cref="ClientMessage.TrainTask"/>, with the model inline if it is small.</summary>
 internal sealed record TrainTaskFrame(
     TaskKey Task,
     Sha256Digest Model,
@@ -22,7 +22,7 @@ internal sealed record TrainTaskFrame(
     QueryTerms? Query,
     [property: MaxLength(EnclosedBody.BytesMax)] EnclosedBody? Enclosed) : IFrame
 {
-    // The longest time in milliseconds that both sides can hold: TimeSpan.MaxValue, rounded down.
+    // The longest duration in milliseconds that both sides can represent: TimeSpan.MaxValue, rounded down.
     private const long TimeMax = long.MaxValue / TimeSpan.TicksPerMillisecond;
     private const int TraceMax = 128;
 
@@ -45,8 +45,8 @@ internal sealed record TrainTaskFrame(
 }
 
 /// <summary>
-/// The text of <see cref="MaskedTask"/> within a task. Round, attempt and model are those of the task around it and are not said twice. Whether the
-/// setting can be kept is for the client's machine to judge.
+/// The wire form of <see cref="MaskedTask"/>. Round, attempt and model come from the enclosing task. The client's state machine
+/// validates the settings.
 /// </summary>
 internal sealed record MaskedTerms(
     [property: MaxLength(SecAggSetting.RunIdLengthMax)] string RunId,
@@ -98,14 +98,16 @@ internal sealed record MaskedTerms(
         NoiseDeviation, Noise, CountDeviation);
 }
 
-/// <summary>The text of a <see cref="RegionOrder"/> within a task.</summary>
-/// <param name="ExamplesMax">The examples that the region announced.</param>
-/// <param name="ValueMax">Bound on a value of one centre's update.</param>
-/// <param name="CentreWeightMax">Bound on the weight of one centre.</param>
-/// <param name="RoundWeightMax">Bound on the weight of all centres of the round, those of other regions included.</param>
-/// <param name="Exponent">s: one unit of the ring is 2^-s.</param>
-/// <param name="Numbers">How many numbers stand beside the model.</param>
-/// <param name="NumberMax">Bound on their size; 0 where there are none.</param>
+/// <summary>The wire form of a <see cref="RegionOrder"/> within a task.</summary>
+/// <param name="ExamplesMax">The number of examples that the region announced.</param>
+/// <param name="ValueMax">The bound on each value of one site's update.</param>
+/// <param name="CentreWeightMax">The bound on one site's weight.</param>
+/// <param name="RoundWeightMax">
+/// The bound on the total weight of all sites in the round, including those of other regions.
+/// </param>
+/// <param name="Exponent">The scale exponent s: one ring unit is 2^-s.</param>
+/// <param name="Numbers">The number of additional values that accompany the model.</param>
+/// <param name="NumberMax">The bound on the magnitude of those values; 0 if there are none.</param>
 internal sealed record RegionTerms(
     [property: Range(1, long.MaxValue)] long ExamplesMax,
     [property: Range(1, long.MaxValue)] long WeightMax,
@@ -119,12 +121,12 @@ internal sealed record RegionTerms(
     public static RegionTerms Of(RegionOrder order) => new(
         order.ExamplesMax, order.WeightMax, order.Scale.ValueMax, order.Scale.WeightMax, order.Scale.WeightTotalMax, order.Scale.Exponent, order.Scale.Numbers, order.Scale.NumberMax);
 
-    /// <exception cref="WireException">No scale can be like this.</exception>
+    /// <exception cref="WireException">The bounds do not describe a valid scale.</exception>
     public RegionOrder ToOrder()
     {
         if (RoundWeightMax < CentreWeightMax || Numbers > 0 != NumberMax > 0)
         {
-            throw new WireException(Reasons.Malformed, "train-task: \"region\" has bounds that do not agree.");
+            throw new WireException(Reasons.Malformed, "train-task: \"region\" has inconsistent bounds.");
         }
 
         var finest = FixedPointScale.For(ValueMax, CentreWeightMax, RoundWeightMax);

@@ -2,13 +2,16 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Network.Wire;
 
-/// <summary>The text of <see cref="AggregatorMessage.UpdateReady"/>, with the update where that is short.</summary>
+/// <summary>The wire form of <see cref="AggregatorMessage.UpdateReady"/>, with the update inline if it is small.</summary>
 internal sealed record UpdateReadyFrame(TaskKey Task, UpdateNote Note, [property: MaxLength(EnclosedBody.BytesMax)] EnclosedBody? Enclosed) : IFrame
 {
     public WireMessage ToMessage() => new WireMessage.FromNode(new AggregatorMessage.UpdateReady(Task, Note), Enclosed);
 }
 
-/// <summary>The text of <see cref="ClientMessage.Receipted"/>. The receipt goes as the bytes of its file, so that there is one form of it.</summary>
+/// <summary>
+/// The wire form of <see cref="ClientMessage.Receipted"/>. The receipt is sent as the bytes of its file, so that it has a
+/// single format.
+/// </summary>
 internal sealed record ReceiptFrame([property: Length(1, ReceiptJson.BytesMax)] byte[] Receipt) : IFrame
 {
     public static ReceiptFrame Of(ClientMessage.Receipted message) => new(ReceiptJson.Write(message.Receipt));

@@ -3,7 +3,7 @@ using System.ComponentModel;
 
 namespace FedActors.Network.Wire;
 
-/// <summary>What a node is told when it is let in.</summary>
+/// <summary>The content of the welcome that admits a node.</summary>
 internal sealed record WelcomeTerms
 {
     /// <summary>The protocol version of this session.</summary>
@@ -19,56 +19,64 @@ internal sealed record WelcomeTerms
 
     public required string RunId { get; init; }
 
-    /// <summary>The model's tensors by name with their dimensions, in order, for nodes that check what they train.</summary>
+    /// <summary>The names and dimensions of the model's tensors in order, so that a node can check its own model.</summary>
     [MaxLength(WireLimits.TensorsMax)]
     public required IReadOnlyList<WireTensor> Tensors { get; init; }
 
-    /// <summary>The seeds known, as https addresses: where to look when this one is gone.</summary>
+    /// <summary>The https addresses of the known seed nodes, for reconnecting if this one fails.</summary>
     [MaxLength(WireLimits.SeedsMax)]
     public required IReadOnlyList<string> Seeds { get; init; }
 
-    /// <summary>Time between greetings in milliseconds; longer where many nodes are connected.</summary>
+    /// <summary>The heartbeat interval in milliseconds. It is longer if many nodes are connected.</summary>
     [Range(1, int.MaxValue)]
     public required int HeartbeatMilliseconds { get; init; }
 
-    /// <summary>The longest update file that is taken, in bytes.</summary>
+    /// <summary>The maximum size of an update's file in bytes.</summary>
     [Range(1, long.MaxValue)]
     public required long UploadBytesMax { get; init; }
 
-    /// <summary>The longest piece of an update that one request may bring, in bytes.</summary>
+    /// <summary>The maximum size of one upload request in bytes.</summary>
     [Range(1, long.MaxValue)]
     public required long ChunkBytesMax { get; init; }
 
-    /// <summary>How updates travel: float32 or float16.</summary>
+    /// <summary>The data type of updates: float32 or float16.</summary>
     [AllowedValues("float32", "float16")]
     public required string UpdateDtype { get; init; }
 
-    /// <summary>The longest update file that may come with its offer instead of by a request, in bytes; 0 where none may.</summary>
+    /// <summary>
+    /// The maximum size in bytes of an update that is sent inline with its offer; 0 if inline updates are not allowed.
+    /// </summary>
     [DefaultValue(0)]
     public int EnclosedBytesMax { get; init; }
 
-    /// <summary>Which of the node's channels the seed carries beside the session's frames; null for none.</summary>
+    /// <summary>The additional channel that the seed node accepted from those the node offered; null for none.</summary>
     public string? Channel { get; init; }
 
-    /// <summary>The digest of the tensors that are not trained and hence are not among <see cref="Tensors"/>; null where all are.</summary>
+    /// <summary>
+    /// The digest of the untrained tensors, which are not in <see cref="Tensors"/>; null if all tensors are trained.
+    /// </summary>
     public Sha256Digest? Rest { get; init; }
 
     /// <summary>The digest of the integer and constant buffers; null if the first model records none.</summary>
     public Sha256Digest? Kept { get; init; }
 
-    /// <summary>What the tensors do not show of a built-in model, such as its activation; null for other models.</summary>
+    /// <summary>
+    /// The properties of a built-in model that its tensors do not show, such as its activation function; null for other models.
+    /// </summary>
     public string? Design { get; init; }
 
-    /// <summary>The digest of the run's description, which a site decides on; null from seeds of earlier releases.</summary>
+    /// <summary>
+    /// The digest of the run's description, which a site must accept; null from seed nodes of earlier releases.
+    /// </summary>
     public Sha256Digest? Description { get; init; }
 
-    /// <summary>Stands for <see cref="Tensors"/> if they do not fit a message; otherwise null.</summary>
+    /// <summary>Replaces <see cref="Tensors"/> if they do not fit in a message; otherwise null.</summary>
     public ShapeOutline? Outline { get; init; }
 
-    /// <summary>These terms with the model's tensors, or with their outline.</summary>
+    /// <summary>Returns these terms with the model's tensors, or with their outline if they do not fit.</summary>
     public WelcomeTerms Describing(ModelShape shape, Strategy strategy)
     {
-        // For the fields that are filled in for each node.
+        // Reserves space for the fields that are set per node.
         const int Room = 256;
         WelcomeTerms listed = this with
         {
@@ -80,9 +88,9 @@ internal sealed record WelcomeTerms
 }
 
 /// <summary>Lets a node derive the run's tensors from its own model, and check them.</summary>
-/// <param name="Digest">Of all tensors, the strategy's included.</param>
-/// <param name="Vectors">The vectors that the strategy shares beside the model.</param>
-/// <param name="Numbers">The numbers that it shares.</param>
+/// <param name="Digest">The digest of all tensors, including the strategy's.</param>
+/// <param name="Vectors">The names of the vectors that the strategy shares in addition to the model.</param>
+/// <param name="Numbers">The names of the scalars that the strategy shares.</param>
 internal sealed record ShapeOutline(
     Sha256Digest Digest,
     [property: MaxLength(WireLimits.SharedMax)] IReadOnlyList<string> Vectors,
@@ -94,7 +102,7 @@ internal sealed record ShapeOutline(
 /// <summary>One tensor of the model.</summary>
 internal sealed record WireTensor(string Name, [property: MaxLength(WireLimits.DimensionsMax), Range(1, int.MaxValue)] IReadOnlyList<int> Dimensions)
 {
-    /// <summary>Whether the seed averages it instead of taking the strategy's step.</summary>
+    /// <summary>Whether the seed node averages this tensor instead of applying the strategy's step.</summary>
     [DefaultValue(false)]
     public bool IsBuffer { get; init; }
 }

@@ -1,10 +1,12 @@
 namespace FedActors.Network.Wire;
 
-/// <summary>Session frames as JSON text and back. Any bytes end in a message or a <see cref="WireException"/>, nothing else.</summary>
+/// <summary>
+/// Encodes and decodes session frames as JSON. Decoding any input yields either a message or a <see cref="WireException"/>.
+/// </summary>
 internal static class WireCodec
 {
     /// <summary>Writes a message as UTF-8 JSON.</summary>
-    /// <exception cref="WireException">The message is too long, or holds a number that JSON cannot.</exception>
+    /// <exception cref="WireException">The message is too long, or contains a number that JSON cannot represent.</exception>
     public static void Write(WireMessage message, IBufferWriter<byte> destination)
     {
         long length = WireJson.Write(RecordOf(message), destination);
@@ -15,7 +17,7 @@ internal static class WireCodec
     }
 
     /// <summary>Reads one message.</summary>
-    /// <param name="from">Who wrote it; a message of the other side is refused as unknown.</param>
+    /// <param name="from">The sender. A message type of the other side is rejected as unknown.</param>
     public static WireMessage Read(ReadOnlySpan<byte> utf8, WireSide from)
     {
         if (utf8.Length > WireLimits.MessageBytesMax)
@@ -36,7 +38,7 @@ internal static class WireCodec
         };
     }
 
-    /// <summary>The record whose properties are the message's fields: its own, or a frame where the text has another shape.</summary>
+    /// <summary>Returns the record to serialise: the message itself, or a frame type if its JSON has a different shape.</summary>
     private static object RecordOf(WireMessage message) => message switch
     {
         WireMessage.FromNode { Message: AggregatorMessage.UpdateReady ready } node => new UpdateReadyFrame(ready.Key, ready.Note, node.Enclosed),
@@ -93,11 +95,11 @@ internal static class WireCodec
         }
 
         string shown = ShownText.Shorten(json.GetString()!, 64, " ...");
-        throw new WireException(Reasons.UnknownType, $"a {from.ToString().ToLowerInvariant()} sends no message of type \"{shown}\"; "
-            + $"it sends {string.Join(", ", Kinds.Of(from).Select(kind => kind.Name))}.");
+        throw new WireException(Reasons.UnknownType, $"a {from.ToString().ToLowerInvariant()} may not send a message of type "
+            + $"\"{shown}\"; the allowed types are {string.Join(", ", Kinds.Of(from).Select(kind => kind.Name))}.");
     }
 
-    private static WireException Untyped() => new(Reasons.Malformed, "the message has no text \"type\".");
+    private static WireException Untyped() => new(Reasons.Malformed, "the message has no string field \"type\".");
 
     private static WireException TooLarge(long length) =>
         new(Reasons.TooLarge, $"the message has {length} bytes; at most {WireLimits.MessageBytesMax} are allowed.");

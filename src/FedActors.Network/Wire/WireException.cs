@@ -2,14 +2,16 @@ using System.Net.WebSockets;
 
 namespace FedActors.Network.Wire;
 
-/// <summary>A text that is no message of the protocol, or a message that cannot be written as one.</summary>
+/// <summary>Thrown for input that is not a valid protocol message, or for a message that cannot be encoded.</summary>
 internal sealed class WireException(string reason, string detail) : Exception($"{reason}: {detail}")
 {
     public string Reason { get; } = reason;
 
     public string Detail { get; } = detail;
 
-    /// <summary>With which code a session is closed for it: 1002 unknown type, 1009 too long, 1007 anything else.</summary>
+    /// <summary>
+    /// The WebSocket close code for this error: 1002 for an unknown type, 1009 for an oversized message, and otherwise 1007.
+    /// </summary>
     public WebSocketCloseStatus CloseStatus => Reason switch
     {
         Reasons.UnknownType => WebSocketCloseStatus.ProtocolError,

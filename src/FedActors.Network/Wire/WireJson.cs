@@ -4,10 +4,10 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Network.Wire;
 
-/// <summary>The records of the protocol as JSON and back.</summary>
+/// <summary>Serialises and deserialises the protocol's records as JSON.</summary>
 internal static partial class WireJson
 {
-    // Our own objects nest three deep; unknown fields of later versions may nest deeper.
+    // Current messages nest three levels deep. Unknown fields from later versions may nest deeper.
     public const int DepthMax = 16;
 
     private static readonly JsonSerializerOptions s_options = new()
@@ -15,7 +15,7 @@ internal static partial class WireJson
         TypeInfoResolver = WireTypes.Default.WithAddedModifier(FieldRules.Apply),
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        // Frames are not HTML: quotes and letters of other alphabets stay readable.
+        // Frames are never embedded in HTML, so quotes and non-ASCII letters need no escaping.
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         AllowDuplicateProperties = false,
         RespectNullableAnnotations = true,
@@ -27,8 +27,8 @@ internal static partial class WireJson
     private static Utf8JsonWriter? s_writer;
 
     /// <summary>Writes a record.</summary>
-    /// <returns>How many bytes it has.</returns>
-    /// <exception cref="WireException">It holds a number that JSON cannot.</exception>
+    /// <returns>The number of bytes written.</returns>
+    /// <exception cref="WireException">The record contains a number that JSON cannot represent.</exception>
     public static long Write(object record, IBufferWriter<byte> destination)
     {
         Utf8JsonWriter json = s_writer ??= new Utf8JsonWriter(destination, new JsonWriterOptions { Encoder = s_options.Encoder });
@@ -41,7 +41,7 @@ internal static partial class WireJson
     public static T Read<T>(ReadOnlySpan<byte> utf8, string what) => (T)Read(utf8, typeof(T), what);
 
     /// <summary>Reads a record.</summary>
-    /// <param name="what">What it is, for the sentence that refuses it.</param>
+    /// <param name="what">The record's name in error messages.</param>
     public static object Read(ReadOnlySpan<byte> utf8, Type record, string what)
     {
         try
@@ -54,20 +54,26 @@ internal static partial class WireJson
         }
     }
 
-    /// <summary>Why a text is refused. The serializer wraps what its reader throws; what it throws itself names the field.</summary>
+    /// <summary>
+    /// Builds the error for malformed JSON. The serializer wraps its reader's exceptions; its own exceptions name the field.
+    /// </summary>
     public static WireException Malformed(Exception error, string what) => new(Reasons.Malformed, $"{what}: " + (error.InnerException ?? error) switch
     {
-        InvalidOperationException => "a text in it is not valid Unicode.",
-        JsonException syntax when syntax != error || syntax.GetType() != typeof(JsonException) => $"the text is not JSON, or nests too deep: {syntax.Message}",
+        InvalidOperationException => "it contains a string that is not valid Unicode.",
+        JsonException syntax when syntax != error || syntax.GetType() != typeof(JsonException) =>
+            $"the text is not JSON, or is nested too deeply: {syntax.Message}",
         _ => $"{TypeName().Replace(error.Message, "").TrimEnd('.')}.",
     });
 
-    // The other side's people do not know our types.
+    // Removes .NET type names from errors, because they mean nothing to the peer's operators.
     [GeneratedRegex(" (for|of) type '[^']*'")]
     private static partial Regex TypeName();
 }
 
-/// <summary>The records of the protocol, for the source generator of System.Text.Json; <see cref="FieldRules"/> adds what their attributes say.</summary>
+/// <summary>
+/// The protocol's records for the System.Text.Json source generator. <see cref="FieldRules"/> applies their validation
+/// attributes.
+/// </summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(WireMessage.Open))]
 [JsonSerializable(typeof(AggregatorMessage.Hello))]

@@ -1,44 +1,46 @@
 namespace FedActors.Network.Wire;
 
-/// <summary>How long the parts of a message may be; both sides check them.</summary>
+/// <summary>The size limits for the parts of a message. Both sides enforce them.</summary>
 internal static class WireLimits
 {
     public const int MessageBytesMax = 1 << 16;
 
-    /// <summary>The longest sentence for people in characters; longer ones are cut by whoever writes them.</summary>
+    /// <summary>The maximum length of human-readable text in characters. The sender truncates longer text.</summary>
     public const int DetailMax = 2000;
 
-    /// <summary>The longest name, address or word in characters.</summary>
+    /// <summary>The maximum length of a name, address or keyword in characters.</summary>
     public const int NameMax = 512;
     public const int VersionsMax = 32;
     public const int ChannelsMax = 8;
     public const int SeedsMax = 64;
 
-    /// <summary>The most tensors a welcome may describe, and the most dimensions of one.</summary>
+    /// <summary>The maximum number of tensors in a welcome.</summary>
     public const int TensorsMax = 4096;
     public const int DimensionsMax = 16;
 
-    /// <summary>The most vectors, and the most numbers, that the outline of a model names.</summary>
+    /// <summary>The maximum number of shared vectors, and of shared scalars, in a model's outline.</summary>
     public const int SharedMax = 64;
 
-    /// <summary>The greatest cohort whose updates are masked: its keys with their certificates fit a letter in any case.</summary>
+    /// <summary>The largest cohort for secure aggregation. Its keys and certificates always fit in one attachment.</summary>
     public const int MaskedCohortMax = 1 << 13;
 
-    /// <summary>The last slot of such a cohort.</summary>
+    /// <summary>The highest slot number in a masked cohort.</summary>
     public const int SlotMax = MaskedCohortMax - 1;
 
-    /// <summary>The most neighbours of a client in secure aggregation: their sealed shares are one message.</summary>
+    /// <summary>
+    /// The maximum number of neighbours per client in secure aggregation. Their encrypted shares must fit in one message.
+    /// </summary>
     public const int NeighboursMax = 400;
 
-    /// <summary>The longest certificate in bytes of DER; ours have some 600.</summary>
+    /// <summary>The maximum size of a DER certificate in bytes. FedActors certificates have about 600.</summary>
     public const int CertificateBytesMax = 2048;
 
-    /// <summary>The longest signature in bytes: both numbers of ECDSA on P-384.</summary>
+    /// <summary>The maximum size of a signature in bytes: the two integers of ECDSA on P-384.</summary>
     public const int SignatureBytesMax = 96;
 
-    /// <summary>The longest list within a message, in bytes of its text; a longer one goes by letter.</summary>
+    /// <summary>The maximum serialised size of an inline list in bytes. A longer list is sent as an attachment.</summary>
     public const int InlineBytesMax = 1 << 15;
 
-    /// <summary>The longest letter in bytes.</summary>
+    /// <summary>The maximum size of an attachment in bytes.</summary>
     public const int AttachmentBytesMax = 1 << 25;
 }

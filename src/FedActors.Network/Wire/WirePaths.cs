@@ -1,48 +1,52 @@
 namespace FedActors.Network.Wire;
 
-/// <summary>The addresses, headers and media types that both sides must write alike.</summary>
+/// <summary>The paths, headers and media types that both sides share.</summary>
 internal static class WirePaths
 {
-    /// <summary>A node's WebSocket.</summary>
+    /// <summary>The WebSocket for a node's session.</summary>
     public const string Session = "/v1/session";
 
-    /// <summary>The WebSocket over which a seed watches another one.</summary>
+    /// <summary>The WebSocket through which a standby monitors the leader.</summary>
     public const string Peer = "/v1/peer";
 
-    /// <summary>The WebSocket over which a seed that follows, or a data centre without a session, exchanges the cluster's messages with the seed that leads.</summary>
+    /// <summary>
+    /// The WebSocket through which a standby, or a node without a session, exchanges cluster messages with the leader.
+    /// </summary>
     public const string Cluster = "/v1/cluster";
 
-    /// <summary>The query of <see cref="Cluster"/> that tells one process from the next.</summary>
+    /// <summary>The query parameter of <see cref="Cluster"/> that identifies the connecting process.</summary>
     public const string ClusterProcess = "process";
 
-    /// <summary>The query that names a concurrent run's lane; empty for the queue.</summary>
+    /// <summary>The query parameter that names a concurrent run's lane. An empty value means the run queue.</summary>
     public const string RunQuery = "run";
 
-    /// <summary>The query in which a node that asks for a brief names its protocol version; absent before version 5.</summary>
+    /// <summary>The query parameter for a node's protocol version in a brief request; absent before version 5.</summary>
     public const string ProtocolQuery = "protocol";
     public const string ConcurrentRuns = "/v1/concurrent-runs";
     public const string Blobs = "/v1/blobs/";
     public const string Updates = "/v1/updates/";
 
-    /// <summary>The header that says how many bytes of an update have been received.</summary>
+    /// <summary>The header with the number of bytes of an update that have been received.</summary>
     public const string UploadOffset = "Upload-Offset";
 
-    /// <summary>The header that says how many bytes an update has in all.</summary>
+    /// <summary>The header with an update's total length in bytes.</summary>
     public const string UploadLength = "Upload-Length";
 
-    /// <summary>The header with which a node says that a step from the model it has would do (RFC 3229).</summary>
+    /// <summary>The header with which a node accepts a delta from the model that it already has (RFC 3229).</summary>
     public const string AcceptStep = "A-IM";
 
-    /// <summary>The header that says that a step was sent (RFC 3229).</summary>
+    /// <summary>The header that marks a response as a delta (RFC 3229).</summary>
     public const string Step = "IM";
 
-    /// <summary>The header that names the model from which a step leads (RFC 3229).</summary>
+    /// <summary>The header that names a delta's base model (RFC 3229).</summary>
     public const string StepBase = "Delta-Base";
 
-    /// <summary>What those headers call a step.</summary>
+    /// <summary>The name of the delta encoding in those headers.</summary>
     public const string StepName = "fedactors-step";
 
-    /// <summary>The header of a session's upgrade that says how many milliseconds a node is to leave between its questions for a sign of life.</summary>
+    /// <summary>
+    /// The header of a session's upgrade response that gives the minimum interval between the node's pings, in milliseconds.
+    /// </summary>
     public const string PingMilliseconds = "Ping-Milliseconds";
 
     /// <summary>The media type of refusals (RFC 9457).</summary>

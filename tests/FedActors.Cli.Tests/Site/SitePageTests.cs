@@ -91,7 +91,7 @@ public sealed partial class SitePageTests : IDisposable
     {
         await _browser.GetStringAsync(_link, Stop);
         HttpResponseMessage run = await _browser.GetAsync(new Uri(_link, "/"), Stop);
-        Says(await run.Content.ReadAsStringAsync(Stop), "No seed shows the run", "href=\"site\"");
+        Says(await run.Content.ReadAsStringAsync(Stop), "The dashboard is unavailable", "href=\"site\"");
         Assert.StartsWith("sandbox allow-scripts allow-same-origin;", run.Headers.GetValues("Content-Security-Policy").Single(),
             StringComparison.Ordinal);
 

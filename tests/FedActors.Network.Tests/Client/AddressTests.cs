@@ -46,7 +46,7 @@ public sealed class AddressTests : IAsyncDisposable
     {
         await using SeedFixture seed = await StartAsync(IPAddress.Loopback);
         Link("https://no-such-seed.invalid:7443", seed.Address.AbsoluteUri);
-        Assert.Contains("'no-such-seed.invalid' is not known here", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
+        Assert.Contains("'no-such-seed.invalid' cannot be resolved", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
         await _bench.NextAsync<LinkEvent.Connected>();
     }
 
@@ -85,7 +85,7 @@ public sealed class AddressTests : IAsyncDisposable
         int port = FreePorts.Take();
         _bench.Resolve = (name, _) => Task.FromResult<IPAddress[]>(name == "empty.example" ? [] : [IPAddress.Loopback, IPAddress.Loopback]);
         Link($"https://empty.example:{port}", $"https://localhost:{port}");
-        Assert.Contains("not known here", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
+        Assert.Contains("cannot be resolved", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
         Assert.Contains("nothing listens", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
     }
 

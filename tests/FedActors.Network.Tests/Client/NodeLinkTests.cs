@@ -85,7 +85,7 @@ public sealed class NodeLinkTests : IAsyncDisposable
         await _bench.NextAsync<LinkEvent.Connected>();
 
         (await LinkBench.ReadAsync(first.Sessions)).Abort();
-        Assert.StartsWith("it broke without a farewell", (await _bench.NextAsync<LinkEvent.Lost>()).Reason, StringComparison.Ordinal);
+        Assert.StartsWith("it broke without a close frame", (await _bench.NextAsync<LinkEvent.Lost>()).Reason, StringComparison.Ordinal);
         Assert.Equal(new Uri(second.Address), (await _bench.NextAsync<LinkEvent.Connected>()).Seed);
         Assert.Equal(2, link.Seeds.Count);
     }
@@ -137,7 +137,7 @@ public sealed class NodeLinkTests : IAsyncDisposable
         StubSeed seed = await _bench.SeedAsync();
         seed.Pages.Enqueue(status);
         _bench.Link(seed.Address);
-        Assert.Contains($"the answer was {status}", (await _bench.NextAsync<LinkEvent.Refused>()).Refusal.Detail);
+        Assert.Contains($"the response was {status}", (await _bench.NextAsync<LinkEvent.Refused>()).Refusal.Detail);
         await _bench.NextAsync<LinkEvent.Connected>();
     }
 
@@ -229,7 +229,7 @@ public sealed class NodeLinkTests : IAsyncDisposable
         await proxy.DisposeAsync();
         _bench.Link($"https://localhost:{proxy.Port}", "https://no-such-host.invalid:1");
         Assert.Contains("nothing listens", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
-        Assert.Contains("not known here", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
+        Assert.Contains("cannot be resolved", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
     }
 
     [Fact]
@@ -239,7 +239,7 @@ public sealed class NodeLinkTests : IAsyncDisposable
         other.Seed();
         await using StubSeed impostor = await StubSeed.StartAsync(other.Load("seed-1"));
         _bench.Link(impostor.Address);
-        Assert.Contains("not believed", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
+        Assert.Contains("not trusted", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
     }
 
     [Fact]

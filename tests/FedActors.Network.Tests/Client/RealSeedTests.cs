@@ -109,7 +109,7 @@ public sealed class RealSeedTests : IAsyncDisposable
         float[] values = new float[Shape.Dimension];
         link.Upload(new TaskKey(new RoundNumber(1), 1, 0), new LocalUpdate.Ready(values, new UpdateNote(Sha256Digest.Of(values), 1, 1, null, null, null)), _bench.Inbox);
         string reason = (await _bench.Inbox.NextAsync<ClientInput.UploadFailed>()).Reason;
-        Assert.Matches("^(not-selected|future-round|no-round|the update did not get through)", reason);
+        Assert.Matches("^(not-selected|future-round|no-round|the update could not be uploaded)", reason);
     }
 
     [Theory]

@@ -56,10 +56,10 @@ public sealed class SeedProxyTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(407, "wants a user and a password that it knows (407)")]
-    [InlineData(401, "wants a user and a password that it knows (401)")]
-    [InlineData(403, "lets nobody through to seed.example.org:7443 (403)")]
-    [InlineData(502, "did not get through to seed.example.org:7443")]
+    [InlineData(407, "requires a valid user name and password (407)")]
+    [InlineData(401, "requires a valid user name and password (401)")]
+    [InlineData(403, "denies access to seed.example.org:7443 (403)")]
+    [InlineData(502, "could not connect to seed.example.org:7443")]
     public async Task What_it_refuses_is_said_with_its_address_and_without_the_password(int status, string words)
     {
         StubSeed seed = await _bench.SeedAsync("seed.example.org");
@@ -79,7 +79,7 @@ public sealed class SeedProxyTests : IAsyncDisposable
         string address = proxy.Address;
         await proxy.DisposeAsync();
         _bench.Link(Seed);
-        Assert.StartsWith($"the proxy {address} is not reached", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
+        Assert.StartsWith($"the proxy {address} is unreachable", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
     }
 
     /// <summary>Variables as NAME=VALUE, the seed's host and port, and the proxy that is taken.</summary>

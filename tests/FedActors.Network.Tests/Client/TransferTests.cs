@@ -307,7 +307,7 @@ public sealed class TransferTests : IAsyncDisposable
         seed.Greet = _ => new WireMessage.Refused(new Refusal(Reasons.NoLeader, "nobody leads", true));
         NodeLink link = _bench.Link(seed.Address);
         link.Upload(WireSamples.Key, Update(Small), _bench.Inbox);
-        Assert.Contains("no seed leads", (await _bench.Inbox.NextAsync<ClientInput.UploadFailed>()).Reason);
+        Assert.Contains("there is currently no leader", (await _bench.Inbox.NextAsync<ClientInput.UploadFailed>()).Reason);
     }
 
     private async Task<(StubSeed Seed, NodeLink Link)> JoinAsync(ModelShape? shape = null)

@@ -35,7 +35,7 @@ public sealed class CertificateAuthorityTests : IDisposable
         Assert.Equal(1, Issue("hospital-a", number: 1).Number);
         Assert.Equal(0, Issue("hospital-b").Number);
         Assert.Equal(2, Issue("hospital-c").Number);
-        Refused(() => Issue("hospital-d", number: 1), "the number of 'hospital-a'", "Leave --number out");
+        Refused(() => Issue("hospital-d", number: 1), "the number of 'hospital-a'", "Omit --number");
         Authority.Revoke("hospital-a", "gone");
         Refused(() => Issue("hospital-d", number: 1), "the number of 'hospital-a'");
         Assert.Equal(3, Issue("hospital-d").Number);
@@ -125,13 +125,13 @@ public sealed class CertificateAuthorityTests : IDisposable
     [InlineData("seed_1")]
     [InlineData("")]
     [InlineData("seed-1\0.example.org")]
-    public void A_host_is_checked(string host) => Refused(() => _federation.Seed("seed-1", host), "no host");
+    public void A_host_is_checked(string host) => Refused(() => _federation.Seed("seed-1", host), "not a valid host");
 
     [Fact]
     public void Hosts_belong_to_seeds()
     {
-        Refused(() => Authority.Issue(new IssueOrder { Role = PeerRole.Seed, Name = "seed-1" }), "--host is not given");
-        Refused(() => Authority.Issue(Node("hospital-a") with { Hosts = ["localhost"] }), "only seeds have hosts");
+        Refused(() => Authority.Issue(new IssueOrder { Role = PeerRole.Seed, Name = "seed-1" }), "--host is missing");
+        Refused(() => Authority.Issue(Node("hospital-a") with { Hosts = ["localhost"] }), "only seed nodes have hosts");
         Refused(() => Authority.Issue(new IssueOrder { Role = PeerRole.Operator, Name = "olga", Number = 1 }), "only nodes have numbers");
         _federation.Seed("seed-1", "Seed-1.Example.ORG", "::1", "seed-1.example.org");
         Assert.Equal(["seed-1.example.org", "::1"], Authority.Read().Of("seed-1")[0].Hosts);
@@ -156,7 +156,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     [Fact]
     public void Revoking_says_what_cannot_be_revoked()
     {
-        Refused(() => Authority.Revoke("hospital-a", "x"), "nobody here is called 'hospital-a'", "nothing has been issued");
+        Refused(() => Authority.Revoke("hospital-a", "x"), "no certificate has the name 'hospital-a'", "nothing has been issued");
         IssuedCertificate entry = Issue("hospital-a");
         Refused(() => Authority.Revoke("hospital-b", "x"), "issued so far: hospital-a");
         Assert.Equal(entry.Serial, Assert.Single(Authority.Revoke(entry.Serial.ToLowerInvariant(), "laptop stolen")).Serial);
@@ -178,9 +178,9 @@ public sealed class CertificateAuthorityTests : IDisposable
     public void Roll_overs_follow_one_another()
     {
         Issue("hospital-a");
-        Refused(() => Authority.RetireRoot(false), "one root only", "provision rotate");
+        Refused(() => Authority.RetireRoot(false), "only one root", "provision rotate");
         Assert.Equal(2, Authority.Rotate(TimeSpan.FromDays(99)).Number);
-        Refused(() => Authority.Rotate(TimeSpan.FromDays(99)), "a roll-over is under way: roots 2 and 1");
+        Refused(() => Authority.Rotate(TimeSpan.FromDays(99)), "a roll-over is in progress: roots 2 and 1");
         Refused(() => Authority.RetireRoot(false), "hospital-a", "--force");
         Authority.Renew(new RenewOrder { Name = "hospital-a" });
         Assert.Equal(1, Authority.RetireRoot(false).Number);
@@ -202,7 +202,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     [Fact]
     public void A_directory_that_is_taken_is_refused()
     {
-        Refused(() => CertificateAuthority.Init(In("ca"), "banks", TimeSpan.FromDays(9)), "holds the authority of 'hospitals' already");
+        Refused(() => CertificateAuthority.Init(In("ca"), "banks", TimeSpan.FromDays(9)), "already holds the certificate authority of 'hospitals'");
         Directory.CreateDirectory(In("mine"));
         File.WriteAllText(In("mine/notes.txt"), "keep me");
         Refused(() => CertificateAuthority.Init(In("mine"), "banks", TimeSpan.FromDays(9)), "not empty", "notes.txt");
@@ -218,7 +218,7 @@ public sealed class CertificateAuthorityTests : IDisposable
         Assert.NotNull(kept.Issue(Node("hospital-a")).Key);
         CertificateAuthority wrong = CertificateAuthority.Open(In("kept"), "incorrect horse", _clock), none = CertificateAuthority.Open(In("kept"), null, _clock);
         string before = File.ReadAllText(In("kept/index.json"));
-        Broken(() => wrong.Revoke("hospital-a", "x"), "does not open the key");
+        Broken(() => wrong.Revoke("hospital-a", "x"), "does not decrypt the key");
         Broken(() => none.Revoke("hospital-a", "x"), CertificateAuthority.PassphraseVariable);
         Assert.Equal(before, File.ReadAllText(In("kept/index.json")));
         Assert.Single(none.Read().Certificates);
@@ -232,7 +232,7 @@ public sealed class CertificateAuthorityTests : IDisposable
         Broken(() => CertificateAuthority.Open(In("nowhere")), "no certificate authority is here", "provision init");
         string key = File.ReadAllText(In("ca/ca.key")), index = File.ReadAllText(In("ca/index.json"));
         File.WriteAllText(In("ca/ca.key"), "nonsense");
-        Broken(() => Issue("hospital-a"), "no private key");
+        Broken(() => Issue("hospital-a"), "not a private key");
         using var other = new TestFederation();
         File.Copy(Path.Combine(other.Authority.Directory, "ca.key"), In("ca/ca.key"), overwrite: true);
         Broken(() => Issue("hospital-a"), "does not belong to the root");

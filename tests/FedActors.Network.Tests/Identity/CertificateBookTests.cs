@@ -83,7 +83,7 @@ public sealed class CertificateBookTests : IDisposable
     public void Only_nodes_have_seats(PeerRole role)
     {
         string kit = _federation.Issue(new IssueOrder { Role = role, Name = "someone", Hosts = role == PeerRole.Seed ? ["localhost"] : [] });
-        AssertRefused(3, TrustAnchorsTests.Certificate(kit).RawData, "one of the role node is wanted");
+        AssertRefused(3, TrustAnchorsTests.Certificate(kit).RawData, "the role node is required");
     }
 
     [Fact]
@@ -91,10 +91,10 @@ public sealed class CertificateBookTests : IDisposable
     {
         byte[] a = Trust("hospital-a").Certificate, b = Trust("hospital-b").Certificate;
         _book.Note(3, a, out _);
-        AssertRefused(4, a, "hospital-a (client 7) sits in slot 3 already");
+        AssertRefused(4, a, "hospital-a (client 7) already has slot 3");
         AssertRefused(3, b, "slot 3 belongs to client 7");
         _federation.Renew("hospital-a", wantsNewKey: true);
-        AssertRefused(4, Trust("hospital-a").Certificate, "sits in slot 3 already");
+        AssertRefused(4, Trust("hospital-a").Certificate, "already has slot 3");
         Assert.Equal(new ClientId(7), _book.Note(3, a, out string? refusal));
         Assert.Null(refusal);
     }
@@ -120,7 +120,7 @@ public sealed class CertificateBookTests : IDisposable
         byte[] text = System.Text.Encoding.ASCII.GetBytes(new X509Certificate2Collection(X509CertificateLoader.LoadCertificate(good)).ExportCertificatePems());
         foreach (byte[] bytes in (byte[][])[[], [0x30], good[..^1], [.. good, 0], text, new byte[5000]])
         {
-            AssertRefused(3, bytes, "no certificate");
+            AssertRefused(3, bytes, "certificate is invalid");
         }
 
         var random = new Random(5);

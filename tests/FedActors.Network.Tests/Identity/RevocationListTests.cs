@@ -87,7 +87,7 @@ public sealed class RevocationListTests : IDisposable
     }
 
     [Fact]
-    public void A_list_that_is_deleted_while_the_seed_runs_stays_in_force() => AssertRefused(() => File.Delete(ListPath), "not there");
+    public void A_list_that_is_deleted_while_the_seed_runs_stays_in_force() => AssertRefused(() => File.Delete(ListPath), "is missing");
 
     [Fact]
     public void A_seed_does_not_start_without_its_list_or_with_a_forged_one()

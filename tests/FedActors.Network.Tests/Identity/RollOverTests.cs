@@ -77,7 +77,7 @@ public sealed class RollOverTests : IDisposable
         _clock.NextLook();
         AssertTrustEachOther();
         Assert.Single(_seed.Anchors.Roots);
-        Assert.Contains("no list of the root", _seed.Problem, StringComparison.Ordinal);
+        Assert.Contains("no list for the root", _seed.Problem, StringComparison.Ordinal);
         File.Copy(Path.Combine(authority, TrustAnchors.RevocationsFile), Path.Combine(directory, TrustAnchors.RevocationsFile), overwrite: true);
         _clock.NextLook();
         AssertTrustEachOther();

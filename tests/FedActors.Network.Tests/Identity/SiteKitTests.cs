@@ -103,7 +103,7 @@ public sealed class SiteKitTests : IDisposable
         File.Delete(path);
         _clock.NextLook();
         Assert.True(kit.Anchors.Check(kit.Certificate, PeerRole.Node, _clock.Now).IsTrusted);
-        Assert.Contains("not there", kit.Problem, StringComparison.Ordinal);
+        Assert.Contains("is missing", kit.Problem, StringComparison.Ordinal);
         File.WriteAllText(path, whole);
         _clock.NextLook();
         Assert.True(kit.Anchors.Check(kit.Certificate, PeerRole.Node, _clock.Now).IsTrusted);
@@ -114,7 +114,7 @@ public sealed class SiteKitTests : IDisposable
     public void A_key_that_is_not_the_certificates_is_refused_in_words()
     {
         File.Copy(Path.Combine(_federation.Node("hospital-b"), SiteKit.KeyFile), KeyPath, overwrite: true);
-        AssertRefused(KeyPath, "does not belong to the certificate", "Copy one whole kit");
+        AssertRefused(KeyPath, "does not belong to the certificate", "Copy one complete kit");
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class SiteKitTests : IDisposable
     {
         using var other = new TestFederation("banks");
         File.Copy(Path.Combine(other.Authority.Directory, TrustAnchors.RootsFile), Path.Combine(_kit, TrustAnchors.RootsFile), overwrite: true);
-        AssertRefused(CertificatePath, "does not trust its certificate", "banks", "one whole kit");
+        AssertRefused(CertificatePath, "does not trust its certificate", "banks", "one complete kit");
     }
 
     [Fact]
@@ -147,13 +147,13 @@ public sealed class SiteKitTests : IDisposable
         var nobody = new ForgedCertificate { Uris = [] };
         File.WriteAllText(CertificatePath, nobody.SignedBy(_federation.Authority).ExportCertificatePem());
         File.WriteAllText(KeyPath, nobody.Key.ExportPkcs8PrivateKeyPem());
-        AssertRefused(CertificatePath, "no identity", "provision issue");
+        AssertRefused(CertificatePath, "no FedActors identity", "provision issue");
     }
 
     [Theory]
-    [InlineData(SiteKit.CertificateFile, "not there")]
-    [InlineData(SiteKit.KeyFile, "not there")]
-    [InlineData(TrustAnchors.RootsFile, "not there")]
+    [InlineData(SiteKit.CertificateFile, "is missing")]
+    [InlineData(SiteKit.KeyFile, "is missing")]
+    [InlineData(TrustAnchors.RootsFile, "is missing")]
     public void A_missing_file_is_named(string file, string words)
     {
         File.Delete(Path.Combine(_kit, file));
@@ -175,7 +175,7 @@ public sealed class SiteKitTests : IDisposable
     public void A_file_that_is_no_certificate_is_refused_in_words(string text)
     {
         File.WriteAllText(CertificatePath, text);
-        AssertRefused(CertificatePath, "no certificate", "Copy the kit again");
+        AssertRefused(CertificatePath, "not a certificate", "Copy the kit again");
     }
 
     [Fact]

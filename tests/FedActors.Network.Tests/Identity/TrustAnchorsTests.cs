@@ -124,7 +124,7 @@ public sealed class TrustAnchorsTests : IDisposable
         foreach (IReadOnlyList<string> uris in (IReadOnlyList<string>[])[[], ["urn:fedactors:hospitals:node:hospital-a:0", "urn:fedactors:hospitals:node:hospital-b:1"], ["urn:fedactors:hospitals:node:hospital-a:0\0"]])
         {
             CertificateVerdict verdict = _anchors.Check(new ForgedCertificate { Uris = uris }.SignedBy(_federation.Authority), null, _clock.Now);
-            AssertVerdict(verdict, CertificateVerdict.Untrusted, "carries no identity", "provision issue");
+            AssertVerdict(verdict, CertificateVerdict.Untrusted, "carries no FedActors identity", "provision issue");
             Assert.Null(verdict.Identity);
         }
     }
