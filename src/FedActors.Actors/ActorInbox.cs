@@ -3,7 +3,8 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// Sends inputs to a stand-alone <see cref="ExecutorActor{TInput}"/>, and reports if it does not keep up or has ended.
+/// Sends inputs to a stand-alone <see cref="ExecutorActor{TInput}"/>, and reports whether its mailbox is full or it has
+/// stopped.
 /// </summary>
 public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInbox<TInput>
     where TInput : class
@@ -13,7 +14,9 @@ public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInb
     /// <summary>The actor itself. Messages that are sent to it directly do not count against the limit.</summary>
     public IActorRef Actor => actor;
 
-    /// <summary>Ends the actor after the waiting inputs. False if the timeout passes first; it then still ends later.</summary>
+    /// <summary>
+    /// Stops the actor after the queued inputs. Returns false if the timeout expires first; the actor still stops later.
+    /// </summary>
     public async Task<bool> StopAsync(TimeSpan timeout)
     {
         _mailbox.Post(_mailbox.Stop);

@@ -1,12 +1,14 @@
 namespace FedActors.Actors;
 
 /// <summary>The resources and limits of one actor. They stay the same across its restarts.</summary>
-/// <param name="work">Where its long work is done.</param>
-/// <param name="mailboxMax">How many inputs may wait; timers and finished work do not count.</param>
-/// <param name="failed">Receives the cause if the actor ends by a failure.</param>
+/// <param name="work">The pool that runs the actor's long work.</param>
+/// <param name="mailboxMax">The maximum number of queued inputs. Timers and completed work do not count.</param>
+/// <param name="failed">Receives the exception if the actor stops because of a failure.</param>
 public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception> failed)
 {
-    /// <summary>How often a client is restarted within <see cref="RestartsWithin"/> before it ends.</summary>
+    /// <summary>
+    /// The maximum number of client restarts within <see cref="RestartsWithin"/>. One more failure stops the client.
+    /// </summary>
     internal const int RestartsMax = 10;
     internal static readonly TimeSpan RestartsWithin = TimeSpan.FromMinutes(1);
 
@@ -23,7 +25,7 @@ public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception
         where TInput : class =>
             (RunMailbox<TInput>)LazyInitializer.EnsureInitialized(ref _mailbox, () => new RunMailbox<TInput>(this));
 
-    /// <summary>Counts one more waiting input, if there is room.</summary>
+    /// <summary>Reserves a place in the mailbox for one input, if there is room.</summary>
     internal TellResult Admit()
     {
         if (Interlocked.Increment(ref _waiting) <= mailboxMax)
@@ -35,10 +37,12 @@ public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception
         return TellResult.Full;
     }
 
-    /// <summary>An admitted input has been taken.</summary>
+    /// <summary>Releases the place of an input that has been dequeued.</summary>
     internal void Leave() => Interlocked.Decrement(ref _waiting);
 
-    /// <summary>Counts a restart of a stand-alone actor, whose supervisor sets no limit. False if it is one too many.</summary>
+    /// <summary>
+    /// Counts a restart of a stand-alone actor, whose supervisor sets no limit. Returns false if the limit is exceeded.
+    /// </summary>
     internal bool TryRestart(TimeProvider time)
     {
         while (_restarts.TryPeek(out long first) && time.GetElapsedTime(first) > RestartsWithin)

@@ -19,7 +19,7 @@ internal static class ActorProps
 
         public void Release(ActorBase actor)
         {
-            // The actor holds nothing of the producer's.
+            // The producer holds no resources for the actor.
         }
     }
 }

@@ -3,10 +3,11 @@ using Akka.Configuration;
 
 namespace FedActors.Actors;
 
-/// <summary>The local actor system of a process that is no cluster member.</summary>
+/// <summary>The local actor system of a process that is not a cluster member.</summary>
 public static class ActorSystems
 {
-    // The programs have logs, signals and ends of their own. Each actor tells why it has failed.
+    // Akka's logging and shutdown hooks are off, because the host programs have their own and each actor reports its own
+    // failure.
     private static readonly Config Settings = ConfigurationFactory.ParseString("""
         akka {
           loggers = []
@@ -32,7 +33,9 @@ public static class ActorSystems
     internal static bool IsStarted => Started.IsValueCreated;
 
     /// <summary>Starts a stand-alone actor.</summary>
-    /// <param name="name">The start of its name. A number follows, because a name stays taken until its actor has ended.</param>
+    /// <param name="name">
+    /// The prefix of the actor's name. A number is appended, because a name stays in use until its actor has stopped.
+    /// </param>
     public static ActorInbox<TInput> Start<TInput>(string name, Props props, ActorLimits seat)
         where TInput : class => new(OfProcess.ActorOf(props, $"{name}-{Interlocked.Increment(ref _count)}"), seat);
 }

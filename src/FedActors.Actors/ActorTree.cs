@@ -3,9 +3,9 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// The runs of one seed or node. Each has an actor in the present actor system, and gets a new one if that system restarts.
+/// The runs of one process. Each has an actor in the current actor system, and gets a new one if that system restarts.
 /// <code>
-/// /user/aggregator        supervises, on the leading seed
+/// /user/aggregator        supervises, on the leader
 /// /user/aggregator/RUN    one AggregatorActor per run
 /// /user/client            supervises, on a node
 /// /user/client/RUN        one ClientActor per run
@@ -17,7 +17,7 @@ internal sealed class ActorTree
 
     private static readonly Lazy<ActorTree> s_local = new(() => new ActorTree().HostIn(ActorSystems.OfProcess));
 
-    /// <summary>The tree of a process that is no cluster member, in a local actor system.</summary>
+    /// <summary>The tree of a process that is not a cluster member, in a local actor system.</summary>
     public static ActorTree Local => s_local.Value;
 
     public SupervisedRuns Aggregators { get; } = new(AggregatorActor.Supervision);
@@ -25,7 +25,9 @@ internal sealed class ActorTree
     public SupervisedRuns Clients { get; } = new(ClientActor.Supervision);
 
     /// <summary>Starts the aggregator of a run, which resumes from the journal.</summary>
-    /// <param name="run">The run's name, also during its column and score steps. Only training rounds are published.</param>
+    /// <param name="run">
+    /// The run's name, which is also used during its column and score steps. Only training rounds are published.
+    /// </param>
     public RunMailbox<RunInput> StartAggregator(
         string run, RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits limits)
     {
@@ -42,7 +44,9 @@ internal sealed class ActorTree
     }
 
     /// <summary>Starts a site's client for a run.</summary>
-    /// <param name="run">The run's name; null until the seed has named it (<see cref="RunMailbox{TInput}.Rename"/>).</param>
+    /// <param name="run">
+    /// The run's name; null until the seed node has supplied it (<see cref="RunMailbox{TInput}.Rename"/>).
+    /// </param>
     public RunMailbox<ClientInput> StartClient(string? run, ClientExecutor executor, ActorLimits limits)
     {
         var mailbox = new RunMailbox<ClientInput>(limits) { Registry = Clients };

@@ -3,14 +3,15 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// Leads one run: broadcasts the model and collects the sites' updates, with a time-out for stragglers. <see cref="RunMachine"/>
-/// decides and <see cref="RoundExecutor"/> acts. It is <c>/user/aggregator/RUN</c> on the seed that holds the store's lease.
+/// Leads one run: broadcasts the model and collects the sites' updates, with a timeout for stragglers. <see cref="RunMachine"/>
+/// makes the decisions and <see cref="RoundExecutor"/> performs them. Its path is <c>/user/aggregator/RUN</c> on the seed node
+/// that holds the lease.
 /// </summary>
 public sealed class AggregatorActor : ExecutorActor<RunInput>
 {
     private readonly RoundExecutor _executor;
 
-    /// <summary>A stand-alone aggregator with an executor of its own.</summary>
+    /// <summary>Creates a stand-alone aggregator with its own executor.</summary>
     public AggregatorActor(RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits seat)
         : base(seat) => _executor = new RoundExecutor(machine, ports, TrainingAggregation.For(options, ports));
 
@@ -36,6 +37,6 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
     /// <inheritdoc/>
     protected override void Take(RunInput input) => _executor.Take(input, this);
 
-    /// <summary>Only a stand-alone aggregator is ever restarted. It ends instead.</summary>
+    /// <summary>Stops the aggregator instead of restarting it. Only a stand-alone aggregator can reach this method.</summary>
     protected override void PostRestart(Exception reason) => Mailbox.Fail(reason);
 }

@@ -3,14 +3,15 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// Takes part in one run for one site: fetches the model, trains and uploads the update. <see cref="ClientMachine"/> decides and
-/// <see cref="ClientExecutor"/> acts; both outlive a failed turn. It is <c>/user/client/RUN</c> on a node.
+/// Takes part in one run for one site: fetches the model, trains and uploads the update. <see cref="ClientMachine"/> makes the
+/// decisions and <see cref="ClientExecutor"/> performs them; both survive a failed turn. Its path is <c>/user/client/RUN</c> on
+/// a node.
 /// </summary>
 public sealed class ClientActor : ExecutorActor<ClientInput>
 {
     private readonly ClientExecutor _executor;
 
-    /// <summary>A stand-alone client.</summary>
+    /// <summary>Creates a stand-alone client.</summary>
     public ClientActor(ClientExecutor executor, ActorLimits seat)
         : base(seat) => _executor = executor;
 
@@ -28,7 +29,7 @@ public sealed class ClientActor : ExecutorActor<ClientInput>
     /// <inheritdoc/>
     protected override void Take(ClientInput input) => _executor.Take(input, this);
 
-    /// <summary>Greets the aggregator again and repeats the present step.</summary>
+    /// <summary>Sends a new heartbeat to the aggregator and repeats the current step.</summary>
     protected override void PostRestart(Exception reason)
     {
         if (IsStandAlone && !Mailbox.Limits.TryRestart(TimeProvider.System))

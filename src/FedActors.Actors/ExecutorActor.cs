@@ -2,12 +2,14 @@ using Akka.Actor;
 
 namespace FedActors.Actors;
 
-/// <summary>Gives an executor its turns: each message, timer and finished piece of work is one input.</summary>
+/// <summary>Hosts an executor in an actor. Each message, timer and completed work item is delivered as one input.</summary>
 public abstract class ExecutorActor<TInput> : UntypedActor, IExecutorHost<TInput>
     where TInput : class
 {
-    /// <summary>A stand-alone actor, outside the tree of a seed or node. Its inputs end with it.</summary>
-    /// <param name="seat">What outlives a restart.</param>
+    /// <summary>
+    /// Creates a stand-alone actor, outside the tree of a seed node or node. Its queued inputs are discarded when it stops.
+    /// </summary>
+    /// <param name="seat">The resources and limits, which survive a restart.</param>
     protected ExecutorActor(ActorLimits seat)
         : this(seat.MailboxOf<TInput>()) => Mailbox.Take = Take;
 
@@ -32,7 +34,7 @@ public abstract class ExecutorActor<TInput> : UntypedActor, IExecutorHost<TInput
 
     void IExecutorHost<TInput>.Stop() => Mailbox.Stop();
 
-    /// <summary>Takes one input.</summary>
+    /// <summary>Processes one input.</summary>
     protected abstract void Take(TInput input);
 
     /// <inheritdoc/>

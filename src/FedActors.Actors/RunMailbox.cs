@@ -5,18 +5,18 @@ using Akka.Event;
 namespace FedActors.Actors;
 
 /// <summary>
-/// The inputs, timers and unfinished work of one executor. They are kept here, not in Akka's mailbox, so that they outlive the
-/// actor system. The actor receives only <see cref="Turn"/>, which no other member can send. While there is no actor, because the
-/// actor system is starting or restarting, the turns run on the thread pool. Safe for many threads.
+/// The inputs, timers and pending work of one executor. They are kept here instead of in Akka's mailbox, so that they outlive
+/// the actor system. The actor receives only <see cref="Turn"/>, which no other cluster member can send. While the actor system
+/// is starting or restarting, turns run on the thread pool. Thread-safe.
 /// </summary>
 internal sealed class RunMailbox<TInput>(ActorLimits limits)
     : IInbox<TInput>, IExecutorHost<TInput>, IRunMailbox, IThreadPoolWorkItem
     where TInput : class
 {
-    // After so many inputs the thread goes back to the pool, so that a busy run does not starve the others.
+    // After this many inputs the thread returns to the pool, so that a busy run does not starve the others.
     private const int InputsPerTurnMax = 32;
 
-    // How long a failure waits for a supervisor before it ends the executor.
+    // How long a failure waits for a supervisor's decision before the executor is stopped.
     private static readonly TimeSpan UnsupervisedMax = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentQueue<(TInput? Input, Action? Callback)> _queue = new();
@@ -28,11 +28,12 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     private volatile ExceptionDispatchInfo? _failure;
     private ITimer? _failureTimeout;
 
-    /// <summary>Gives the executor one input.</summary>
+    /// <summary>Passes one input to the executor.</summary>
     public Action<TInput> Take { get; set; } = null!;
 
     /// <summary>
-    /// The branch of the tree that supplies its actors. Null for a stand-alone actor, with which the mailbox ends.
+    /// The branch of the actor tree that supplies this mailbox's actors. Null for a stand-alone actor, whose mailbox stops with
+    /// it.
     /// </summary>
     public SupervisedRuns? Registry { get; init; }
 
@@ -57,7 +58,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     public void Post(Action callback) => Enqueue((null, callback));
 
     /// <summary>
-    /// Ends the executor after the waiting inputs. False if the timeout passes first; it then still ends later.
+    /// Stops the executor after the queued inputs. Returns false if the timeout expires first; the executor still stops later.
     /// </summary>
     public async Task<bool> StopAsync(TimeSpan timeout)
     {
@@ -74,20 +75,20 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
         }
     }
 
-    /// <summary>Moves the actor to the path of that run, for a client that learns its run from the seed.</summary>
+    /// <summary>Moves the actor to the path of that run, for a client that learns its run from the seed node.</summary>
     public void Rename(string run) => Registry?.Rename(this, run);
 
     /// <summary>Reports an event of this run to the subscribers, if there are any.</summary>
     public void Publish(object happened) => Registry?.Publish(this, happened);
 
-    /// <summary>That actor takes the turns from now on.</summary>
+    /// <summary>Makes that actor process all further turns.</summary>
     public void Attach(IActorRef actor)
     {
         Volatile.Write(ref _actor, actor);
         Schedule();
     }
 
-    /// <summary>That actor has stopped, possibly with a <see cref="Turn"/> in its mailbox.</summary>
+    /// <summary>Called when that actor has stopped, possibly with a <see cref="Turn"/> still in its mailbox.</summary>
     public void Detach(IActorRef actor)
     {
         Interlocked.CompareExchange(ref _actor, null, actor);
@@ -100,7 +101,8 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     }
 
     /// <summary>
-    /// The actor's turn. Throws the executor's failure, also one from before this actor existed, for the supervisor.
+    /// Runs a turn on the actor. Rethrows any executor failure, even one from before this actor existed, so that the supervisor
+    /// sees it.
     /// </summary>
     public void TakeTurn()
     {
@@ -117,9 +119,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
         }
     }
 
-    /// <summary>
-    /// The supervisor has restarted the actor: inputs are taken again, and the timers of the failed turn are void.
-    /// </summary>
+    /// <summary>Resumes processing after the supervisor has restarted the actor. All timers are cancelled.</summary>
     public void Recover()
     {
         lock (_turn)
@@ -139,7 +139,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
         }
     }
 
-    /// <summary>Ends the executor and reports the cause to its owner, once.</summary>
+    /// <summary>Stops the executor and reports the cause to its owner, at most once.</summary>
     public void Fail(Exception cause)
     {
         if (TryEnd())
@@ -150,7 +150,10 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
 
     public void Stop() => TryEnd();
 
-    /// <remarks>A .NET timer: Akka's scheduler ends with its system, and would have to tick every 10 ms to be as exact.</remarks>
+    /// <remarks>
+    /// This uses a .NET timer, because Akka's scheduler stops with its system and would have to tick every 10 ms to be as
+    /// accurate.
+    /// </remarks>
     public void StartTimer(int key, TimeSpan due, TInput input)
     {
         CancelTimer(key);
@@ -159,7 +162,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
 
         void Fire()
         {
-            // It may have been cancelled or replaced while it waited in the queue.
+            // The timer may have been cancelled or replaced while its callback was queued.
             if (_timers.GetValueOrDefault(key) == timer)
             {
                 CancelTimer(key);
@@ -193,7 +196,9 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
         }
     }
 
-    /// <summary>Asks for a turn. One too many does no harm: turns exclude each other, and the queue keeps the order.</summary>
+    /// <summary>
+    /// Requests a turn. An extra turn is harmless, because turns are mutually exclusive and the queue preserves the order.
+    /// </summary>
     private void Schedule()
     {
         if (Volatile.Read(ref _actor) is { } actor)
@@ -246,7 +251,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
         Take(input!);
     }
 
-    /// <summary>Takes no input until a supervisor has decided about the failure.</summary>
+    /// <summary>Suspends input processing until a supervisor has handled the failure.</summary>
     private void Suspend(Exception error)
     {
         _failure = ExceptionDispatchInfo.Capture(error);
@@ -280,14 +285,14 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     }
 }
 
-/// <summary>What a supervisor needs of a mailbox.</summary>
+/// <summary>The mailbox operations that a supervisor needs.</summary>
 internal interface IRunMailbox
 {
-    /// <summary>Its actor has stopped. If a failure was the reason, the executor ends with that failure.</summary>
+    /// <summary>Called when the actor has stopped. If a failure caused that, the executor stops with the same failure.</summary>
     void EndIfFailed();
 }
 
-/// <summary>Tells an actor that inputs wait in its <see cref="RunMailbox{TInput}"/>.</summary>
+/// <summary>Notifies an actor that its <see cref="RunMailbox{TInput}"/> has queued inputs.</summary>
 internal sealed class Turn : INoSerializationVerificationNeeded, IDeadLetterSuppression
 {
     public static readonly Turn Instance = new();

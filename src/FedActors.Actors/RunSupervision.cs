@@ -17,7 +17,7 @@ internal sealed class RunSupervision
 
     public bool IsChild(IActorRef actor) => _children.TryGetValue(actor.Path.Name, out var child) && child.Actor.Equals(actor);
 
-    /// <summary>Handles a message of the supervising actor; false if it is not about its children.</summary>
+    /// <summary>Handles a message of the supervising actor. Returns false if the message does not concern its children.</summary>
     public bool Receive(object message)
     {
         switch (message)

@@ -3,7 +3,7 @@ using Akka.Event;
 
 namespace FedActors.Actors;
 
-/// <summary>The runs that one supervisor should have children for. It outlives the actor system. Safe for many threads.</summary>
+/// <summary>The runs for which one supervisor should have children. It outlives the actor system. Thread-safe.</summary>
 internal sealed class SupervisedRuns(SupervisorStrategy strategy)
 {
     private readonly Dictionary<string, Entry> _byName = [];
@@ -15,7 +15,9 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
 
     public SupervisorStrategy Strategy => strategy;
 
-    /// <summary>Sends that actor the wanted events as <see cref="Published"/>. Without a listener, events cost nothing.</summary>
+    /// <summary>
+    /// Sends the matching events to that actor as <see cref="Published"/>. Without a listener, publishing costs nothing.
+    /// </summary>
     public void Listen(IActorRef actor, Predicate<object> wants) => _listener = new Listener(actor, wants);
 
     public void Add(string run, IRunMailbox mailbox, Props props)
@@ -30,7 +32,7 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
         }
     }
 
-    /// <summary>Frees the run's name. Its present actor stops by itself, and no new one is started.</summary>
+    /// <summary>Frees the run's name. Its current actor stops itself, and no new one is started.</summary>
     public void Remove(IRunMailbox mailbox)
     {
         lock (_lock)
@@ -63,7 +65,7 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
         }
     }
 
-    /// <summary>That actor is the supervisor from now on, and is told of every run.</summary>
+    /// <summary>Makes that actor the supervisor, and notifies it of every run.</summary>
     public void Attach(IActorRef supervisor)
     {
         lock (_lock)
@@ -97,7 +99,7 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
     /// <param name="Name">The last element of the actor's path.</param>
     internal sealed record Entry(string Run, string Name, IRunMailbox Mailbox, Props Props);
 
-    /// <summary>Another run has that name now, or none has.</summary>
+    /// <summary>The name now belongs to a different run, or to none.</summary>
     /// <param name="Renamed">The run that has moved to another name, if that is the reason.</param>
     internal sealed record Changed(string Name, IRunMailbox? Renamed = null)
         : INoSerializationVerificationNeeded, IDeadLetterSuppression;

@@ -1,2 +1,2 @@
-// These need no using here and in projects that refer to this one.
+// These namespaces are imported globally, here and in projects that reference this one.
 global using FedActors.Actors;

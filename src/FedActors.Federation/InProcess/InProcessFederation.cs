@@ -6,17 +6,22 @@ namespace FedActors.Federation.InProcess;
 /// </summary>
 internal static class InProcessFederation
 {
-    /// <summary>Starts the run, or goes on after the journal's last round, and returns when it is over.</summary>
-    /// <param name="journal">Committed rounds; the caller owns it.</param>
-    /// <param name="models">Global models; the caller owns it.</param>
-    /// <param name="stop">Ends the run within two seconds; committed rounds stay.</param>
-    /// <param name="contributions">Says what each centre's updates were worth; null where nobody asks.</param>
-    /// <exception cref="Core.MalformedInputException">The journal is that of another run or configuration, or lacks its model.</exception>
+    /// <summary>Starts the run, or resumes it after the journal's last round, and returns when it has ended.</summary>
+    /// <param name="journal">The journal of committed rounds. The caller owns it.</param>
+    /// <param name="models">The store of global models. The caller owns it.</param>
+    /// <param name="stop">Stops the run within two seconds. Committed rounds are kept.</param>
+    /// <param name="contributions">Measures each site's contribution; null if that was not requested.</param>
+    /// <exception cref="Core.MalformedInputException">
+    /// The journal belongs to another run or configuration, or its model is missing.
+    /// </exception>
     public static RunEnd Run(
         FederationOptions options, FederatedTask task, ILocalJournal journal, IModelStore models, RunLog log, CancellationToken stop,
         ContributionMeter? contributions = null) => Run(ActorTree.Local, options, task, journal, models, log, contributions, stop);
 
-    /// <summary>Plays a run in memory, so that its code is compiled. It starts no actor system: a member has only the cluster's.</summary>
+    /// <summary>
+    /// Executes a run in memory to warm up the JIT compiler. It starts no actor system, because a cluster member must have only
+    /// the cluster's.
+    /// </summary>
     public static void Rehearse(string settings, CancellationToken stop)
     {
         FederationOptions options = FederationReader.ReadText(settings, "rehearsal");

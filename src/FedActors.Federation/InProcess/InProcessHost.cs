@@ -3,8 +3,8 @@ using System.Runtime.ExceptionServices;
 namespace FedActors.Federation.InProcess;
 
 /// <summary>
-/// Hosts one run in this process, in real time: one aggregator actor, one client actor per site, and threads for the sites' work.
-/// The caller says what the rounds do.
+/// Hosts one run in this process, in real time: one aggregator actor, one client actor per site, and threads for the sites'
+/// work. The caller supplies the work of the rounds.
 /// </summary>
 internal sealed class InProcessHost : IDisposable
 {
@@ -12,7 +12,7 @@ internal sealed class InProcessHost : IDisposable
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1);
     private static readonly Incarnation Only = new(1);
 
-    // Nothing outside this process has to recover before a failed round is tried again.
+    // The delay is short, because nothing outside this process has to recover before a failed round is retried.
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(5);
 
     private readonly RunOptions _run;
@@ -27,11 +27,11 @@ internal sealed class InProcessHost : IDisposable
     private readonly TaskCompletionSource<RunEnd> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isDisposed;
 
-    /// <param name="journal">Committed rounds; the caller owns it.</param>
+    /// <param name="journal">The journal of committed rounds. The caller owns it.</param>
     public InProcessHost(RunOptions run, InProcessSites sites, ILocalJournal journal)
     {
-        // Nobody falls silent within one process: what would be taken for silence is a queue of greetings longer than the bound.
-        // Sites of one process sign only where they are told to: nobody but this process could be held to it.
+        // Disable the silence timeout: within one process, apparent silence is only a backlog of heartbeats. Sites sign
+        // receipts only if they are required, because all keys belong to this process and prove nothing.
         ReceiptDemand receipts = run.Receipts == ReceiptDemand.Required ? ReceiptDemand.Required : ReceiptDemand.Off;
         _run = run with { Receipts = receipts, RetryDelay = RetryDelay, SilenceMax = TimeSpan.Zero };
         (_sites, _journal) = (sites, journal);
@@ -40,7 +40,7 @@ internal sealed class InProcessHost : IDisposable
 
     public WallClock Clock { get; } = new(TimeProvider.System);
 
-    /// <summary>The ports that are the same for all work. The caller adds its own.</summary>
+    /// <summary>Returns the ports that are common to all kinds of work. The caller adds the rest.</summary>
     public AggregatorPorts Ports(IModelStore models, Strategy strategy, Func<ModelVector> initialModel) => new()
     {
         Lead = () => _journal.TakeLease(_run.RunId),
@@ -59,8 +59,8 @@ internal sealed class InProcessHost : IDisposable
         Ended = end => _ended.TrySetResult(end),
     };
 
-    /// <summary>Starts the run, or continues after the journal's last round, and returns when it is over.</summary>
-    /// <param name="stop">Ends the run within two seconds; committed rounds stay.</param>
+    /// <summary>Starts the run, or resumes it after the journal's last round, and returns when it has ended.</summary>
+    /// <param name="stop">Stops the run within two seconds. Committed rounds are kept.</param>
     public RunEnd Run(ActorTree tree, AggregatorPorts ports, Sha256Digest configuration, CancellationToken stop)
     {
         IInbox<RunInput> aggregator = SpawnAll(tree, ports, configuration);
@@ -75,7 +75,7 @@ internal sealed class InProcessHost : IDisposable
             ExceptionDispatchInfo.Throw(failure);
         }
 
-        // A stop may come while a record is being written; what the journal then has counts.
+        // A stop may arrive while a record is being written, so the journal determines the result.
         RunEnd end = _ended.Task.Result;
         if (end.Reason != RunEndReason.Stopped || _journal.Last(_run.RunId) is not { } last
             || last.Round.Value <= end.CommittedRounds)
@@ -88,7 +88,7 @@ internal sealed class InProcessHost : IDisposable
     }
 
     /// <summary>
-    /// A run continues under the configuration it began with; another one would give a result that none explains.
+    /// Checks that a resumed run has its original configuration. Otherwise no single configuration would reproduce the result.
     /// </summary>
     /// <exception cref="MalformedInputException">The journal was written under another configuration.</exception>
     public void RequireConfiguration(Sha256Digest configuration)
@@ -97,14 +97,13 @@ internal sealed class InProcessHost : IDisposable
         {
             throw new MalformedInputException(
                 $"run {_run.RunId}",
-                $"round {last.Round} was committed with the configuration {last.Configuration.Short}; "
-                + $"this one is {configuration.Short}. "
-                + "Go on with the configuration the run began with (run.rounds, targets, time-budget, threads and description may differ), "
-                + "or start another run in another directory.");
+                $"round {last.Round} was committed with the configuration {last.Configuration.Short}; this one is "
+                + $"{configuration.Short}. Resume with the configuration that the run started with (run.rounds, targets, "
+                + "time-budget, threads and description may differ), or start another run in another directory.");
         }
     }
 
-    /// <summary>Ends the sites' work, the actors and the aggregator's work, in this order, and waits for each.</summary>
+    /// <summary>Stops the sites' work, the actors and the aggregator's work, in this order, and waits for each.</summary>
     public void Dispose()
     {
         if (_isDisposed)
@@ -133,8 +132,8 @@ internal sealed class InProcessHost : IDisposable
             [.. Enumerable.Range(0, _sites.Count).Select(id => SpawnClient(tree, new ClientId(id), aggregator, ports.Models))];
         _links.Connect(clients);
 
-        // All centres are connected before any is a member, and members before the first of them greets: the first round already
-        // has all to choose from, and who takes part does not depend on who was quickest.
+        // Connect all sites, then register them all, and only then start them. The first round can then select from every site,
+        // regardless of start-up timing.
         aggregator.Tell(new RunInput.Population(_sites.Count, _sites.ExamplesOf));
         foreach (IInbox<ClientInput> client in clients)
         {
@@ -163,13 +162,13 @@ internal sealed class InProcessHost : IDisposable
 }
 
 /// <summary>The sites of a run in this process, numbered from 0.</summary>
-/// <param name="Threads">How many sites work at the same time.</param>
+/// <param name="Threads">The number of sites that work concurrently.</param>
 internal sealed record InProcessSites(int Count, Func<ClientId, long> ExamplesOf, Func<ClientId, ISiteWork> WorkOf, int Threads)
 {
     public ClientOptions Clients { get; init; } = new();
 }
 
-/// <summary>The last work of a pool with one thread: when it is done, so is all before it.</summary>
+/// <summary>A marker item for a single-threaded pool. When it completes, all earlier items have completed.</summary>
 internal sealed class LastWork : IWorkItem
 {
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,11 +1,11 @@
 namespace FedActors.Federation.InProcess;
 
-/// <summary>The aggregator's way to the clients of its own process: straight into their mailboxes.</summary>
+/// <summary>Connects the aggregator to the clients in its own process by posting directly to their mailboxes.</summary>
 internal sealed class InProcessLinks : IClientLinks
 {
     private IInbox<ClientInput>[] _clients = [];
 
-    /// <summary>Says where the clients are, by their numbers; before any of them is a member.</summary>
+    /// <summary>Sets the clients' inboxes, indexed by client number. Call it before any client joins.</summary>
     public void Connect(IInbox<ClientInput>[] clients) => Volatile.Write(ref _clients, clients);
 
     public void Send(ClientId client, Incarnation incarnation, ClientMessage message) =>
@@ -21,7 +21,10 @@ internal sealed class InProcessLinks : IClientLinks
     }
 }
 
-/// <summary>A client's way to the aggregator of its own process: messages into its mailbox, models and bodies by reference.</summary>
+/// <summary>
+/// Connects a client to the aggregator in its own process. Messages go to its mailbox; models and bodies are passed by
+/// reference.
+/// </summary>
 internal sealed class InProcessPort(
     ClientId client, Incarnation incarnation, IInbox<RunInput> aggregator, IModelStore models, UpdateStore updateStore) : IClientPort
 {
@@ -43,6 +46,6 @@ internal sealed class InProcessPort(
 
     public void Cancel(TaskKey key)
     {
-        // Both are done before they return.
+        // Fetch and Upload complete synchronously, so there is nothing to cancel.
     }
 }

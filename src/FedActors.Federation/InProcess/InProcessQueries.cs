@@ -3,10 +3,12 @@ namespace FedActors.Federation.InProcess;
 /// <summary>Runs a computation in this process, with the rounds, masks and journal that a cluster has.</summary>
 internal static class InProcessQueries
 {
-    /// <summary>Starts the computation, or continues after the journal's last round, and returns when it is over.</summary>
-    /// <param name="run">Made by <see cref="RunOptions.ForQueries"/>, for sites that are numbered from 0.</param>
-    /// <param name="models">Takes queries and the result, whatever their length.</param>
-    /// <exception cref="MalformedInputException">The journal is that of another configuration, or lacks its state.</exception>
+    /// <summary>Starts the computation, or resumes it after the journal's last round, and returns when it has ended.</summary>
+    /// <param name="run">Options from <see cref="RunOptions.ForQueries"/>, for sites that are numbered from 0.</param>
+    /// <param name="models">The store for queries and the result. It must accept vectors of any length.</param>
+    /// <exception cref="MalformedInputException">
+    /// The journal belongs to another configuration, or its state is missing.
+    /// </exception>
     public static QueryOutcome Run(
         RunOptions run, Sha256Digest configuration, IQuerySource source, Func<ClientId, IQueryAnswerer> answererOf, int threads,
         ILocalJournal journal, IModelStore models, Action<Instant, RunEvent>? observe, CancellationToken stop)

@@ -1,6 +1,6 @@
 namespace FedActors.Federation.InProcess;
 
-/// <summary>Committed rounds in memory, for as many runs as wanted: for tries and tests. Safe for many threads.</summary>
+/// <summary>An in-memory journal for any number of runs, for trials and tests. Thread-safe.</summary>
 internal sealed class MemoryJournal : ILocalJournal
 {
     private readonly MemoryPrivacyLedger _ledger;
@@ -88,7 +88,9 @@ internal sealed class MemoryJournal : ILocalJournal
     }
 }
 
-/// <summary>The committed records of one run and the lease over them: the rules that every journal of this process keeps.</summary>
+/// <summary>
+/// The committed records and the current epoch of one run. It enforces the append rules of every local journal.
+/// </summary>
 internal sealed class RecordChain
 {
     private readonly List<RoundRecord> _records = [];
@@ -102,13 +104,16 @@ internal sealed class RecordChain
 
     public void SetEpoch(Epoch epoch) => Epoch = epoch;
 
-    /// <summary>What an append would be answered; null where the record must first be made durable and then <see cref="Add"/>ed.</summary>
+    /// <summary>
+    /// Returns the outcome of appending the record, or null if it is valid and must be made durable and passed to
+    /// <see cref="Add"/>.
+    /// </summary>
     public CommitOutcome? Judge(RoundRecord record, Sha256Digest hash)
     {
         int index = record.Round.Value - 1;
         if ((uint)index < (uint)_records.Count)
         {
-            // The same record again comes from someone who did not hear the first answer.
+            // A repeated record comes from an aggregator that did not receive the first answer.
             return hash == HashOf(index) ? CommitOutcome.Committed : CommitOutcome.Fenced;
         }
 
@@ -126,7 +131,7 @@ internal sealed class RecordChain
     private Sha256Digest HashOf(int index) => index + 1 < _records.Count ? _records[index + 1].Previous : _lastHash;
 }
 
-/// <summary>A privacy ledger in memory: for tries and tests. Safe for many threads.</summary>
+/// <summary>An in-memory privacy ledger, for trials and tests. Thread-safe.</summary>
 internal sealed class MemoryPrivacyLedger(Func<string, Epoch> epochOf) : IPrivacyLedgerStore
 {
     private readonly DrawChain _chain = new();
@@ -162,7 +167,7 @@ internal sealed class MemoryPrivacyLedger(Func<string, Epoch> epochOf) : IPrivac
     }
 }
 
-/// <summary>Receipts in memory: for tries and tests. Safe for many threads.</summary>
+/// <summary>An in-memory receipt store, for trials and tests. Thread-safe.</summary>
 internal sealed class MemoryReceipts : IReceiptStore
 {
     private readonly ConcurrentDictionary<(string RunId, RoundNumber Round, Sha256Digest Root), IReadOnlyList<SignedReceipt>> _kept = new();
@@ -172,21 +177,21 @@ internal sealed class MemoryReceipts : IReceiptStore
     public IReadOnlyList<SignedReceipt>? Find(string runId, RoundNumber round, Sha256Digest root) => _kept.GetValueOrDefault((runId, round, root));
 }
 
-/// <summary>A journal that one process has for itself: whoever opens it leads, and nobody has to be waited for.</summary>
+/// <summary>A journal that belongs to a single process. The process that opens it becomes the leader immediately.</summary>
 internal interface ILocalJournal : IRoundJournal
 {
-    /// <summary>What the releases of its runs have cost, fenced by the same lease.</summary>
+    /// <summary>The privacy ledger of the journal's runs, fenced by the same lease.</summary>
     IPrivacyLedgerStore Ledger { get; }
 
     IReceiptStore Receipts { get; }
 
-    /// <summary>Where a strategy's server keeps what it needs from round to round.</summary>
+    /// <summary>Opens the store for a strategy's server vectors.</summary>
     /// <param name="shape">Null for the states of a computation, whose lengths differ.</param>
     IModelStore OpenServerVectors(ModelShape? shape);
 
-    /// <summary>What a centre of these runs keeps for itself.</summary>
+    /// <summary>Returns the state that a site keeps between the rounds of these runs.</summary>
     ICentreMemory MemoryOf(ClientId client);
 
-    /// <summary>Leads: returns an epoch greater than any before, which fences every earlier leader.</summary>
+    /// <summary>Takes leadership. Returns a new, higher epoch, which fences every earlier leader.</summary>
     Epoch TakeLease(string runId);
 }

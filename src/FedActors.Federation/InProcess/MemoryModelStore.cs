@@ -1,17 +1,22 @@
 namespace FedActors.Federation.InProcess;
 
-/// <summary>Models in memory: the first one and the last few, so that a long run needs no more than a short one. Safe for many threads.</summary>
-/// <param name="keptMax">How many models besides the first are kept, 2 or more: the committed one and the one that is to follow it.</param>
+/// <summary>
+/// An in-memory model store that retains the initial model and the most recent ones, so that memory use does not grow with a
+/// run's length. Thread-safe.
+/// </summary>
+/// <param name="keptMax">
+/// The number of models to retain besides the initial one; at least 2, for the committed model and its successor.
+/// </param>
 internal sealed class MemoryModelStore(int keptMax = MemoryModelStore.KeptMaxDefault) : IModelStore
 {
-    /// <summary>How many models a store keeps unless told otherwise: enough for stragglers of several rounds.</summary>
+    /// <summary>The default number of retained models, enough for stragglers that are several rounds late.</summary>
     public const int KeptMaxDefault = 8;
 
     private readonly RecentModels _recent = new(keptMax);
     private readonly Dictionary<Sha256Digest, ModelVector> _models = [];
 
     /// <inheritdoc/>
-    /// <remarks>The vector itself is kept, not a copy: whoever stored it does not write to it any more.</remarks>
+    /// <remarks>The vector is kept by reference, so the caller must not modify it afterwards.</remarks>
     public Sha256Digest Put(ModelVector model)
     {
         Sha256Digest digest = ModelFile.Digest(model);

@@ -1,16 +1,21 @@
 namespace FedActors.Federation.SiteEvaluation;
 
-/// <summary>Measures a model centre by centre, where the centres' data are at hand, and sets it beside how often each took part.</summary>
+/// <summary>
+/// Evaluates a model at each site, in a process that has all sites' data, and combines the results with the sites'
+/// participation.
+/// </summary>
 internal static class CentreSurvey
 {
     /// <summary>
-    /// Takes it. Every centre is measured on the examples that it keeps for testing, or, where one keeps none, all on those they train on: one
-    /// forward pass over them.
+    /// Evaluates the model on each site's held-out examples. If any site has none, all sites use their training examples
+    /// instead. This costs one forward pass.
     /// </summary>
-    /// <param name="model">The last model; null measures nothing.</param>
-    /// <param name="contributions">What each was worth; null where that was not asked for.</param>
-    /// <param name="threads">How many centres are measured at once; changes no result.</param>
-    /// <param name="personal">Makes the centres' own models, where the strategy gives them some; null measures the global one only.</param>
+    /// <param name="model">The last model; null skips the evaluation.</param>
+    /// <param name="contributions">The sites' measured contributions; null if they were not requested.</param>
+    /// <param name="threads">The number of sites evaluated concurrently. It does not affect the result.</param>
+    /// <param name="personal">
+    /// Computes the sites' personal models, if the strategy has any; null evaluates only the global model.
+    /// </param>
     public static CentresSummary Take(FederatedTask task, ParticipationBook known, ModelVector? model, ContributionMeter? contributions, int threads, PersonalModels? personal = null)
     {
         CentresSummary summary = CentresSummary.Of(task.Centres, known) with { RoundsMissed = contributions?.RoundsMissed };
@@ -64,14 +69,14 @@ internal static class CentreSurvey
     }
 }
 
-/// <summary>Adds up what a model answers at several centres; from several threads at a time, in any order.</summary>
+/// <summary>Pools a model's scores from several sites. Thread-safe, and independent of the order of calls.</summary>
 internal sealed class PooledScores
 {
     private readonly Lock _gate = new();
     private readonly List<(long Examples, double Loss)> _losses = [];
     private ScoreCounts? _counts;
 
-    /// <returns>What they say of the model there, as a whole.</returns>
+    /// <returns>The model's overall metrics at that site.</returns>
     public ModelMetrics Add(ScoreCounts counts, Evaluation evaluation)
     {
         ModelMetrics own = ModelMetrics.Of(counts).Whole with { Loss = evaluation.Loss };
@@ -91,24 +96,26 @@ internal sealed class PooledScores
         return own;
     }
 
-    /// <summary>What all of them say; null where there were none.</summary>
+    /// <summary>Returns the metrics over all added sites, or null if there were none.</summary>
     public ModelMetrics? Metrics(IReadOnlyList<string>? classNames) => _counts is null ? null : ModelMetrics.Of(_counts, classNames) with
     {
-        // Sorted, so that the sum does not depend on who came first.
+        // Sort first, so that the sum does not depend on the order of arrival.
         Loss = _losses.Order().Sum(centre => centre.Examples * centre.Loss) / _counts.Examples,
     };
 }
 
-/// <summary>How good the model is that a run leaves, on the pooled test examples.</summary>
+/// <summary>Evaluates a run's final model on the pooled test examples.</summary>
 internal static class FinalMetrics
 {
-    /// <summary>The summary with what is found; unchanged where there are no test examples, or no global model.</summary>
-    /// <param name="model">The model that the run leaves; null measures nothing.</param>
+    /// <summary>
+    /// Returns the summary with the final metrics added; unchanged if there are no test examples or no global model.
+    /// </summary>
+    /// <param name="model">The run's final model; null skips the evaluation.</param>
     public static RunSummary AddTo(RunLog log, RunSummary summary, FederatedTask task, ModelVector? model)
     {
         if (model is not null && task.Processes is not null)
         {
-            log.Noted?.Invoke($"the rounds are done; the model is measured on the test examples and at {task.Centres} centres");
+            log.Noted?.Invoke($"the rounds are done; evaluating the model on the test examples and at {task.Centres} sites");
         }
 
         if (model is null || !task.Strategy.HasGlobalModel || task.Evaluator?.EvaluateAndScore(model.Memory) is not (var measured, { } counts))

@@ -1,16 +1,16 @@
 namespace FedActors.Federation.SiteEvaluation;
 
 /// <summary>
-/// Says what each update of a round was worth: the model that the round made, against the one it would have made without that update. Sums are
-/// exact, so that taking an update out leaves the very sum of the others. It stands in for the run's evaluator and is told of updates and events.
-/// A round counts only where the model that it made can be made again here, bit for bit.
+/// Measures each update's contribution by comparing the round's model with the model that the round would have produced without
+/// that update. Sums are exact, so subtracting an update gives exactly the sum of the others. This class wraps the run's
+/// evaluator and observes updates and events. A round is measured only if its model can be reproduced here bit for bit.
 /// </summary>
 /// <remarks>
-/// Leave-one-out, round by round. It costs one evaluation on the test examples for each update, and memory for all updates of a round, which
-/// it has to see unmasked. It says what a centre added to its rounds beside the others in them: of two centres with the same data neither
-/// adds much, and what a round owes to earlier ones is not traced back.
+/// This is leave-one-out within each round. It costs one evaluation on the test examples per update, and keeps all of a round's
+/// unmasked updates in memory. It measures marginal value only: two sites with the same data both score low, and effects on
+/// later rounds are not traced.
 /// </remarks>
-/// <param name="ranges">Lends threads; null for the caller's alone.</param>
+/// <param name="ranges">Provides worker threads; null to use only the calling thread.</param>
 internal sealed class ContributionMeter(
     RunOptions run, Strategy strategy, IEvaluator evaluator, Func<Sha256Digest, ModelVector?> models, IRangeRunner? ranges = null) : IEvaluator
 {
@@ -20,34 +20,43 @@ internal sealed class ContributionMeter(
     private RoundPlan? _plan;
     private Sha256Digest _sum;
 
-    // The strategy's own vectors at the server, as the round finds and leaves them; null where it has none, or before the first round.
+    // The strategy's server vectors before and after the round; null if it has none, and before the first round.
     private ModelVector? _own, _ownNext;
 
-    /// <exception cref="MalformedInputException">Its updates cannot be told apart, or there is nothing to measure them by.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The run's updates cannot be measured individually, or there are no test examples.
+    /// </exception>
     public static ContributionMeter For(FederationOptions options, FederatedTask task, Func<Sha256Digest, ModelVector?> models)
     {
-        string? obstacle = options.Run.Encryption is not null ? "updates are masked (aggregation.encryption), so that nobody can take one out of a sum"
-            : options.Run.Rule is { } rule ? $"{rule.Name} (aggregation.rule) weighs updates against each other, so that each changes what the others are worth"
-            : options.Run.Versions is not null ? "versions take the place of rounds (run.mode), and an update counts beside others than those that began with it"
-            : options.Run.Privacy is not null ? "the run promises privacy (privacy.mechanism), and what one centre's update was worth is just what it hides"
-            : !options.Run.Download.IsPlain ? "models are rounded before they travel (compression.download), which says more than one update does"
-            : !task.Strategy.HasGlobalModel ? $"with {task.Strategy.Name} layers stay at the centres (strategy.name), and without them a model cannot be measured"
-            : task.Evaluator is null ? "there are no test examples to measure models on"
+        string? obstacle = options.Run.Encryption is not null ? "updates are masked (aggregation.encryption), so none can be "
+            + "subtracted from the sum"
+            : options.Run.Rule is { } rule ? $"{rule.Name} (aggregation.rule) compares updates with each other, so removing one "
+                + "changes the weights of the others"
+            : options.Run.Versions is not null ? "the run is asynchronous (run.mode), so a sum mixes updates that started from "
+                + "different versions"
+            : options.Run.Privacy is not null ? "the run uses differential privacy (privacy.mechanism), which hides the effect "
+                + "of each site's update"
+            : !options.Run.Download.IsPlain ? "models are quantised for download (compression.download), which has a larger "
+                + "effect than one update"
+            : !task.Strategy.HasGlobalModel ? $"with {task.Strategy.Name} layers stay at the sites (strategy.name), and a model "
+                + "cannot be evaluated without them"
+            : task.Evaluator is null ? "there are no test examples to evaluate models on"
             : null;
         return obstacle is null
             ? new ContributionMeter(options.Run, task.Strategy, task.Evaluator!, models, new PoolRangeRunner(options.ThreadCount))
             : throw new MalformedInputException("contributions", $"they cannot be measured: {obstacle}. Leave --contributions out.");
     }
 
-    /// <summary>What that centre's updates were worth so far.</summary>
+    /// <summary>Returns that site's total contribution so far.</summary>
     public Contribution Of(int client) => _worth.GetValueOrDefault(client);
 
     /// <summary>
-    /// Rounds that could not be measured: another aggregator took over in their midst, or the strategy remembers what an earlier process has seen.
+    /// The number of rounds that could not be measured, because of a failover during the round or server state from an earlier
+    /// process.
     /// </summary>
     public int RoundsMissed { get; private set; }
 
-    /// <summary>An update went into the open sum.</summary>
+    /// <summary>Records an update that was added to the open sum.</summary>
     public void Take(FoldOrder order, IUpdateSource update)
     {
         var values = new float[update.Length];
@@ -117,7 +126,9 @@ internal sealed class ContributionMeter(
 
     public ScoreCounts? Score(ReadOnlyMemory<float> model) => evaluator.Score(model);
 
-    /// <summary>The model of the round without the update that was taken out; the one it started from where that was the only one.</summary>
+    /// <summary>
+    /// Returns the round's model without the subtracted update, or the starting model if that was the only update.
+    /// </summary>
     private ReadOnlyMemory<float> Without(RoundPlan plan, ModelSum rest, ModelVector current, float[] next)
     {
         if (rest.Count == 0)
@@ -129,7 +140,7 @@ internal sealed class ContributionMeter(
         return next;
     }
 
-    /// <summary>Closes the round as the aggregator does; returns what the strategy's own vectors would become.</summary>
+    /// <summary>Closes the round as the aggregator does, and returns the resulting server vectors.</summary>
     private ModelVector? Close(RoundPlan plan, ModelSum sum, ModelVector current, float[] next)
     {
         ModelVector? own = _own?.Copy();
@@ -139,6 +150,6 @@ internal sealed class ContributionMeter(
     }
 }
 
-/// <summary>What one centre's updates were worth, summed over the rounds that counted them.</summary>
-/// <param name="AccuracyGain">By how much they raised the accuracy; null where there is none.</param>
+/// <summary>The contribution of one site's updates, summed over the rounds that counted them.</summary>
+/// <param name="AccuracyGain">The total gain in accuracy; null if the model has no accuracy.</param>
 internal readonly record struct Contribution(double LossGain, double? AccuracyGain);

@@ -4,9 +4,9 @@ namespace FedActors.Federation.SiteEvaluation;
 internal static class FoldValidation
 {
     /// <summary>Trains each fold by the run's own procedure, and scores the held-out rows as the sites of a cluster do.</summary>
-    /// <param name="train">Runs the federation on a task, and gives its end and the model that it leaves.</param>
+    /// <param name="train">Runs the federation on a task, and returns how it ended and its final model.</param>
     /// <param name="report">Receives a line before each fold.</param>
-    /// <returns>Adds the scores to the run's summary.</returns>
+    /// <returns>A function that adds the scores to the run's summary.</returns>
     public static Func<RunSummary, RunSummary> Run(
         FederationOptions options, FederatedTask task, Func<FederatedTask, RunLog, (RunEnd End, ModelVector? Model)> train,
         Action<string> report, CancellationToken stop)
@@ -38,11 +38,11 @@ internal static class FoldValidation
         return summary => summary with { Validation = [result], Comparisons = comparisons };
     }
 
-    /// <summary>What the run's settings mean for the scores.</summary>
+    /// <summary>Returns caveats about the scores that follow from the run's settings.</summary>
     public static IEnumerable<string> NotesOn(FederationOptions options) => options.Model.From is null ? []
         : ["Every fold starts from model.from. If that model was trained on these rows, the scores are too optimistic."];
 
-    /// <summary>The model of a fold; null, with a note, if its training has failed.</summary>
+    /// <summary>Returns a fold's model. If its training failed, adds a note and returns null.</summary>
     public static FoldModel? ModelOf(int fold, RunEnd end, ModelVector? model, int? bestRound, List<string> notes)
     {
         if (model is not null && end is { Reason: not (RunEndReason.Failed or RunEndReason.Stopped), CommittedRounds: > 0 })
@@ -50,7 +50,7 @@ internal static class FoldValidation
             return new FoldModel(FoldModels.Pack(model), bestRound ?? end.CommittedRounds);
         }
 
-        notes.Add($"Fold {fold + 1} is not scored, because its training has ended early: {end.Detail.TrimEnd('.')}.");
+        notes.Add($"Fold {fold + 1} is not scored, because its training ended early: {end.Detail.TrimEnd('.')}.");
         return null;
     }
 

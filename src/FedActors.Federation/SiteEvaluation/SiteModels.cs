@@ -1,24 +1,25 @@
 namespace FedActors.Federation.SiteEvaluation;
 
 /// <summary>
-/// A run's models as one site sees them: makes its own one from the global one, where the strategy gives it one, keeps it as a file, and measures both on
-/// the examples that the site keeps for testing. The site's own model is trained without noise, whatever the run promises: it does not leave.
+/// Evaluates a run's models at one site. If the strategy has personal models, it derives the site's from the global model and
+/// saves it as a file. Both models are evaluated on the site's held-out examples. The personal model is trained without privacy
+/// noise, because it never leaves the site.
 /// </summary>
-/// <param name="evaluator">Measures models on what it keeps for testing; null where it keeps nothing.</param>
-/// <param name="directory">Where its own models lie, one file for each run; made when there is one.</param>
+/// <param name="evaluator">Evaluates models on the site's held-out examples; null if it has none.</param>
+/// <param name="directory">The directory for personal models, one file per run. It is created on first use.</param>
 internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, string directory)
 {
-    // File systems take 255 bytes.
+    // File systems limit names to 255 bytes.
     private const int NameLengthMax = 200;
 
     public ModelCard Card { get; init; } = new();
 
-    /// <summary>What files hold beside the vector; null for nothing.</summary>
+    /// <summary>The tensors that model files contain besides the trained vector; null if there are none.</summary>
     public ModelRest? Rest { get; init; }
 
     public bool HasWork(LocalTraining local) => evaluator is not null || StrategyOf(local).HasPersonalModels;
 
-    /// <summary>Where the site's own model of that run is, once there is one.</summary>
+    /// <summary>Returns the path of the site's personal model for that run. The file may not exist yet.</summary>
     public string PathOf(string runId)
     {
         string name = Uri.EscapeDataString(runId), path = Path.Combine(directory, $"{name}.safetensors");
@@ -27,8 +28,8 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
             : path;
     }
 
-    /// <param name="task">How centres train; of its round nothing is used.</param>
-    /// <returns>What was found; says nothing where the site keeps no examples for testing.</returns>
+    /// <param name="task">The training settings. The task's round is ignored.</param>
+    /// <returns>The evaluation report; empty if the site has no held-out examples.</returns>
     public CentreReport Judge(string runId, RoundNumber round, Sha256Digest digest, ModelVector model, TrainingTask task, CancellationToken cancellation)
     {
         Strategy strategy = StrategyOf(task.Local);
@@ -51,7 +52,7 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
         };
     }
 
-    /// <summary>A model that has diverged has no loss to speak of.</summary>
+    /// <summary>Maps the non-finite loss of a diverged model to null.</summary>
     private static double? Finite(double? loss) => loss is { } value && double.IsFinite(value) ? value : null;
 
     private void Keep(string runId, RoundNumber round, Sha256Digest digest, Strategy strategy, ModelShape shape, float[] own)

@@ -1,11 +1,11 @@
 namespace FedActors.Federation.Tasks;
 
-/// <summary>Generates or reads the examples of a run and divides them among its centres.</summary>
+/// <summary>Generates or reads the examples of a run and divides them among its sites.</summary>
 internal static class ExampleLoader
 {
     private const string FashionMnist = IdxOptions.FashionMnist;
 
-    // Where all pictures of a set are asked for that is not there.
+    // The numbers of synthetic images that replace a missing data set if no limit is set.
     private const int DrawnTrain = 6000, DrawnTest = 1000;
 
     public static SiteExamples Load(FederationOptions options, string? dataDirectory)
@@ -22,15 +22,18 @@ internal static class ExampleLoader
             DataSource.Text => LoadText(options, dataDirectory),
             DataSource.Declared => throw new MalformedInputException(
                 "data.source = declared",
-                "it says what examples look like and holds none, which serves a seed whose nodes have the data. Name a source with examples, "
-                + "or set training.synthetic = true to draw updates instead of training."),
+                "this source describes the examples but contains none; it is meant for a seed node whose nodes have the data. "
+                + "Name a source with examples, or set training.synthetic = true to generate updates instead of training."),
             _ => throw new InvariantBrokenException($"Data source {data.Source} has no examples."),
         };
     }
 
     private static SiteExamples Of(SiteSets sets) => new(sets.Train, sets.PooledTest, sets.Test, null);
 
-    /// <summary>Centres that are all alike leave room for another division: then what they train on is pooled and dealt anew.</summary>
+    /// <summary>
+    /// Keeps generated IID sites as they are, unless another partition is configured. In that case their training examples are
+    /// pooled and divided again.
+    /// </summary>
     private static SiteExamples Dealt(FederationOptions options, SiteSets alike)
     {
         return options.Partition is { Kind: PartitionKind.Iid, TestShare: 0 } ? Of(alike) : Dealt(options, SiteSets.Pool(alike.Train), alike.PooledTest, null);
@@ -66,11 +69,12 @@ internal static class ExampleLoader
     private static SiteExamples LoadText(FederationOptions options, string? given)
     {
         TextOptions said = options.Data.Text;
-        TextExamples data = TextExamples.Read(given ?? said.File ?? throw new MalformedInputException("data.text.file", "there is none. Name a text, or a folder with texts, or give it by --data."), said);
+        TextExamples data = TextExamples.Read(given ?? said.File ?? throw new MalformedInputException("data.text.file",
+            "the setting is missing. Name a text file or a folder of text files, or pass it with --data."), said);
         return Drawn(options, data.Examples, options.Data.TestShare, data.Keys) with { ClassNames = data.Alphabet.Names, Notes = data.Notes };
     }
 
-    /// <summary>Sets some examples apart for testing and divides the others.</summary>
+    /// <summary>Holds out some examples for testing and divides the rest among the sites.</summary>
     internal static SiteExamples Drawn(FederationOptions options, ExampleSet all, double testShare, IReadOnlyList<string>? keys = null)
     {
         (int[] test, int[] train) = options.Data.Split == SplitKind.Shuffled ? TestDraw.Of(all.Count, testShare, options.Seed) : TestSplit.Sides(
@@ -81,7 +85,7 @@ internal static class ExampleLoader
         return new SiteExamples([.. trained.Select(Of)], all.Subset(test), [.. kept.Select(Of)], null);
     }
 
-    /// <summary>For each centre the examples that it trains on, and those that it keeps for testing.</summary>
+    /// <summary>Returns each site's training examples and held-out examples.</summary>
     private static (int[][] Train, int[][] Test) Divide(FederationOptions options, PartitionInput input)
     {
         PartitionOptions partition = options.Partition;
@@ -92,10 +96,10 @@ internal static class ExampleLoader
         countMax == 0 || countMax >= all.Count ? all : all.Subset([.. Enumerable.Range(0, countMax)]);
 }
 
-/// <summary>Sets examples apart for testing by one shuffle of all; see <see cref="SplitKind.Shuffled"/>.</summary>
+/// <summary>Selects the test examples by shuffling all examples once; see <see cref="SplitKind.Shuffled"/>.</summary>
 internal static class TestDraw
 {
-    // A stream of its own, apart from those of the partitioners.
+    // A separate random stream, distinct from those of the partitioners.
     private const int Stream = 1 << 20;
 
     public static (int[] Test, int[] Train) Of(int count, double testShare, ulong seed)
@@ -109,13 +113,14 @@ internal static class TestDraw
 
 internal static class ImageLoader
 {
-    /// <summary>What the configuration wants of pictures: sites that have agreed on classes and a size read them by these.</summary>
+    /// <summary>Returns the image options, with the classes and image size of the agreed schema if there is one.</summary>
     public static ImageOptions OptionsOf(DataOptions data) =>
         data.SchemaInForce is { Picture: { } shape, Label.Classes: var classes } ? data.Pictures with { Classes = classes, Size = [shape.Height, shape.Width], Grey = shape.Channels == 1 } : data.Pictures;
 
-    /// <exception cref="MalformedInputException">Nobody says it.</exception>
+    /// <exception cref="MalformedInputException">No directory is configured or given.</exception>
     public static string DirectoryOf(DataOptions data, string? given = null) => given ?? data.Pictures.Directory
-        ?? throw new MalformedInputException("data.pictures.directory", "there is none. Name the folder with the pictures, which has one for each class, or give it by --data.");
+        ?? throw new MalformedInputException("data.pictures.directory", "the setting is missing. Name the image folder, which "
+            + "has one subfolder per class, or pass it with --data.");
 
     internal static SiteExamples Load(FederationOptions options, string? dataDirectory)
     {

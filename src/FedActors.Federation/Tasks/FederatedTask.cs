@@ -1,49 +1,52 @@
 namespace FedActors.Federation.Tasks;
 
-/// <summary>What a run works on: the model, the centres' data behind their trainers, the test examples, the strategy.</summary>
-/// <param name="Sites">The centres' trainers.</param>
-/// <param name="InitialModel">The model of round 0, drawn from the run's seed, with what the strategy shares beside it; not to be written to.</param>
-/// <param name="Strategy">How updates make the next model.</param>
-/// <param name="Centres">How many centres hold data; 0, ..., Centres - 1 are their numbers.</param>
+/// <summary>The inputs of a run: the model, the sites' trainers with their data, the test examples and the strategy.</summary>
+/// <param name="Sites">The sites' trainers.</param>
+/// <param name="InitialModel">
+/// The model of round 0, initialised from the run's random seed, followed by the strategy's shared data. It must not be
+/// modified.
+/// </param>
+/// <param name="Strategy">The strategy that computes the next model from the updates.</param>
+/// <param name="Centres">The number of sites, which are numbered from 0 to Centres - 1.</param>
 internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialModel, Strategy Strategy, int Centres)
 {
     public ModelShape Shape => InitialModel.Shape;
 
-    /// <summary>Measures models on the pooled test examples; null where there are none.</summary>
+    /// <summary>Evaluates models on the pooled test examples; null if there are none.</summary>
     public IEvaluator? Evaluator { get; init; }
 
-    /// <summary>What the data call the classes; null where they are numbered, or there are none.</summary>
+    /// <summary>The class names in the data; null if the classes are only numbered or there are none.</summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
 
-    /// <summary>What the files of its models say of them.</summary>
+    /// <summary>The metadata that is written into the run's model files.</summary>
     public ModelCard Card { get; init; } = new();
 
-    /// <summary>Who holds what, for people; null where there are no examples.</summary>
+    /// <summary>A chart of how the examples are distributed over the sites; null if there are no examples.</summary>
     public PartitionChart? Picture { get; init; }
 
-    /// <summary>What was read, in a few lines; none where there is no table.</summary>
+    /// <summary>A few lines that summarise the data that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
-    /// <summary>What is trained of a model that this process holds whole; null otherwise.</summary>
+    /// <summary>The trained part of a model that this process holds in full; otherwise null.</summary>
     public ModelPart? Part { get; init; }
 
-    /// <summary>What files hold beside the vector; null for nothing.</summary>
+    /// <summary>The tensors that model files contain besides the trained vector; null if there are none.</summary>
     public ModelRest? Rest { get; init; }
 
-    /// <summary>The processes that train; null where this one does. Whoever made the task ends them.</summary>
+    /// <summary>The trainer processes; null if this process trains. The task's creator must dispose of them.</summary>
     public TrainerProcesses? Processes { get; init; }
 
-    /// <summary>Its examples, if they are the rows of a table and this process trains on them; otherwise null.</summary>
+    /// <summary>The examples, if they are the rows of a table and this process trains on them; otherwise null.</summary>
     public TableExamples? Table { get; init; }
 
-    /// <exception cref="MalformedInputException">The run's strategy does not go with the model.</exception>
+    /// <exception cref="MalformedInputException">The run's strategy is incompatible with the model.</exception>
     public static FederatedTask Of(FederationOptions options, ISiteTrainers sites, ModelVector first)
     {
         Strategy strategy = FederatedTaskFactory.StrategyFor(options, first.Shape);
         return new FederatedTask(sites, SharedLayout.Extended(first, strategy), strategy, options.Data.Centres);
     }
 
-    /// <summary>The same data, model and measure under another strategy.</summary>
+    /// <summary>Returns a task with the same data, model and evaluator but another strategy.</summary>
     public FederatedTask WithStrategyOf(FederationOptions options)
     {
         ModelShape shape = SharedLayout.ModelOf(Shape);
@@ -61,26 +64,34 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
 
     public long ExamplesOf(ClientId client) => Sites.ExamplesOf(client);
 
-    /// <summary>What is known before training, if <see cref="ExamplesOf"/> is only a bound.</summary>
+    /// <summary>
+    /// Returns a site's example count as known before training. <see cref="ExamplesOf"/> may be only an upper bound.
+    /// </summary>
     public long ExpectedExamplesOf(ClientId client) => Sites is ProcessSites own ? own.ExpectedExamplesOf(client) : ExamplesOf(client);
 
     public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => Sites.ExamplesPerClassOf(client);
 }
 
-/// <param name="InitialModel">Draws the model of round 0 from the run's seed; made anew each time, so that nobody keeps it.</param>
-/// <param name="Evaluator">Measures models on test examples; null where the seed has none.</param>
+/// <param name="InitialModel">
+/// Creates the model of round 0 from the run's random seed. It is created on each call, so that it is not kept in memory.
+/// </param>
+/// <param name="Evaluator">Evaluates models on test examples; null if the seed node has none.</param>
 internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel, Strategy Strategy, IEvaluator? Evaluator)
 {
-    /// <summary>Makes the whole first model, if it has more than the vector: other tensors, or roles. Null otherwise.</summary>
+    /// <summary>
+    /// Creates the complete initial model, if it has tensors or roles beyond the trained vector; otherwise null.
+    /// </summary>
     public Func<TensorFile>? Whole { get; private init; }
 
-    /// <summary>The digest of what is not trained, which is the same at all sites; null where all is trained.</summary>
+    /// <summary>The digest of the frozen tensors, which is the same at all sites; null if all tensors are trained.</summary>
     public Sha256Digest? Rest { get; private init; }
 
-    /// <summary>The same of integer and constant buffers; null if the first model does not say.</summary>
+    /// <summary>The digest of the integer and constant buffers; null if the initial model does not record it.</summary>
     public Sha256Digest? Kept { get; private init; }
 
-    /// <summary>That of a run whose model only a file describes. The tensors that do not travel stay in the file.</summary>
+    /// <summary>
+    /// Creates the task for a run whose model is defined only by a file. Tensors that are not sent stay in the file.
+    /// </summary>
     internal static SeedTask Of(FederationOptions options, WeightsFile first)
     {
         ModelShape shape = first.Travelling(options.Model.Trained);
@@ -93,11 +104,13 @@ internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel
         };
     }
 
-    /// <summary>That of a run, which may train only a part of its model.</summary>
-    /// <exception cref="Core.MalformedInputException">The strategy does not go with the model, or the part is none.</exception>
+    /// <summary>Creates the task for a run that may train only a part of its model.</summary>
+    /// <exception cref="Core.MalformedInputException">
+    /// The strategy is incompatible with the model, or the trained part is invalid.
+    /// </exception>
     internal static SeedTask Of(FederationOptions options, ModelShape whole, Func<ModelVector> first, Func<ModelPart?, IEvaluator?> evaluatorOf)
     {
-        // A large model is drawn only where it is needed.
+        // A large model is initialised only when it is needed.
         ModelPart? part = options.Model.Trained.Count == 0 ? null : FederatedTaskFactory.PartOf(options.Model, first());
         ModelShape shape = part?.Shape ?? whole;
         Strategy strategy = FederatedTaskFactory.StrategyFor(options, shape);
@@ -110,11 +123,11 @@ internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel
     }
 }
 
-/// <param name="LocalTest">What each centre keeps for testing; sets may be empty.</param>
+/// <param name="LocalTest">Each site's held-out examples. A set may be empty.</param>
 /// <param name="ClassNames">A name per class, or null to number them.</param>
 internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet Test, IReadOnlyList<ExampleSet> LocalTest, IReadOnlyList<string>? ClassNames)
 {
-    /// <summary>How the rows of the table were read; null where there is none.</summary>
+    /// <summary>The schema by which the table's rows were read; null if there is no table.</summary>
     public Schema? Schema { get; init; }
 
     public IReadOnlyList<string> Notes { get; init; } = [];
@@ -122,7 +135,7 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     /// <summary>The <c>data.csv.group</c> of each site's training examples; null without one.</summary>
     public IReadOnlyList<int[]>? Groups { get; init; }
 
-    /// <summary>The sites' names, if each site has one value of <c>data.csv.key</c> to itself; otherwise null.</summary>
+    /// <summary>The sites' names, if each site has its own single value of <c>data.csv.key</c>; otherwise null.</summary>
     public IReadOnlyList<string>? Names { get; init; }
 
     public PartitionChart Picture()

@@ -5,9 +5,15 @@ internal static class FederatedTaskFactory
     private static readonly PictureShape AnyPicture = new(3, 32, 32);
 
     /// <summary>Loads or generates the data, divides them, and builds model, evaluator and strategy.</summary>
-    /// <param name="dataDirectoryOverride">Where the files of data.source idx or csv are, whatever the configuration says; null to obey it.</param>
-    /// <param name="secrets">What private training draws from; null takes the operating system's generator, so that such runs do not repeat.</param>
-    /// <exception cref="MalformedInputException">The data are missing, damaged, or cannot be divided so.</exception>
+    /// <param name="dataDirectoryOverride">
+    /// Overrides the configured location of the files for data.source idx or csv; null uses the configuration.
+    /// </param>
+    /// <param name="secrets">
+    /// The randomness for private training; null uses the operating system's generator, so such runs are not reproducible.
+    /// </param>
+    /// <exception cref="MalformedInputException">
+    /// The data is missing, damaged, or cannot be partitioned as configured.
+    /// </exception>
     public static FederatedTask Create(FederationOptions options, string? dataDirectoryOverride = null, TrainingSecrets? secrets = null)
     {
         if (options.Model.Kind == ModelKind.None || (options.SyntheticTraining && options.Data.Source == DataSource.Declared))
@@ -25,15 +31,23 @@ internal static class FederatedTaskFactory
         return Create(options, examples, secrets);
     }
 
-    /// <summary>Who holds what, without a model and without whatever trains it; null where there are no examples here.</summary>
-    /// <exception cref="MalformedInputException">The data are missing, damaged, or cannot be divided so.</exception>
+    /// <summary>
+    /// Returns a chart of the examples' distribution over the sites, without creating a model or trainer; null if there are no
+    /// local examples.
+    /// </summary>
+    /// <exception cref="MalformedInputException">
+    /// The data is missing, damaged, or cannot be partitioned as configured.
+    /// </exception>
     public static PartitionChart? PictureOf(FederationOptions options, string? dataDirectory) =>
         options.Data.Source == DataSource.None || (options.SyntheticTraining && options.Data.Source == DataSource.Declared) ? null : ExampleLoader.Load(options, dataDirectory).Picture();
 
-    /// <summary>Builds model, evaluator and strategy for examples that are in memory; the section <c>data</c> says only how many centres there are.</summary>
-    /// <param name="options">The run; its <c>data.centres</c> is the number of sets.</param>
-    /// <exception cref="ArgumentException">There are more or fewer sets than centres.</exception>
-    /// <exception cref="MalformedInputException">The strategy does not go with the model.</exception>
+    /// <summary>
+    /// Builds the model, evaluator and strategy for in-memory examples. Only the site count is taken from the <c>data</c>
+    /// section.
+    /// </summary>
+    /// <param name="options">The run's options. <c>data.centres</c> must equal the number of sets.</param>
+    /// <exception cref="ArgumentException">The number of sets differs from the number of sites.</exception>
+    /// <exception cref="MalformedInputException">The strategy is incompatible with the model.</exception>
     public static FederatedTask FromExamples(FederationOptions options, SiteSets examples, TrainingSecrets? secrets = null) =>
         examples.Train.Count == options.Data.Centres ? Create(options, new SiteExamples(examples.Train, examples.PooledTest, examples.Test, null), secrets)
         : throw new ArgumentException($"There are {examples.Train.Count} train sets and data.centres is {options.Data.Centres}; set it to the number of sets.", nameof(examples));
@@ -51,7 +65,7 @@ internal static class FederatedTaskFactory
         first = part?.First() ?? first;
         ISiteTrainers centres = new TrainedSites(spec, examples.Train, examples.LocalTest, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance), part);
 
-        // Made now, so that data which do not fit the model end the start of a run and not each of its rounds.
+        // Create one trainer now, so that data that does not fit the model fails at start-up instead of in every round.
         centres.TrainerOf(new ClientId(0));
         if (options.SyntheticTraining)
         {
@@ -71,8 +85,10 @@ internal static class FederatedTaskFactory
         };
     }
 
-    /// <summary>What a seed works on: the first model, the strategy, and the test examples where it has any.</summary>
-    /// <exception cref="MalformedInputException">The data are missing, damaged, or cannot be divided so.</exception>
+    /// <summary>Creates a seed node's task: the initial model, the strategy, and any test examples.</summary>
+    /// <exception cref="MalformedInputException">
+    /// The data is missing, damaged, or cannot be partitioned as configured.
+    /// </exception>
     public static SeedTask CreateForSeed(FederationOptions options)
     {
         if (options.Model.IsKnownToSites)
@@ -89,7 +105,8 @@ internal static class FederatedTaskFactory
         {
             throw new MalformedInputException(
                 $"model.kind = {SettingType.Kebab(options.Model.Kind)}",
-                $"a seed only adds up such models, and nodes have the data: set data.source = declared (now {SettingType.Kebab(options.Data.Source)}), with features and classes in data.declared.");
+                "a seed node only aggregates such models, and the nodes have the data: set data.source = declared (now "
+                + $"{SettingType.Kebab(options.Data.Source)}), with features and classes in data.declared.");
         }
 
         SiteExamples examples = ExampleLoader.Load(options, null);
@@ -98,7 +115,7 @@ internal static class FederatedTaskFactory
         return SeedTask.Of(options, spec.Shape, () => FirstModel(options, spec), part => EvaluatorOf(options, spec, part, examples));
     }
 
-    /// <exception cref="MalformedInputException">It names a tensor that is not there.</exception>
+    /// <exception cref="MalformedInputException">A pattern matches no tensor of the model.</exception>
     internal static ModelPart? PartOf(ModelOptions model, ModelVector first)
     {
         try
@@ -130,13 +147,16 @@ internal static class FederatedTaskFactory
         return GivenModel(options.Model, drawn.Shape) ?? drawn;
     }
 
-    /// <summary>Whether only the sites say what their pictures are like: a model that stands for theirs is made before, and never trained.</summary>
+    /// <summary>
+    /// Whether the image shape is known only once the sites report it. Until then, an untrained placeholder model is used.
+    /// </summary>
     internal static bool IsToldBySites(FederationOptions options) => options is { SitesAgreeOnColumns: true, Data: { SchemaInForce: null, Declared: { Features: 1, Picture.Count: 0 } } };
 
     private static ModelVector FirstModel(FederationOptions options, ModelSpec spec) => GivenModel(options.Model, spec.Shape) ?? spec.Initialise(options.Seed);
 
     /// <summary>
-    /// The first model, where it is a file's. A node has no use for it and need not have the file (there the weights have no digest), unless a part of it stays as it is.
+    /// Loads the initial model from its file, if it has one. A node, where the weights have no digest, needs the file only if
+    /// part of the model is frozen.
     /// </summary>
     internal static ModelVector? GivenModel(ModelOptions model, ModelShape shape) =>
         model.From is { } from && (from.Digest is not null || model.Trained.Count > 0) ? from.Open(shape) : null;
@@ -149,7 +169,10 @@ internal static class FederatedTaskFactory
             : strategy;
     }
 
-    /// <summary>How many classes a file has is known only now; the reader has refused what the configuration alone shows.</summary>
+    /// <summary>
+    /// Validates the number of classes, which is known only after the data has been read. The configuration reader has checked
+    /// everything else.
+    /// </summary>
     private static void RefuseClasses(FederationOptions options, ExampleSet examples, string? dataDirectory)
     {
         if (ManagedTrainer.FlawOf(options.Run.Local, examples) is { } flaw)
@@ -168,11 +191,14 @@ internal static class FederatedTaskFactory
             isCsv ? options.Data.Csv.PathIn(dataDirectory) : $"data.source = {options.Data.Source.ToString().ToLowerInvariant()}",
             $"{(options.Data.IsTable ? $"column \"{options.Data.Label}\" has" : "the data have")} {examples.ClassCount} {(isOne ? "class" : "classes")}; "
             + (isOne
-                ? "two or more are needed to tell apart. Name another column in data.csv.label, or set data.csv.regression = true if it is a number."
-                : "model.kind = logistic tells 2 apart. Set model.kind = softmax or mlp."));
+                ? "classification needs two or more. Name another column in data.csv.label, or set data.csv.regression = true "
+                    + "if it is a number."
+                : "model.kind = logistic supports only 2. Set model.kind = softmax or mlp."));
     }
 
-    /// <summary>What the files of a run's models say of them, as far as the run's settings tell it; a table that is read here says more.</summary>
+    /// <summary>
+    /// Returns the model file metadata that follows from the run's settings. Reading a local table adds its schema later.
+    /// </summary>
     public static ModelCard CardOf(FederationOptions options)
     {
         bool isClassification = options.Data.SchemaInForce?.Label.IsClass ?? options.Data.Source switch

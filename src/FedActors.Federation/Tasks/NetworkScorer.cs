@@ -1,6 +1,6 @@
 namespace FedActors.Federation.Tasks;
 
-/// <summary>Has a trainer process answer for a model that FedActors does not compute itself.</summary>
+/// <summary>Uses a trainer process to compute predictions for a model that FedActors cannot evaluate itself.</summary>
 internal sealed class NetworkScorer : IDisposable
 {
     private readonly TrainerProcesses _processes;
@@ -9,13 +9,16 @@ internal sealed class NetworkScorer : IDisposable
 
     private NetworkScorer(TrainerProcesses processes, ModelVector model, Schema schema) => (_processes, _model, _schema) = (processes, model, schema);
 
-    /// <param name="architecture">What its file says of the network; null where it says nothing.</param>
-    /// <param name="run">A configuration that says what trains it; null where the model's file does.</param>
-    /// <exception cref="MalformedInputException">Nobody says it, or the weights are those of another network.</exception>
+    /// <param name="architecture">The architecture recorded in the model file; null if there is none.</param>
+    /// <param name="run">A configuration that names the trainer; null if the model file does.</param>
+    /// <exception cref="MalformedInputException">
+    /// Neither the file nor a configuration names the trainer, or the weights belong to another network.
+    /// </exception>
     public static NetworkScorer Open(string file, ModelArchitecture? architecture, Schema schema, FederationOptions? run)
     {
         FederationOptions options = run ?? FederationReader.ReadText(architecture is null
-            ? throw new MalformedInputException(file, "a script or module of yours computes this model, and its file does not say which. Name the configuration that trained it by --config FILE.conf.")
+            ? throw new MalformedInputException(file, "this model needs your script or module, and its file does not say "
+                + "which. Name the configuration that trained it with --config FILE.conf.")
             : $"model {{ kind = {architecture.Kind}{(architecture.Layers is null ? "" : $", layers = [{string.Join(", ", architecture.Layers.Select(layer => $"\"{layer}\""))}]")} }}, data {{ source = declared, declared {{ picture = [{string.Join(", ", schema.Picture!.ToArray())}], classes = {schema.OutputCount} }} }}", file);
         TrainerProcesses processes = ProcessTask.Start(options, schema.Picture, schema.FeatureCount, schema.OutputCount);
         try

@@ -1,11 +1,11 @@
 namespace FedActors.Federation.Tasks;
 
-/// <summary>What a worker node works on: one centre's trainer.</summary>
-/// <param name="ExamplesPerClass">How many examples of each class it has; null where there are no classes.</param>
+/// <summary>The inputs of a node: one site's trainer and model shape.</summary>
+/// <param name="ExamplesPerClass">The site's example count per class; null if there are no classes.</param>
 internal sealed record NodeTask(
     ITrainer Trainer, ModelShape Shape, IReadOnlyList<long>? ExamplesPerClass = null)
 {
-    /// <summary>Measures models on the examples that the centre keeps for testing; null where it keeps none.</summary>
+    /// <summary>Evaluates models on the site's held-out examples; null if it has none.</summary>
     public IEvaluator? Evaluator { get; init; }
 
     public ModelCard Card { get; init; } = new();
@@ -13,30 +13,34 @@ internal sealed record NodeTask(
     /// <summary><see cref="ModelOptions.Design"/> of what is trained here; null if a program or script of the site decides it.</summary>
     public string? Design { get; init; }
 
-    /// <summary>What the model has beside the vector; null for nothing.</summary>
+    /// <summary>The model's tensors besides the trained vector; null if there are none.</summary>
     public ModelRest? Rest { get; init; }
 
-    /// <summary>What was read from a table, in a few lines; none where there is no table.</summary>
+    /// <summary>A few lines that summarise the table that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
-    /// <summary>The run's bound on updates comes with each task; one that stands in the node's own file holds beside it.</summary>
+    /// <summary>
+    /// The clip bound from the node's own file. It applies in addition to the run's bound, which comes with each task.
+    /// </summary>
     public double? ClipNorm { get; init; }
 
-    /// <summary>The processes that train; null where this one does. Whoever uses the task ends them.</summary>
+    /// <summary>The trainer processes; null if this process trains. The task's user must dispose of them.</summary>
     public TrainerProcesses? Processes { get; init; }
 
     /// <inheritdoc cref="FederatedTask.Table"/>
     public TableExamples? Table { get; init; }
 
-    /// <summary>Whether the trainer heeds example privacy, or refuses it by itself.</summary>
+    /// <summary>Whether the trainer implements example-level privacy, or refuses such tasks itself.</summary>
     public bool AddsNoise { get; init; } = true;
 
-    /// <summary>For a trainer that has data of its own; the model is what the node's file says.</summary>
+    /// <summary>Creates the task for a trainer that has its own data. The node's file defines the model.</summary>
     public static NodeTask Of(NodeOptions options, ITrainer trainer) =>
         new(trainer, SharedLayout.ModelOf(FederatedTaskFactory.CreateForSeed(options.Federation).Shape)) { ClipNorm = options.Federation.Run.Local.ClipNorm, AddsNoise = trainer is IPrivateTrainer };
 
-    /// <exception cref="MalformedInputException">The data are missing, damaged, cannot be divided so, or have no such part.</exception>
-    /// <param name="isTrial">Whether no run is known yet, so that a script may lack settings that it needs.</param>
+    /// <exception cref="MalformedInputException">
+    /// The data is missing, damaged, cannot be partitioned as configured, or has no such part.
+    /// </exception>
+    /// <param name="isTrial">Whether no run is known yet, in which case a script may lack settings that it needs.</param>
     public static NodeTask Create(NodeOptions options, ClientId client, bool isTrial = false)
     {
         FederationOptions federation = options.Federation;
@@ -47,8 +51,8 @@ internal sealed record NodeTask(
         {
             throw new MalformedInputException(
                 options.Centre is null ? $"node number {part}" : $"node.centre = {part}",
-                $"data.centres is {parts}, so that parts 0 to {parts - 1} are there. Set data.centres to the number of parts, as all nodes do, "
-                + "or name a part in node.centre.");
+                $"data.centres is {parts}, so only parts 0 to {parts - 1} exist. Set data.centres to the same number of parts "
+                + "on all nodes, or name a part in node.centre.");
         }
 
         federation = federation with { Site = new LocalSite(part, options.SiteName, isTrial) };
@@ -56,7 +60,7 @@ internal sealed record NodeTask(
         var centre = new ClientId(part);
         return new NodeTask(task.TrainerOf(centre), SharedLayout.ModelOf(task.Shape), task.ExamplesPerClassOf(centre))
         {
-            // Where all the data are this node's, so are the pooled test examples.
+            // If all the data belongs to this node, so do the pooled test examples.
             DataLines = task.DataLines,
             ClipNorm = federation.Run.Local.ClipNorm,
             Card = task.Card,

@@ -2,12 +2,14 @@ using static FedActors.Learning.Processes.TrainerMessage;
 
 namespace FedActors.Federation.Tasks;
 
-/// <summary>Divides a trainer's model into the vector that travels and the rest, and gives both their first values.</summary>
-/// <param name="Part">Null unless this process holds the whole model, for a trainer that cannot.</param>
-/// <param name="Rest">Null if the vector says it all.</param>
+/// <summary>Splits a trainer's model into the vector that is exchanged and the remaining tensors, and initialises both.</summary>
+/// <param name="Part">
+/// The trained part, if this process holds the whole model on behalf of a trainer that cannot; otherwise null.
+/// </param>
+/// <param name="Rest">The remaining tensors; null if the vector is the whole model.</param>
 internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRest? Rest)
 {
-    /// <summary>Files hold a frozen base of up to this many values. A larger one is known by its digest.</summary>
+    /// <summary>The maximum size of a frozen base that model files include. A larger base is referenced by its digest.</summary>
     private const long FiledValuesMax = 100_000_000;
 
     /// <exception cref="MalformedInputException">The settings or the file do not fit the trainer's model.</exception>
@@ -34,7 +36,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
             ? ShapeOf(tensors, layout.Tensors.Select(tensor => tensor.Name)) : shape;
         Tensor[] rest = [.. tensors.All.Except(shape.Tensors.Select(tensor => tensors.Find(tensor.Name)!))];
 
-        // A node does not identify the file, and needs it only for the tensors that do not travel.
+        // A node does not compute the file's digest, and needs the file only for the tensors that are not exchanged.
         bool isStart = model.From?.Digest is not null;
         WeightsFile? file = model.From is { } from
             && (isStart || model.Trained.Count > 0 || (rest.Length > 0 && File.Exists(from.Path)))
@@ -59,8 +61,8 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     }
 
     /// <summary>
-    /// Whether a trainer can serve a run whose vector is not its own. A seed whose first model has no roles sends frozen
-    /// tensors too, and may know a tensor by another of its names.
+    /// Whether a trainer can serve a run whose vector differs from its own. If the initial model has no roles, the seed node
+    /// also sends frozen tensors, and may use an alias of a tensor's name.
     /// </summary>
     public static bool CanFollow(TrainerTensors tensors, ModelShape run, IReadOnlyList<string> patterns)
     {
@@ -70,7 +72,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         return !sent.Contains(null) && (patterns.Count > 0 ? sent.SetEquals(trained) : sent.IsSupersetOf(trained));
     }
 
-    /// <summary>The vector that the site's own settings choose.</summary>
+    /// <summary>Returns the shape of the vector that the site's own settings select.</summary>
     private static ModelShape VectorOf(TrainerTensors tensors, IReadOnlyList<string> patterns)
     {
         Tensor[] floats =
@@ -91,7 +93,8 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
             tensors.Find(name)!.Role == Tensor.Buffer);
 
     /// <summary>
-    /// The frozen tensors that a file gives. It has all of them, or it is an adapter and the script loads the base.
+    /// Returns the frozen tensors that a file supplies. The file must have all of them, unless it is an adapter and the script
+    /// loads the base.
     /// </summary>
     private static Dictionary<Tensor, StoredTensor> Given(WeightsFile file, Tensor[] rest)
     {
@@ -151,7 +154,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     }
 
     /// <summary>
-    /// Has the trainer write tensors to a temporary file, which has no name afterwards and ends with its last reader.
+    /// Has the trainer write tensors to a temporary file, which is then unlinked and lasts until its last reader closes it.
     /// </summary>
     private static IReadOnlyList<StoredTensor> Saved(TrainerProcesses processes, string[] names)
     {

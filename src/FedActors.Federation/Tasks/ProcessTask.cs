@@ -1,21 +1,27 @@
 namespace FedActors.Federation.Tasks;
 
-/// <summary>What a run works on where processes train. They know the model's tensors, and may have the data.</summary>
+/// <summary>
+/// Creates the task of a run whose training is done by trainer processes. They define the model's tensors and may own the data.
+/// </summary>
 internal static class ProcessTask
 {
-    // Sums of more threads would differ from run to run; whoever wants them sets these variables.
+    // These default to 1, because multi-threaded sums are not reproducible. Users can set them to use more threads.
     private static readonly string[] ThreadVariables = ["OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"];
 
-    /// <exception cref="MalformedInputException">It does not start, or has nothing to train; the data are missing or damaged.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The process does not start or has nothing to train, or the data is missing or damaged.
+    /// </exception>
     public static FederatedTask Create(FederationOptions options, string? dataDirectory, TrainingSecrets secrets) => Create(options, options.Data.Source switch
     {
         DataSource.None => null,
-        DataSource.Declared => throw new MalformedInputException("data.source = declared", "that is for seeds; a run trains on data. Name a source with examples, or set data.source = none where the script has its own."),
+        DataSource.Declared => throw new MalformedInputException("data.source = declared",
+            "this source is only for seed nodes, and a run needs data to train on. Name a source with examples, or set "
+            + "data.source = none if the script loads its own."),
         _ => ExampleLoader.Load(options, dataDirectory),
     }, secrets);
 
-    /// <param name="examples">The centres'; null where the process has its own.</param>
-    /// <exception cref="MalformedInputException">It does not start, or has nothing to train.</exception>
+    /// <param name="examples">The sites' examples; null if the process loads its own.</param>
+    /// <exception cref="MalformedInputException">The process does not start or has nothing to train.</exception>
     public static FederatedTask Create(FederationOptions options, SiteExamples? examples, TrainingSecrets secrets)
     {
         ExampleSet? like = examples?.Train[0];
@@ -36,7 +42,7 @@ internal static class ProcessTask
         };
         if (options.Model.IsBuiltInNetwork)
         {
-            // Known before anything is fetched.
+            // Validate the network before the trainer is downloaded.
             Refuse(options.Model, NetworkOf(options.Model, like?.Picture, start.Features, start.Classes), examples);
         }
 
@@ -56,7 +62,8 @@ internal static class ProcessTask
             (ModelVector first, ModelPart? part, ModelRest? rest) = ProcessModel.Of(processes, options.Model);
             if (options.Run.Local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } flaw)
             {
-                throw new MalformedInputException("training.example-privacy", $"of this model the gradients of single examples are not known: {flaw}. Use privacy.mechanism, or another model.");
+                throw new MalformedInputException("training.example-privacy", "per-example gradients are not available for "
+                    + $"this model: {flaw}. Use privacy.mechanism, or another model.");
             }
 
             var centres = new ProcessSites(processes, examples, secrets);
@@ -79,7 +86,7 @@ internal static class ProcessTask
         }
     }
 
-    /// <summary>A network whose updates are drawn needs nothing that trains it.</summary>
+    /// <summary>Creates a task with synthetic updates, which needs no trainer process.</summary>
     private static FederatedTask Drawn(FederationOptions options, SiteExamples examples)
     {
         ExampleSet like = examples.Train[0];
@@ -89,23 +96,30 @@ internal static class ProcessTask
         };
     }
 
-    /// <summary>Starts a process for a model that is trained already.</summary>
+    /// <summary>Starts a trainer process for a model that is already trained.</summary>
     public static TrainerProcesses Start(FederationOptions options, PictureShape? picture, int features, int classes) => new(
         CommandOf(options), new TrainerMessage.Start { Seed = 0, Centres = 1, Features = features, Picture = picture?.ToArray(), Classes = classes }, processesMax: 1, TimeProvider.System);
 
     private static uint FirstSeedOf(FederationOptions options) => new SeededRandom(options.Seed, 0, 0, RandomPurpose.ModelInitialisation).NextUInt32();
 
-    /// <summary>A network of this release as the trainers draw it, for whoever only adds up models and needs no libtorch.</summary>
-    /// <exception cref="MalformedInputException">There is no such network for these examples.</exception>
+    /// <summary>
+    /// Initialises a built-in network exactly as the trainers do, for a process that only aggregates and has no libtorch.
+    /// </summary>
+    /// <exception cref="MalformedInputException">The network does not support these examples.</exception>
     public static ModelVector FirstNetwork(FederationOptions options, PictureShape? picture, int features, int classes) => NetworkOf(options.Model, picture, features, classes).Initialise(FirstSeedOf(options));
 
-    /// <summary>A seed runs nobody's script: the first model is a file, which has names and shapes.</summary>
-    /// <exception cref="MalformedInputException">There is no such file, or the strategy does not go with the model.</exception>
+    /// <summary>
+    /// Creates a seed node's task from the initial model file, which has the tensor names and shapes. A seed node never runs
+    /// scripts.
+    /// </summary>
+    /// <exception cref="MalformedInputException">The file is missing, or the strategy is incompatible with the model.</exception>
     public static SeedTask CreateForSeed(FederationOptions options)
     {
         StartingModel from = options.Model.From ?? throw new MalformedInputException(
             $"model.kind = {SettingType.Kebab(options.Model.Kind)}",
-            "a seed takes the first model, and with it the names and shapes of its parameters, from a file and runs no script. Make it where the script is, by \"fedactors model first CONFIGURATION --to first.safetensors\", and name it in model.from.");
+            "a seed node runs no script, so it needs a file with the first model and its parameter names and shapes. Create "
+            + "the file where the script is, with \"fedactors model first CONFIGURATION --to first.safetensors\", and name it "
+            + "in model.from.");
         return SeedTask.Of(options, from.Open());
     }
 
@@ -134,11 +148,11 @@ internal static class ProcessTask
         }
     }
 
-    // A node's script has one process, so that its variables last from round to round.
+    // A node runs its script in a single process, so that the script's variables persist between rounds.
     private static int ProcessesMaxOf(FederationOptions options) =>
         options is { Site: not null, Model.IsOfScript: true } ? 1 : Math.Min(options.ThreadCount, options.Data.Centres);
 
-    /// <summary>The run's settings, and the site's own over them.</summary>
+    /// <summary>Returns the run's script settings, overridden by the site's.</summary>
     private static JsonElement SettingsOf(FederationOptions options) => JsonElement.Parse(new ConfigSection(
         HoconDocument.ParseText($"all = {options.Model.Settings}\nall = {options.Trainer.Settings}", "model.settings")).FreeSection("all")!);
 
@@ -150,7 +164,8 @@ internal static class ProcessTask
             ModelKind.Torchscript => TorchProgram.CommandFor(options, "torchscript", FileOf("model.script", options.Model.Script, "a file that torch.jit.script(model).save(...) has written")),
             ModelKind.Module => TorchProgram.CommandFor(
                 options, "module", FileOf("model.assembly", options.Model.Assembly, "the .dll with your module"),
-                options.Model.Class ?? throw new MalformedInputException("model.class", "there is none. Name the class of your module, for example class = MyNetworks.Small.")),
+                options.Model.Class ?? throw new MalformedInputException("model.class", "the setting is missing. Name the "
+                    + "class of your module, for example class = MyNetworks.Small.")),
             ModelKind.Cnn => TorchProgram.CommandFor(options, ["cnn", .. options.Model.Layers]),
             _ => TorchProgram.CommandFor(options, SettingType.Kebab(options.Model.Kind)),
         };
@@ -159,9 +174,10 @@ internal static class ProcessTask
     }
 
     private static string FileOf(string setting, string? file, string wanted) =>
-        file is null ? throw new MalformedInputException(setting, $"there is none. Name {wanted}.")
+        file is null ? throw new MalformedInputException(setting, $"the setting is missing. Name {wanted}.")
         : File.Exists(file) ? file
-        : throw new MalformedInputException(setting, $"{file} is not there. Name {wanted}, relative to the configuration that names it.");
+        : throw new MalformedInputException(setting, $"{file} does not exist. Name {wanted}, relative to the configuration that "
+            + "names it.");
 
     private static TrainerCommand ScriptOf(FederationOptions options)
     {
@@ -190,10 +206,10 @@ internal static class ProcessTask
     }
 }
 
-/// <param name="examples">What each centre has; null where the processes have their own.</param>
+/// <param name="examples">Each site's examples; null if the processes load their own.</param>
 internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? examples, TrainingSecrets secrets) : ISiteTrainers
 {
-    /// <summary>Measures models on the test examples of all; null where there are none.</summary>
+    /// <summary>Returns an evaluator for the pooled test examples, or null if there are none.</summary>
     public IEvaluator? Pooled(int length) => On(-1, examples?.Test, isTraining: false) is { } evaluator ? new ModelPartEvaluator(evaluator, length) : null;
 
     public long ExamplesOf(ClientId client) => processes.ExamplesMax ?? ExpectedExamplesOf(client);
@@ -210,7 +226,9 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
 
     public IEvaluator? FitOf(ClientId client) => Part(client, examples?.Train[client.Value], isTraining: true);
 
-    /// <summary>Of examples that a script has to itself nobody can make wrong ones: there it trains as ever.</summary>
+    /// <summary>
+    /// Returns a trainer with wrong labels. A script's own examples cannot be relabelled, so it trains normally.
+    /// </summary>
     public ITrainer MisledTrainerOf(ClientId client) => new ProcessTrainer(processes, client.Value, examples?.Train[client.Value].Mislabelled(), secrets);
 
     private ModelPartEvaluator? Part(ClientId client, ExampleSet? set, bool isTraining) =>

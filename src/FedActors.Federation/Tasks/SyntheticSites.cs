@@ -1,6 +1,6 @@
 namespace FedActors.Federation.Tasks;
 
-/// <summary>Centres that draw their updates; nothing is kept for any of them, so that there may be millions.</summary>
+/// <summary>Sites that generate random updates. No per-site state is kept, so there can be millions.</summary>
 internal sealed class SyntheticSites(Func<ClientId, long> examplesOf) : ISiteTrainers
 {
     public long ExamplesOf(ClientId client) => examplesOf(client);
@@ -17,10 +17,10 @@ internal sealed class SyntheticSites(Func<ClientId, long> examplesOf) : ISiteTra
 }
 
 /// <summary>
-/// Draws an update instead of training one: uniform in [-0.01, 0.01) from the stream (run seed, round, client, SyntheticUpdate). For runs
-/// that are about everything but training: rounds, faults, memory, a million centres.
+/// Generates an update instead of training: uniform in [-0.01, 0.01), from the stream (random seed, round, client,
+/// SyntheticUpdate). It serves runs that test rounds, faults, memory use or scale instead of learning.
 /// </summary>
-/// <param name="examples">How many examples the centre has or pretends to have, one or more.</param>
+/// <param name="examples">The site's real or simulated number of examples; at least 1.</param>
 internal sealed class SyntheticTrainer(long examples) : ITrainer
 {
     private const float Magnitude = 0.01f;

@@ -2,8 +2,8 @@ namespace FedActors.Federation.Tasks;
 
 internal static class TableLoader
 {
-    /// <param name="dataDirectory">Where the file is, whatever the configuration says; null to obey it.</param>
-    /// <param name="divide">For each centre the examples that it trains on, and those that it keeps for testing.</param>
+    /// <param name="dataDirectory">Overrides the configured location of the file; null uses the configuration.</param>
+    /// <param name="divide">Returns each site's training examples and held-out examples.</param>
     public static SiteExamples Load(FederationOptions options, string? dataDirectory, Func<PartitionInput, (int[][] Train, int[][] Kept)> divide)
     {
         using SiteRows? opened = options.Data.Rows is null ? SiteRows.OpenLocal(options.Data, dataDirectory) : null;
@@ -19,7 +19,8 @@ internal static class TableLoader
 
         TableOptions said = table.Options;
 
-        // What a person writes of columns mostly has no scales. A first model's weights go with the schema that it was trained by, and sites with what they have agreed on.
+        // A hand-written schema usually has no scales, so they are fitted here. An agreed schema, or the one that an initial
+        // model was trained with, is used unchanged.
         bool isFitted = given is null || (options.Data.AgreedSchema is null && options.Model.From is null && !given.IsScaled);
         Schema schema = given is null ? SchemaFit.Of(table.Profile, said) is var found && csv.KeepsOrder ? found : found.ByName() : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
         TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);
@@ -56,7 +57,7 @@ internal static class TableLoader
         return ([.. sides[true]], [.. sides[false]]);
     }
 
-    /// <summary>Deals rows to the centres. The rows of a group go where its first one does, unless their keys differ.</summary>
+    /// <summary>Divides the rows among the sites. A group's rows stay with its first row, unless their keys differ.</summary>
     private static (int[][] Trained, int[][] Kept) Divide(TableRows rows, int[] train, Func<PartitionInput, (int[][] Train, int[][] Kept)> divide)
     {
         int[][]? together = rows.Groups is { } groups ? [.. train.GroupBy(row => (groups[row], rows.Keys?[row])).Select(group => group.ToArray())] : null;
@@ -73,5 +74,6 @@ internal static class TableLoader
     private static IEnumerable<string> OfGroups(Table table, TableRows rows, int[] test) => rows.Groups is { } groups
         ? [$"rows of one \"{table.Options.Group}\" stay together: {test.DistinctBy(row => groups[row]).Count()} of {groups.Max() + 1} are set apart for testing, with {Figures.Count(test.Length, "row")}"]
         : table.Profile.Columns.Where(column => column is { RepeatsPersons: true, PassedOver: not null }).Take(1).Select(column =>
-            $"several rows have the same \"{column.Name}\": the model is tested on persons that it has learnt from, and may look better than it is for new ones. data.csv.group = \"{column.Name}\" keeps their rows together");
+            $"several rows have the same \"{column.Name}\": the model is tested on persons that it was trained on, and may look "
+            + $"better than it is for new ones. data.csv.group = \"{column.Name}\" keeps their rows together");
 }

@@ -4,24 +4,26 @@ using System.Diagnostics;
 namespace FedActors.Federation.Tasks;
 
 /// <summary>
-/// The program that trains with libtorch. Its packages are larger than all the rest, so that it is fetched and built when a run first names a model that needs it.
+/// The program that trains with libtorch. Its packages are larger than the rest of FedActors, so it is downloaded and built
+/// when a run first needs it.
 /// </summary>
 internal static class TorchProgram
 {
     private const string Project = "FedActors.Torch", Launcher = "fedactors", Command = "build-trainer";
 
-    /// <summary>What the launcher ends with where packages could not be fetched.</summary>
+    /// <summary>The launcher's exit code if packages could not be downloaded.</summary>
     private const int Offline = 3;
 
-    /// <summary>Makes sure that the program is there, and says how it is started.</summary>
-    /// <exception cref="MalformedInputException">It is not made for this system, or cannot be built.</exception>
+    /// <summary>Builds the program if necessary, and returns the command that starts it.</summary>
+    /// <exception cref="MalformedInputException">The program does not support this system, or cannot be built.</exception>
     public static TrainerCommand CommandFor(FederationOptions options, params IReadOnlyList<string> arguments)
     {
         string what = $"model.kind = {SettingType.Kebab(options.Model.Kind)}";
         string system = RuntimeInformation.RuntimeIdentifier;
         if (!OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture != Architecture.X64 || system.Contains("musl", StringComparison.Ordinal))
         {
-            throw new MalformedInputException(what, $"libtorch trains it, which comes for Linux on x64 with glibc; this is {system}. Use model.kind = python, with PyTorch for this system (docs/TRAINERS.md).");
+            throw new MalformedInputException(what, "this model is trained by libtorch, which is available for Linux on x64 "
+                + $"with glibc; this is {system}. Use model.kind = python, with PyTorch for this system (docs/TRAINERS.md).");
         }
 
         string program = Build(what);
@@ -31,11 +33,12 @@ internal static class TorchProgram
             Arguments = [program, .. arguments],
             Environment = new Dictionary<string, string>
             {
-                // A task leaves little garbage. With the usual generation of half a cache or more the process would seem to grow for a thousand tasks. The number is hexadecimal.
+                // A task leaves little garbage. With the default generation 0 size, the process would appear to grow for a
+                // thousand tasks. The value is hexadecimal.
                 ["DOTNET_GCgen0size"] = "0x200000",
                 ["DOTNET_gcConcurrent"] = "0",
 
-                // Without them each step gives its memory back to the system, and asks for it again.
+                // Without these settings, malloc returns memory to the system after each step and requests it again.
                 ["MALLOC_MMAP_MAX_"] = "0",
                 ["MALLOC_TRIM_THRESHOLD_"] = "2000000000",
                 ["MALLOC_TOP_PAD_"] = "67108864",
@@ -46,7 +49,7 @@ internal static class TorchProgram
 
     private static string Build(string what)
     {
-        // The user's own folder outlasts an update of the tool, or of a program with the package.
+        // The user's data folder survives an update of the tool or of a program that uses the package.
         string own = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify), "fedactors", "trainer");
         if (new[] { Path.Combine(AppContext.BaseDirectory, "trainer"), own }.Select(folder => Path.Combine(folder, $"{Project}.dll")).FirstOrDefault(File.Exists) is { } there)
         {
@@ -54,11 +57,13 @@ internal static class TorchProgram
         }
 
         string root = RootAbove(AppContext.BaseDirectory) ?? throw new MalformedInputException(
-            what, $"its trainer is not here, and is built from FedActors' sources. Where these are, run \"./{Launcher} {Command}\" and copy artifacts/bin/{Project}/release to {own}; or use model.kind = python (docs/TRAINERS.md).");
+            what, $"its trainer is not here, and is built from FedActors' sources. In the source directory, run \"./{Launcher} "
+                + $"{Command}\" and copy artifacts/bin/{Project}/release to {own}; or use model.kind = python "
+                + "(docs/TRAINERS.md).");
         var start = new ProcessStartInfo(Path.Combine(root, Launcher), [Command]) { RedirectStandardOutput = true, RedirectStandardInput = true, UseShellExecute = false };
         try
         {
-            // What it says of its progress goes to standard error, as it is.
+            // The build's progress messages pass through on standard error.
             using Process process = Process.Start(start)!;
             process.StandardInput.Close();
             process.StandardOutput.ReadToEnd();
@@ -68,7 +73,8 @@ internal static class TorchProgram
                 0 => Path.Combine(root, "artifacts", "bin", Project, "release", $"{Project}.dll"),
                 Offline => throw new MalformedInputException(
                     what, $"the packages of its trainer are not on this machine and could not be fetched. Connect it once and run \"{Launcher} {Command}\", or use another model."),
-                _ => throw new MalformedInputException(what, $"its trainer could not be built; what the build said stands above. \"{Launcher} {Command}\" tries it again."),
+                _ => throw new MalformedInputException(what, "its trainer could not be built; see the build output above. Run "
+                    + $"\"{Launcher} {Command}\" to try again."),
             };
         }
         catch (Win32Exception error)

@@ -4,24 +4,24 @@ internal interface ISiteTrainers
 {
     long ExamplesOf(ClientId client);
 
-    /// <summary>How many of them are of each class; null where there are no classes.</summary>
+    /// <summary>Returns the site's example count per class, or null if there are no classes.</summary>
     IReadOnlyList<long>? ExamplesPerClassOf(ClientId client);
 
-    /// <summary>The centre's trainer; safe for many threads.</summary>
+    /// <summary>Returns the site's trainer. Thread-safe.</summary>
     ITrainer TrainerOf(ClientId client);
 
-    /// <summary>Measures models on the examples that the centre keeps for testing; null where it keeps none. On one thread, made anew each time.</summary>
+    /// <summary>Creates a single-threaded evaluator for the site's held-out examples, or returns null if it has none.</summary>
     IEvaluator? EvaluatorOf(ClientId client);
 
-    /// <summary>Measures models on the examples that the centre trains on; null where it holds none. On one thread, made anew each time.</summary>
+    /// <summary>Creates a single-threaded evaluator for the site's training examples, or returns null if it has none.</summary>
     IEvaluator? FitOf(ClientId client);
 
-    /// <summary>A trainer of the same centre whose examples have wrong answers.</summary>
+    /// <summary>Returns a trainer for the same site whose examples have wrong labels.</summary>
     ITrainer MisledTrainerOf(ClientId client);
 }
 
-/// <param name="kept">What each keeps for testing; sets may be empty.</param>
-/// <param name="part">What is trained of the model; null for all.</param>
+/// <param name="kept">Each site's held-out examples. A set may be empty.</param>
+/// <param name="part">The trained part of the model; null for the whole model.</param>
 internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> examples, IReadOnlyList<ExampleSet> kept, TrainingSecrets? secrets, ModelPart? part) : ISiteTrainers
 {
     private readonly ITrainer?[] _trainers = new ITrainer?[examples.Count];
@@ -53,7 +53,7 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
             return made;
         }
 
-        // Two threads may make one each; the first to put its own down wins, and both see that one.
+        // Two threads may each create a trainer. The first to publish wins, and both use that one.
         Interlocked.CompareExchange(ref trainer, TrainerOn(examples[client.Value]), null);
         return trainer!;
     }
@@ -82,10 +82,10 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
     private int IndexOf(ClientId client) => (uint)client.Value < (uint)examples.Count
         ? client.Value
         : throw new ArgumentOutOfRangeException(
-            nameof(client), client.Value, $"There is no {client}: centres are numbered from 0 to {examples.Count - 1}.");
+            nameof(client), client.Value, $"There is no {client}: sites are numbered from 0 to {examples.Count - 1}.");
 }
 
-/// <summary>Measures the model in a vector that has more than it, because a strategy shares something beside.</summary>
+/// <summary>Evaluates only the model's part of a vector that also contains a strategy's shared data.</summary>
 internal sealed class ModelPartEvaluator(IEvaluator evaluator, int length) : IEvaluator
 {
     public Evaluation Evaluate(ReadOnlyMemory<float> model) => evaluator.Evaluate(model[..length]);

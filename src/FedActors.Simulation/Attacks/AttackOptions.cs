@@ -9,29 +9,29 @@ internal sealed record AttackOptions
     public double? Strength { get; init; }
 }
 
-/// <summary>What malicious centres send in the place of their update.</summary>
+/// <summary>The forged update that malicious sites send instead of their real one.</summary>
 internal enum AttackKind
 {
     None,
 
-    /// <summary>Its opposite, many times as long.</summary>
+    /// <summary>The negated update, scaled up.</summary>
     SignFlip,
 
-    /// <summary>Noise, many times as long.</summary>
+    /// <summary>Gaussian noise with a multiple of the update's norm.</summary>
     Gaussian,
 
-    /// <summary>"A little is enough": the honest mean, moved in every parameter by so little that it does not stand out.</summary>
+    /// <summary>"A little is enough": the honest mean, with each parameter shifted too little to be an outlier.</summary>
     Alie,
 
-    /// <summary>Inner-product manipulation: the honest mean, shortened and turned round.</summary>
+    /// <summary>Inner-product manipulation: the honest mean, scaled down and negated.</summary>
     Ipm,
 
     /// <summary>An update trained on wrong labels.</summary>
     LabelFlip,
 
-    /// <summary>Such an update, so long that the mean of all becomes the attackers' model.</summary>
+    /// <summary>An update trained on wrong labels, scaled so that the overall mean becomes the attackers' model.</summary>
     ModelReplacement,
 
-    /// <summary>A copy of one honest centre's update, which then counts several times.</summary>
+    /// <summary>A copy of one honest site's update, which then counts several times.</summary>
     Copycat,
 }

@@ -2,20 +2,23 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Simulation.Attacks;
 
-/// <summary>The malicious updates, one function for each attack. All give float32[d].</summary>
+/// <summary>Computes malicious updates, with one function per attack. All return float32[d].</summary>
 internal static class Forgeries
 {
-    /// <summary>-c x: with c above (1 - a) / a, where a is the attackers' share, the mean of all points the wrong way.</summary>
+    /// <summary>
+    /// Returns -c x. If c exceeds (1 - a) / a, where a is the fraction of attackers, the overall mean points in the wrong
+    /// direction.
+    /// </summary>
     public static float[] SignFlip(float[] own, double strength) => Scaled(own, -strength);
 
-    /// <summary>Normal noise whose expected length is c ||x||.</summary>
+    /// <summary>Returns Gaussian noise with an expected norm of c ||x||.</summary>
     public static float[] Gaussian(float[] own, double strength, SeededRandom random)
     {
         double deviation = strength * Math.Sqrt(Reductions.NormSquared(own) / own.Length);
         return [.. own.Select(_ => (float)(deviation * random.NextGaussian()))];
     }
 
-    /// <summary>mean - z deviation of the honest updates, parameter by parameter.</summary>
+    /// <summary>Returns the honest updates' mean minus z standard deviations, per parameter.</summary>
     /// <remarks>G. Baruch, M. Baruch, Y. Goldberg, "A little is enough: circumventing defenses for distributed learning", NeurIPS 2019, Algorithm 3.</remarks>
     public static float[] Alie(IReadOnlyList<float[]> honest, double z)
     {
@@ -37,8 +40,8 @@ internal static class Forgeries
     }
 
     /// <summary>
-    /// The greatest z with which the attackers still lie closer to the middle than enough honest updates: Phi(z) = (n - m - s) / (n - m), where
-    /// s = floor(n / 2 + 1) - m honest ones are wanted to stand further out.
+    /// Returns the largest z at which the attackers are still closer to the mean than enough honest updates: Phi(z) = (n - m -
+    /// s) / (n - m), where s = floor(n / 2 + 1) - m honest updates must lie further out.
     /// </summary>
     public static double AlieDistance(int updates, int attackers)
     {
@@ -67,7 +70,9 @@ internal static class Forgeries
         return Scaled(sum, -epsilon / honest.Count);
     }
 
-    /// <summary>gamma x: with gamma = n / m, m updates of n move the model to what the attackers have trained.</summary>
+    /// <summary>
+    /// Returns gamma x. With gamma = n / m, m of n updates move the model to the one that the attackers trained.
+    /// </summary>
     /// <remarks>E. Bagdasaryan, A. Veit, Y. Hua, D. Estrin, V. Shmatikov, "How to backdoor federated learning", AISTATS 2020, section 3.</remarks>
     public static float[] Replacement(float[] poisoned, double gamma) => Scaled(poisoned, gamma);
 

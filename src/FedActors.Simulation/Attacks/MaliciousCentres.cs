@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Attacks;
 
 /// <summary>
-/// Centres that mean harm. They keep to the protocol and lie in their updates only: after training, so that no clip bound of the task holds
-/// them. Who attacks together knows what the honest centres of the round send, the strongest attacker there is: their training is a pure
-/// function of task, model and data, so that it is done once, for its centre and for the attackers.
+/// Simulates malicious sites. They follow the protocol and forge only their updates, after training, so the task's clip bound
+/// does not restrict them. Colluding attackers are omniscient: they know the round's honest updates. Honest training is a pure
+/// function of task, model and data, so it runs once and is shared with the attackers.
 /// </summary>
 internal sealed class MaliciousCentres
 {
@@ -27,8 +27,11 @@ internal sealed class MaliciousCentres
 
     public bool Has(ClientId client) => _centres.Contains(client.Value);
 
-    /// <summary>The work of a centre for a task, honest or not; called on the loop's thread, done on any.</summary>
-    /// <param name="plan">The open round, whose cohort attackers know; null where there is none any more.</param>
+    /// <summary>
+    /// Returns a site's work for a task, honest or malicious. Call it on the event loop's thread; the work may run on any
+    /// thread.
+    /// </summary>
+    /// <param name="plan">The open round, whose cohort the attackers know; null if it has ended.</param>
     public Func<CancellationToken, LocalUpdate> WorkOf(LocalCentre centre, TrainingTask asked, ModelVector model, RoundPlan? plan)
     {
         if (_options.Kind is AttackKind.LabelFlip or AttackKind.ModelReplacement && Has(asked.Client))
@@ -44,7 +47,7 @@ internal sealed class MaliciousCentres
         }
 
         Sha256Digest digest = ModelFile.Digest(model);
-        // What a centre remembers from round to round is known to it alone: attackers see what it would send without.
+        // A site's saved state is private, so attackers see the update that it would send without that state.
         bool isForgetful = !_task.Strategy.NeedsMemory(asked.Local);
         Lazy<LocalUpdate> own = isForgetful ? Honest(asked, model, digest) : new(() => LocalRound.Run(centre, asked, model, CancellationToken.None));
         Lazy<LocalUpdate>[] others = !Has(asked.Client) || plan is null || plan.Round != asked.Round ? [] :
@@ -66,7 +69,9 @@ internal sealed class MaliciousCentres
         _ => own,
     };
 
-    /// <summary>Whoever knows of no honest centre, because its round is over, sends what an honest one would.</summary>
+    /// <summary>
+    /// Forges a colluding attacker's update. If its round has ended and no honest updates are known, it sends its real update.
+    /// </summary>
     private float[] Together(float[] own, float[][] honest, int updates, int attackers) => honest.Length == 0 ? own : _options.Kind switch
     {
         AttackKind.Alie => Forgeries.Alie(honest, _options.Strength ?? Forgeries.AlieDistance(updates, Math.Min(attackers, (updates - 1) / 2))),

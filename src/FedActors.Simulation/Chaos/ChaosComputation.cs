@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// A computation in which every bit counts: each query is a hash of all sums before it, and the lengths of queries and answers
-/// vary.
+/// A test computation that exposes any bit error: each query is a hash of all earlier sums, and the lengths of queries and
+/// answers vary.
 /// </summary>
 /// <remarks>A state is the count of finished rounds in one byte, followed by that hash.</remarks>
 internal sealed class ChaosComputation(int rounds) : IQuerySource

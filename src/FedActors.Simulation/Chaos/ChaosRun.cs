@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>One world from start to verdict: faults, then healing and convergence, under checkers.</summary>
+/// <summary>Runs one chaos world under the checkers: injects faults, heals them, and requires convergence.</summary>
 internal sealed class ChaosRun
 {
     private readonly List<Violation> _violations = [];
@@ -19,7 +19,7 @@ internal sealed class ChaosRun
 
     private bool IsIntact => _violations.Count == 0 && _cluster.Failure is null;
 
-    /// <param name="narrate">Receives what happens, a line at a time; null for silence.</param>
+    /// <param name="narrate">Receives a line for each event; null for no output.</param>
     public static ChaosVerdict Of(ChaosWorld world, Action<string>? narrate = null)
     {
         ClusterTask task = world.Computation is { } computation
@@ -57,7 +57,8 @@ internal sealed class ChaosRun
     }
 
     /// <summary>
-    /// Every run must advance: first beside the paused runs, then after they resume, then as privacy turns pass on.
+    /// Heals all faults and requires every run to advance: first the active runs, then the paused ones after resuming, then
+    /// those that wait for a privacy turn.
     /// </summary>
     private void Heal()
     {
@@ -80,7 +81,7 @@ internal sealed class ChaosRun
         while (IsIntact && next.Length > 0);
     }
 
-    /// <summary>Without faults, these runs must advance by themselves.</summary>
+    /// <summary>Requires these runs to advance without intervention once the faults are healed.</summary>
     private void Converge(LivenessChecker[] runs)
     {
         Array.ForEach(runs, run => run.Expect(_world.RoundsAfterHealing));

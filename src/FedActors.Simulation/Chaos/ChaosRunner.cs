@@ -1,22 +1,29 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Runs worlds of random faults, one a seed.</summary>
+/// <summary>Runs worlds with random faults, one per random seed.</summary>
 internal static class ChaosRunner
 {
-    /// <summary>One seed in so many runs twice, and must do the same both times.</summary>
+    /// <summary>One world in this many is run twice, and must behave identically both times.</summary>
     public const int RepeatEvery = 20;
 
     private const int FailuresMax = 10;
 
-    // A thread that has run ahead waits for the slowest so far, so that results do not pile up.
+    // The number of worlds per thread that may run ahead of the slowest one, so that results do not accumulate.
     private const int AheadPerThread = 16;
 
-    /// <summary>Runs the seeds from <paramref name="firstSeed"/> on; gives up after ten failures.</summary>
-    /// <param name="progress">Told after each seed how many are done and how many failed; may be null.</param>
-    /// <param name="narrate">Told each world's options, faults and events as text; may be null.</param>
-    /// <param name="wallSeconds">Real seconds since some fixed moment.</param>
-    /// <param name="threads">How many worlds run at a time, which changes no result; 0 for one a core. Told worlds run one after the other.</param>
-    /// <param name="runs">How many runs each world has; null lets its seed decide, also whether it trains or computes.</param>
+    /// <summary>Runs consecutive random seeds, starting at <paramref name="firstSeed"/>. Stops after ten failures.</summary>
+    /// <param name="progress">
+    /// An optional callback that receives the numbers of completed and failed worlds after each world.
+    /// </param>
+    /// <param name="narrate">An optional callback that receives each world's options, faults and events as text.</param>
+    /// <param name="wallSeconds">Returns the wall-clock time in seconds since a fixed origin.</param>
+    /// <param name="threads">
+    /// The number of worlds that run concurrently, which does not affect results; 0 for one per core. Narrated worlds run
+    /// sequentially.
+    /// </param>
+    /// <param name="runs">
+    /// The number of runs in each world. If null, the random seed decides this, and also whether the world trains or computes.
+    /// </param>
     /// <param name="computes">Whether every world has a computation as its one run.</param>
     public static ChaosSummary Run(
         ulong firstSeed, int seeds, Action<int, int>? progress, Action<string>? narrate, Func<double> wallSeconds,
@@ -29,7 +36,7 @@ internal static class ChaosRunner
         long events = 0, rounds = 0;
         double virtualSeconds = 0;
         int width = narrate is not null ? 1 : threads == 0 ? Environment.ProcessorCount : threads;
-        // This thread only takes results, unless it is the only one.
+        // The calling thread only collects results, unless it is the only thread.
         using var jobs = new ParallelJobs(width == 1 ? 1 : width + 1);
         var ahead = new Queue<ParallelJobs.Job<Outcome>>();
         int begun = 0;
@@ -88,10 +95,10 @@ internal static class ChaosRunner
     private sealed record Outcome(ChaosVerdict Verdict, bool IsRepeated, ChaosFailure? Failure);
 }
 
-/// <summary>What a chaos run did and found.</summary>
-/// <param name="Repeated">How many of them ran twice and gave the same state hash.</param>
-/// <param name="VirtualSeconds">Simulated time in all.</param>
-/// <param name="FaultCounts">How often each kind of fault struck.</param>
+/// <summary>The statistics and failures of a chaos run.</summary>
+/// <param name="Repeated">The number of worlds that were run twice and gave the same state hash.</param>
+/// <param name="VirtualSeconds">The total simulated time.</param>
+/// <param name="FaultCounts">The number of injected faults of each kind.</param>
 internal sealed record ChaosSummary(
     ulong FirstSeed,
     int Seeds,
@@ -103,14 +110,14 @@ internal sealed record ChaosSummary(
     IReadOnlyDictionary<string, long> FaultCounts,
     IReadOnlyList<ChaosFailure> Failures);
 
-/// <summary>A seed whose world broke an invariant.</summary>
-/// <param name="Detail">What was found and what should have been.</param>
-/// <param name="Faults">The faults that are needed for the failure, after shrinking, one a line.</param>
-/// <param name="FaultsBefore">How many faults the world had before shrinking.</param>
+/// <summary>A random seed whose world violated an invariant.</summary>
+/// <param name="Detail">What was found and what was expected.</param>
+/// <param name="Faults">The minimal faults that reproduce the failure, one per line.</param>
+/// <param name="FaultsBefore">The number of faults before shrinking.</param>
 internal sealed record ChaosFailure(ulong Seed, string Invariant, string Detail, IReadOnlyList<string> Faults, int FaultsBefore);
 
-/// <summary>What became of one world.</summary>
-/// <param name="Violation">The first broken invariant, or null.</param>
+/// <summary>The result of one world.</summary>
+/// <param name="Violation">The first violated invariant, or null.</param>
 /// <param name="StateHash">A hash of everything that happened and of the journal.</param>
 internal sealed record ChaosVerdict(
     Violation? Violation, ulong StateHash, long Events, int Rounds, double VirtualSeconds, IReadOnlyDictionary<string, long> FaultCounts);

@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>What the runs of chaos worlds train: a tiny model, with updates that are drawn instead of learned.</summary>
+/// <summary>The training task of chaos worlds: a tiny model with randomly generated updates.</summary>
 internal static class ChaosTask
 {
     public const int ExamplesMax = 150, Dimension = 3;
@@ -17,7 +17,7 @@ internal static class ChaosTask
 
     private static long ExamplesOf(ClientId centre) => 50 + (centre.Value * 7 % (ExamplesMax - 50));
 
-    /// <summary>Updates without learning: small numbers keyed by run, round and client.</summary>
+    /// <summary>Generates small pseudo-random updates, keyed by run, round and client.</summary>
     private sealed class Trainer(long examples) : ITrainer
     {
         private const int StepsMax = 5;

@@ -1,12 +1,12 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>A world and its events as text, for the replay of one seed.</summary>
+/// <summary>Formats a world and its events as text, for the replay of one random seed.</summary>
 internal static class ChaosText
 {
     public static string Of(ChaosWorld world)
     {
         ClusterOptions cluster = world.Cluster;
-        string title = $"seed {world.Seed}: {world.Centres} centres, {world.Seeds} seeds";
+        string title = $"seed {world.Seed}: {world.Centres} sites, {world.Seeds} seed nodes";
         IEnumerable<string> runs = world.Computation is { } computation
             ? [$"{title}, a computation of {world.RoundsAfterHealing} rounds, {(computation.IsMasked ? "masked" : "not masked")}"]
             : world.Concurrent.Count == 0
@@ -24,9 +24,9 @@ internal static class ChaosText
                 $"duplication {cluster.Network.Duplication:0.00}, reordering {cluster.Network.Reorder:0.00}",
             $"  machines: {cluster.Devices.Compute.Median:0} examples/s {cluster.Devices.Compute.Distribution}, " +
                 $"vanishing {cluster.Vanish.Probability:0.00}; journal: outcomes unknown {cluster.Journal.UnknownShare:0.00}",
-            $"  store: latency {cluster.Store.Latency.TotalMilliseconds:0.#} ms, late {cluster.Store.LateShare:0.00}, " +
-                $"clock x {cluster.Store.ClockRate:0.00}; seeds' clocks: apart {cluster.Clocks.OffsetMax.TotalSeconds:0} s, " +
-                $"drift {cluster.Clocks.DriftMax:0.00}; lease {cluster.Leadership.TimeToLive.TotalSeconds:0.0} s",
+            $"  store: latency {cluster.Store.Latency.TotalMilliseconds:0.#} ms, late {cluster.Store.LateShare:0.00}, clock x "
+            + $"{cluster.Store.ClockRate:0.00}; seed nodes' clocks: offset {cluster.Clocks.OffsetMax.TotalSeconds:0} s, drift "
+            + $"{cluster.Clocks.DriftMax:0.00}; lease {cluster.Leadership.TimeToLive.TotalSeconds:0.0} s",
             $"  faults for {world.FaultSpan.TotalSeconds:0} s, then {world.RoundsAfterHealing} rounds " +
                 $"within {world.LivenessLimit.TotalSeconds:0} s:",
             .. cluster.Faults.Select(fault => $"    {fault}"),
@@ -34,7 +34,7 @@ internal static class ChaosText
         return string.Join('\n', lines);
     }
 
-    /// <summary>Reports every event of the cluster from now on, one a line.</summary>
+    /// <summary>Reports every later event of the cluster, one per line.</summary>
     public static void Narrate(SimulatedCluster cluster, Action<string> narrate)
     {
         foreach (SimulatedRun run in cluster.Runs)
@@ -53,18 +53,19 @@ internal static class ChaosText
     private static string Tell(LeadershipEvent happened) => happened switch
     {
         LeadershipEvent.Led led => $"leads in epoch {led.Epoch}",
-        LeadershipEvent.SteppedDown down => $"leads no more in epoch {down.Epoch}: {down.Reason}",
+        LeadershipEvent.SteppedDown down => $"stepped down in epoch {down.Epoch}: {down.Reason}",
         LeadershipEvent.Followed followed => $"follows {followed.Leader.Name} in epoch {followed.Epoch}",
         LeadershipEvent.LeaderLost lost => $"lost the leader of epoch {lost.Epoch}: {lost.Reason}",
         LeadershipEvent.StoreLost lost => $"lost the store: {lost.Reason}",
-        LeadershipEvent.StoreBack => "has the store again",
-        LeadershipEvent.Waits waits => $"claims nothing for {waits.Wait.TotalSeconds:0.#} s: {waits.Reason}",
+        LeadershipEvent.StoreBack => "reconnected to the store",
+        LeadershipEvent.Waits waits => $"does not claim the lease for {waits.Wait.TotalSeconds:0.#} s: {waits.Reason}",
         _ => happened.ToString(),
     };
 
     private static string Tell(RunEvent happened) => happened switch
     {
-        RunEvent.RoundStarted started => $"round {started.Plan.Round} attempt {started.Plan.Attempt} asks {string.Join(' ', started.Plan.Slots.Select(slot => $"{slot.Client.Value}{slot.Incarnation}"))}",
+        RunEvent.RoundStarted started => $"round {started.Plan.Round} attempt {started.Plan.Attempt} selects "
+            + $"{string.Join(' ', started.Plan.Slots.Select(slot => $"{slot.Client.Value}{slot.Incarnation}"))}",
         RunEvent.RoundCommitted committed =>
             $"round {committed.Record.Round} committed with {committed.Record.Accepted.Count} updates",
         RunEvent.RoundFailed failed => $"round {failed.Round} attempt {failed.Attempt} failed: {failed.Reason}",
@@ -73,7 +74,7 @@ internal static class ChaosText
         RunEvent.MemberLeft left => $"{left.Client} {left.Incarnation} left: {left.Reason}; {left.Members} members",
         RunEvent.WaitingForMembers { Missing: { } missing } => $"waiting for {string.Join(", ", missing)}",
         RunEvent.WaitingForMembers waiting => $"waiting: {waiting.Members} members free, {waiting.Needed} needed",
-        RunEvent.ClientsInvited invited => $"version {invited.Plan.Round} has asked {invited.Plan.Slots.Count} sites",
+        RunEvent.ClientsInvited invited => $"version {invited.Plan.Round} has invited {invited.Plan.Slots.Count} sites",
         RunEvent.UpdateLate late => $"late update of {late.Client} for {late.Key}: {(late.Counted ? "counted" : "refused")}",
         _ => happened.ToString(),
     };

@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>The options of one world, all drawn from its seed: population, run, network, machines and faults.</summary>
+/// <summary>The options of one world, all derived from its random seed: population, run, network, machines and faults.</summary>
 internal sealed record ChaosWorld
 {
     private const int SeedsMax = 5, TargetsMax = 1000;
@@ -25,20 +25,21 @@ internal sealed record ChaosWorld
     /// <summary>Whether some machines may be too slow for every deadline.</summary>
     public bool HasSlowTail { get; init; }
 
-    /// <summary>The runs beside the first; see <see cref="ConcurrentWorlds"/>.</summary>
+    /// <summary>The runs in addition to the first; see <see cref="ConcurrentWorlds"/>.</summary>
     public IReadOnlyList<RunSetup> Concurrent { get; init; } = [];
 
-    /// <summary>What the one run computes instead of training; see <see cref="ComputingWorlds"/>.</summary>
+    /// <summary>The computation that the single run performs instead of training; see <see cref="ComputingWorlds"/>.</summary>
     public SimulatedComputation? Computation { get; init; }
 
-    // An attempt takes two pairs of a centre. Each world with fresh ones costs as much as ten others.
+    // An attempt uses two key pairs per site. Most worlds reuse cached keys, because fresh keys make a world ten times as
+    // expensive.
     private const int KeysPerCentre = 8, FreshKeysEvery = 8;
 
     private static readonly KnownAgreements Reused = new(KeysPerCentre);
 
     private static readonly WorldSize Full = new(CentresMax: 10, CentresMaxRarely: 40, SpanSeconds: 30, SpanSecondsMore: 170, FaultsMax: 25);
 
-    /// <summary>The world of a seed with a single run.</summary>
+    /// <summary>Generates the single-run world for a random seed.</summary>
     public static ChaosWorld Draw(ulong seed) => Draw(seed, Full);
 
     public static ChaosWorld Draw(ulong seed, WorldSize size)
@@ -61,7 +62,7 @@ internal sealed record ChaosWorld
             Centres = centres,
             FaultSpan = faultSpan,
             RoundsAfterHealing = 2 + random.NextInt(3),
-            // Every round needs at most its deadline, and before the first one silent members must be noticed and tasks sent again.
+            // Each round needs at most its deadline. Before the first one, silent members must be detected and tasks resent.
             LivenessLimit = (deadline * 12) + TimeSpan.FromSeconds(120),
             Cluster = new ClusterOptions
             {
@@ -101,10 +102,10 @@ internal sealed record ChaosWorld
 
     public ChaosWorld WithFaults(IReadOnlyList<Fault> faults) => this with { Cluster = Cluster with { Faults = faults } };
 
-    /// <summary>The world as text: options first, then faults, one a line.</summary>
+    /// <summary>Describes the world as text: its options, then one line per fault.</summary>
     public string Describe() => ChaosText.Of(this);
 
-    /// <summary>The lease as it is by default, or in the same proportions up to three times as long.</summary>
+    /// <summary>Generates lease timings: the defaults, or all of them scaled by a factor of up to three.</summary>
     private static LeadershipOptions DrawLeadership(SeededRandom random)
     {
         double scale = random.NextBool(0.5) ? 1 : 0.5 + (2.5 * random.NextDouble());
@@ -135,7 +136,8 @@ internal sealed record ChaosWorld
     };
 
     /// <summary>
-    /// Machines that can do what is asked: the slowest one, or with a tail all but the slowest half, takes at most a third of the deadline.
+    /// Generates machines that can meet the deadline. The slowest one, or the median one if there is a slow tail, needs at most
+    /// a third of it.
     /// </summary>
     private static DeviceOptions DrawDevices(SeededRandom random, bool hasTail, int centres, ulong seed, TimeSpan deadline)
     {
@@ -161,7 +163,7 @@ internal sealed record ChaosWorld
     {
         FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(kind => !kind.StrikesRun())];
         var faults = new List<Fault>();
-        // Most worlds leave room to recover between faults; one in ten has hardly any.
+        // Most worlds leave time to recover between faults; one in ten leaves hardly any.
         int count = random.NextInt(random.NextBool(0.1) ? 4 * countMax : countMax);
         for (int i = 0; i < count; i++)
         {
@@ -176,5 +178,8 @@ internal sealed record ChaosWorld
     }
 }
 
-/// <summary>The bounds within which a world is drawn. Faults strike for <paramref name="SpanSeconds"/> and a random part of the rest.</summary>
+/// <summary>
+/// The bounds for generating a world. Faults occur for <paramref name="SpanSeconds"/> plus a random part of
+/// <paramref name="SpanSecondsMore"/>.
+/// </summary>
 internal sealed record WorldSize(int CentresMax, int CentresMaxRarely, int SpanSeconds, int SpanSecondsMore, int FaultsMax);

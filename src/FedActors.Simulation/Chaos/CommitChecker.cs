@@ -1,8 +1,9 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// One committer per epoch; epochs never fall in commit order; nobody adds a round after a newer lease was taken; an acknowledged round is
-/// never lost and never changed; the records form one chain without gaps, and no centre was told another.
+/// Checks the commit invariants: each epoch has one committer; epochs never decrease; no round is added after a newer lease was
+/// acquired; an acknowledged round is never lost or changed; and the records form one chain without gaps, which no site saw
+/// contradicted.
 /// </summary>
 internal sealed class CommitChecker : WorldChecker
 {
@@ -25,7 +26,7 @@ internal sealed class CommitChecker : WorldChecker
 
             Require(
                 "fenced-changes-nothing", outcome != CommitOutcome.Fenced || !run.Journal.Holds(record),
-                $"round {record.Round} of epoch {record.Epoch} was refused and is in the journal all the same");
+                $"round {record.Round} of epoch {record.Epoch} was refused but is in the journal");
         };
         run.Observed += (process, _, happened) =>
         {
@@ -40,11 +41,11 @@ internal sealed class CommitChecker : WorldChecker
 
     public override void Finish()
     {
-        // Centres that exist only for a task remember nothing.
+        // On-demand sites keep no state.
         for (int centre = 0; centre < Run.Task.Centres && !Cluster.Options.OnDemand; centre++)
         {
             string? flaw = Run.DiskOf(new ClientId(centre)).Seen.Find(Options.RunId)?.Flaw;
-            Require("one-story", flaw is null, $"centre {centre} was told two: {flaw}");
+            Require("one-story", flaw is null, $"site {centre} saw conflicting histories: {flaw}");
         }
 
         IReadOnlyList<RoundRecord> disk = Run.Journal.ReadDisk();
@@ -55,7 +56,8 @@ internal sealed class CommitChecker : WorldChecker
             RoundRecord record = disk[i];
             Require(
                 "one-chain", record.Round.Value == i + 1 && record.Previous == previous && record.Epoch.Value >= epoch,
-                $"record {i + 1} on disk is round {record.Round} of epoch {record.Epoch} after epoch {epoch}; its predecessor's hash is {previous.Short}, it says {record.Previous.Short}");
+                $"record {i + 1} on disk is round {record.Round} of epoch {record.Epoch} after epoch {epoch}; its predecessor's "
+                + $"hash is {previous.Short}, but it refers to {record.Previous.Short}");
             (previous, epoch) = (record.Hash, record.Epoch.Value);
         }
 
@@ -69,7 +71,8 @@ internal sealed class CommitChecker : WorldChecker
 
     private void OnCommitted(int process, RoundRecord record, Sha256Digest hash)
     {
-        // Who asked first before the newer lease may still learn that its record had been durable; who asked first after it was too late.
+        // An append first tried before the newer lease may still be confirmed as durable. One first tried after it must be
+        // fenced.
         Require(
             "stale-leader-fenced", _leaseWhenFirstAsked[hash] <= record.Epoch.Value,
             $"round {record.Round} of epoch {record.Epoch} was committed although epoch {_leaseWhenFirstAsked[hash]} led");
@@ -83,7 +86,7 @@ internal sealed class CommitChecker : WorldChecker
             return;
         }
 
-        // An old leader that goes on may still learn that its last record had been durable; what it may not do is add a new one.
+        // A stale leader may still learn that its last record was durable, but it must not add a new one.
         Require(
             "epochs-rise", record.Round.Value <= _newestAcknowledged || record.Epoch.Value >= _lastEpoch,
             $"round {record.Round} was committed in epoch {record.Epoch} after epoch {_lastEpoch} had committed");

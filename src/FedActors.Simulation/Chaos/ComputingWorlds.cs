@@ -1,13 +1,14 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Draws worlds whose one run is a computation. After healing it has to finish.</summary>
+/// <summary>Generates worlds whose single run is a computation, which must finish after healing.</summary>
 internal static class ComputingWorlds
 {
     private static readonly WorldSize Small =
         new(CentresMax: 6, CentresMaxRarely: 12, SpanSeconds: 15, SpanSecondsMore: 75, FaultsMax: 15);
 
     /// <summary>
-    /// The world of a seed for <c>fedactors chaos</c>: a quarter of those with one run compute instead of training.
+    /// Generates the world of a random seed for <c>fedactors chaos</c>. A quarter of the single-run worlds compute instead of
+    /// training.
     /// </summary>
     public static ChaosWorld DrawAny(ulong seed) => ConcurrentWorlds.Draw(seed) is var world
         && (world.Concurrent.Count > 0 || !new SeededRandom(seed, 0, 20, RandomPurpose.World).NextBool(0.25)) ? world

@@ -1,13 +1,13 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Draws worlds with several runs at once. They are smaller and shorter than the others, because each run adds events.
+/// Generates worlds with several concurrent runs. They are smaller and shorter than other worlds, because each run adds events.
 /// </summary>
 internal static class ConcurrentWorlds
 {
     public const int RunsMax = 4;
 
-    // Spreads the runs' random seeds, so that no run repeats the draws of a neighbouring world.
+    // Spreads the runs' random seeds, so that no run repeats the random numbers of a neighbouring world.
     private const ulong SeedStride = 0x9E37_79B9_7F4A_7C15;
 
     private const int AttemptsOfFailingRun = 3;
@@ -15,8 +15,8 @@ internal static class ConcurrentWorlds
     private static readonly WorldSize Small =
         new(CentresMax: 6, CentresMaxRarely: 6, SpanSeconds: 15, SpanSecondsMore: 45, FaultsMax: 10);
 
-    /// <summary>The world of a seed.</summary>
-    /// <param name="runs">How many runs it has; null lets the seed decide, which gives half of the worlds more than one.</param>
+    /// <summary>Generates the world for a random seed.</summary>
+    /// <param name="runs">The number of runs. If null, the random seed decides, and half of the worlds get more than one.</param>
     public static ChaosWorld Draw(ulong seed, int? runs = null)
     {
         var random = new SeededRandom(seed, 0, 8, RandomPurpose.World);
@@ -65,7 +65,9 @@ internal static class ConcurrentWorlds
         };
     }
 
-    /// <summary>Most runs have the first run's model shape, so that a misrouted update would pass admission.</summary>
+    /// <summary>
+    /// Generates a concurrent run. Most have the first run's model shape, so that a misrouted update would pass validation.
+    /// </summary>
     private static RunSetup DrawRun(ChaosWorld world, ulong runSeed, SeededRandom random)
     {
         ClusterOptions cluster = world.Cluster;
@@ -81,7 +83,9 @@ internal static class ConcurrentWorlds
         };
     }
 
-    /// <summary>Each run has a privacy population of its own, unless <see cref="ShareBudget"/> changes that.</summary>
+    /// <summary>
+    /// Names a run and gives it a separate privacy population, which <see cref="ShareBudget"/> may change later.
+    /// </summary>
     private static RunOptions Named(RunOptions run, string name) =>
         run with { RunId = name, Privacy = run.Privacy is { } privacy ? InPopulation(privacy, name) : null };
 
@@ -89,7 +93,10 @@ internal static class ConcurrentWorlds
     private static ClientPrivacy InPopulation(ClientPrivacy privacy, string population) =>
         privacy with { Population = population, NoiseMultiplier = Math.Round(privacy.NoiseMultiplier * 2) / 2 };
 
-    /// <summary>A run may be paused, briefly or beyond healing; and it may finish its rounds, be stopped, or fail.</summary>
+    /// <summary>
+    /// Chooses how a run ends: it may finish its rounds, be stopped or fail. It may also be paused, briefly or until after
+    /// healing.
+    /// </summary>
     private static RunOptions DrawEnd(
         RunOptions run, int index, TimeSpan start, TimeSpan span, SeededRandom random, List<Fault> faults)
     {
@@ -115,7 +122,7 @@ internal static class ConcurrentWorlds
             faults.Add(new Fault(start + ((span - start) * random.NextDouble()), kind, index, duration));
     }
 
-    /// <summary>Two or more runs become private runs of one population, with a budget for a few rounds in all.</summary>
+    /// <summary>Turns two or more runs into private runs of one population, with a total budget for a few rounds.</summary>
     private static void ShareBudget(RunSetup[] setups, SeededRandom random)
     {
         double? budget = null;

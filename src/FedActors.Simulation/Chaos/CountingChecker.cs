@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Each client's work for a round counts at most once, in its own round or, where late updates count, in one later round within the staleness
-/// bound; every counted client was asked; the quorum was met; nobody weighs more than it announced, and without rounds exactly what its
-/// staleness says.
+/// Checks how updates are counted. Each client's work for a round counts at most once, either in that round or within the
+/// staleness bound. Every counted client was selected, and the quorum was met. No update weighs more than announced, and in an
+/// asynchronous run its weight matches its staleness.
 /// </summary>
 internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report) : WorldChecker(run, report)
 {
@@ -39,13 +39,17 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
     {
         int quorum = Options.Privacy is null ? Options.UploadsMin : Math.Min(Options.UploadsMin, record.Cohort.Count);
         int found = Options.Versions is null ? record.Accepted.Count(update => IsOwn(record, update)) : record.Accepted.Count;
-        Require("quorum", found >= quorum, $"round {record.Round} was committed with {found} updates of its own; the quorum is {quorum}");
+        Require("quorum", found >= quorum, $"round {record.Round} was committed with {found} on-time updates; the quorum is "
+            + $"{quorum}");
         Require(
             "buffer", Options.Versions is not { } versions || found <= versions.BufferSize,
             $"version {record.Round} was made of {found} updates; its buffer has room for {Options.Versions!.BufferSize}");
     }
 
-    /// <summary>Nobody claims more examples than it announced; an update of this round weighs what they say, a carried one not more.</summary>
+    /// <summary>
+    /// Checks that no update claims more examples than announced, and that its weight matches them (at most, for a carried
+    /// update).
+    /// </summary>
     private void CheckWeight(RoundRecord record, AcceptedUpdate update)
     {
         long announced = Run.Task.ExamplesOf(update.Client), whole = record.Privacy is null && Options.Rule is null ? Run.Task.Strategy.WeightOf(Math.Min(update.Examples, Options.Encryption?.WeightMax ?? long.MaxValue)) : 1;
@@ -66,16 +70,17 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
 
     private void CheckBelongs(RoundRecord record, AcceptedUpdate update)
     {
-        // Of attempts that failed, nobody but the aggregator of that time knows the cohort.
+        // The cohorts of failed attempts are not recorded, so they cannot be checked.
         Require(
             "only-asked-clients",
             !_cohorts.TryGetValue((update.Key.Round.Value, update.Key.Attempt), out IReadOnlyList<ClientId>? cohort)
                 || (update.Key.Slot < cohort.Count && cohort[update.Key.Slot] == update.Client),
-            $"round {record.Round} counts {update.Client} for {update.Key}, which it was not asked");
+            $"round {record.Round} counts {update.Client} for {update.Key}, but it was not given that task");
         int staleness = record.Round.Value - update.TrainedFor.Value, most = update.HandedIn is null ? Options.LatenessMax : Options.Versions!.StalenessMax;
         bool isPlain = IsOwn(record, update) && update.HandedIn is null;
         Require(
             "in-its-own-round", isPlain || (most > 0 && staleness >= 0 && staleness <= most),
-            $"round {record.Round} counts an update of {update.Client} made for round {update.TrainedFor}; allowed are {most} rounds late");
+            $"round {record.Round} counts an update of {update.Client} made for round {update.TrainedFor}; at most {most} "
+            + $"rounds late is allowed");
     }
 }

@@ -1,16 +1,17 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Finds a small part of a list that still fails.</summary>
+/// <summary>Finds a small subset of a list that still causes the failure.</summary>
 /// <remarks>A. Zeller, R. Hildebrandt, "Simplifying and isolating failure-inducing input", IEEE TSE 2002: ddmin.</remarks>
 internal static class FaultShrinker
 {
-    /// <summary>Each try costs a whole world; beyond this many the list at hand is small enough to read.</summary>
+    /// <summary>The maximum number of tries. Each runs a whole world, and by then the list is short enough to read.</summary>
     private const int TriesMax = 300;
 
     /// <summary>
-    /// Shrinks; the result fails, and with any single item less it does not, unless the bound on tries was reached. Items keep their order.
+    /// Returns a failing subset from which no single item can be removed, unless the limit on tries was reached. Items keep
+    /// their order.
     /// </summary>
-    /// <param name="stillFails">Whether a part of it fails in the same way; a pure function.</param>
+    /// <param name="stillFails">A pure function that returns whether a subset fails in the same way.</param>
     public static IReadOnlyList<T> Shrink<T>(IReadOnlyList<T> items, Func<IReadOnlyList<T>, bool> stillFails)
     {
         List<T> rest = [.. items];

@@ -1,14 +1,14 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// No data of one run is counted in another: a site trains for a run only that run's tasks, a sum takes no update that was
-/// trained for another run, and a journal holds only its own run's records. <see cref="SumChecker"/> covers masked updates.
+/// Checks that runs are isolated: a site trains only a run's own tasks for it, no sum includes an update from another run, and
+/// a journal holds only its own run's records. <see cref="SumChecker"/> covers masked updates.
 /// </summary>
 internal sealed class IsolationChecker : WorldChecker
 {
     private const string Invariant = "runs-are-isolated";
 
-    // For each body, one bit for each run that produced it: compressed updates of two runs can be equal.
+    // For each body, a bit mask of the runs that produced it. Compressed updates of two runs can be identical.
     private readonly Dictionary<Sha256Digest, ulong> _trainedFor = [];
 
     public IsolationChecker(SimulatedCluster cluster, Action<Violation> report)

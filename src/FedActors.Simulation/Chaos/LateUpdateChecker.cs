@@ -1,7 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// A late update that was counted once is in a record in the end, whoever leads by then; or its centre has died, still keeps it, had too many of them, or was told otherwise.
+/// Checks that a late update that was counted eventually appears in a record, even after a failover. The exceptions are that
+/// its site crashed, still keeps the update, dropped it for newer ones, or received a refusal.
 /// </summary>
 internal sealed class LateUpdateChecker : WorldChecker
 {
@@ -19,7 +20,8 @@ internal sealed class LateUpdateChecker : WorldChecker
 
             _committed = happened is RunEvent.RoundCommitted committed ? committed.Record.Round.Value : _committed;
 
-            // An update of the round that is still open answers whoever asks for that round again. What a paused leader counts when it wakes, its successor may have refused before.
+            // An update for the open round is offered again whenever that round is requested. A leader that resumes from a
+            // pause may count an update that its successor has already refused.
             if (happened is RunEvent.UpdateLate { Counted: true } late && late.Key.Round.Value <= _committed
                 && !(_refused.TryGetValue(late.Key, out Epoch refused) && refused.CompareTo(aggregator.Epoch) > 0) && ProcessOf(late) is { } centre)
             {
@@ -28,7 +30,7 @@ internal sealed class LateUpdateChecker : WorldChecker
         };
         run.Speaks += (aggregator, message) =>
         {
-            // A run that is stopped beside others has no later record, and its sites drop what they kept.
+            // A concurrent run that is stopped gets no later record, and its sites drop their kept updates.
             if (message is ClientMessage.RunEnded && Cluster.HasConcurrentRuns)
             {
                 _promises.Clear();
@@ -50,7 +52,7 @@ internal sealed class LateUpdateChecker : WorldChecker
         HashSet<(int Round, ClientId Client)> counted = [.. Run.Journal.ReadDisk().SelectMany(record => record.Accepted).Select(update => (update.TrainedFor.Value, update.Client))];
         foreach (((TaskKey key, ClientId client), Promise promise) in _promises)
         {
-            // Messages that overtake each other are no session's: there, a commit may be heard that was before the count.
+            // A real session never reorders messages. With reordering, a client may receive an earlier commit after the count.
             bool isOpen = promise.Committed == _committed || Cluster.Options.Network.Reorder > 0;
             bool isKept = promise.Centre.Machine.Keeps(key) || promise.Centre.Machine.LentGivenUp > promise.GivenUp;
             Require(
@@ -59,7 +61,7 @@ internal sealed class LateUpdateChecker : WorldChecker
         }
     }
 
-    /// <summary>Which process of each centre was asked.</summary>
+    /// <summary>Records which incarnation of each site was given each task.</summary>
     private void Note(RoundPlan? plan)
     {
         for (int slot = 0; slot < plan?.Slots.Count; slot++)
@@ -68,7 +70,10 @@ internal sealed class LateUpdateChecker : WorldChecker
         }
     }
 
-    /// <summary>Whose update it is: that of the process that keeps it, else of the one that was asked; nobody's, where that process is gone and a newer one never had it.</summary>
+    /// <summary>
+    /// Returns the process that keeps the update, or else the one that was given the task. Null if that process has died and no
+    /// newer one has the update.
+    /// </summary>
     private SiteClient? ProcessOf(RunEvent.UpdateLate late)
     {
         SiteClient[] living = [.. Run.Clients.Where(process => process.Client == late.Client)];

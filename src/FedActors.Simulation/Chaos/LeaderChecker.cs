@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// No epoch is led twice; a leader stops deciding by its own clock; once its seed leads no more an aggregator says and commits nothing; whoever
-/// leads goes on after the last committed round.
+/// Checks the leadership invariants: no epoch is led twice; a leader steps down in time by its own clock; an aggregator sends
+/// and commits nothing after its seed node steps down; and every leader resumes after the last committed round.
 /// </summary>
 internal sealed class LeaderChecker : WorldChecker
 {
@@ -31,10 +31,10 @@ internal sealed class LeaderChecker : WorldChecker
         };
     }
 
-    /// <summary>What waited in its mailbox when it was told comes before the word; that is over within the same moment.</summary>
+    /// <summary>Inputs that were queued before the step-down are still processed, but only within the same instant.</summary>
     private void RequireNotStale(AggregatorProcess process, string does, object what) => Require(
         "stepped-down-is-silent", Cluster.Loop.Microseconds <= process.SteppedDownAt,
-        $"aggregator {process.Number} {does} {what} although its seed leads no more in epoch {process.Epoch}");
+        $"aggregator {process.Number} {does} {what} although its seed node has stepped down in epoch {process.Epoch}");
 
     private void OnStarted(AggregatorProcess process, RoundPlan plan)
     {
@@ -44,10 +44,12 @@ internal sealed class LeaderChecker : WorldChecker
             $"aggregator {process.Number} leads in epoch {process.Epoch} and starts round {plan.Round}; the journal ends with round {last}");
         if (IsOverdue(process))
         {
-            // A clock that jumped, or a process that stood still, is noticed within the same moment, if not first.
+            // A clock jump or a process pause is detected within the same instant, but possibly not first, so check just
+            // afterwards.
             Cluster.Loop.After(TimeSpan.FromMicroseconds(1), () => Require(
                 "leader-stops-in-time", !IsOverdue(process),
-                $"aggregator {process.Number} started round {plan.Round} in epoch {process.Epoch} at {process.Seed.Time.Now}; its seed could lead until {process.Seed.LeadsUntil}"));
+                $"aggregator {process.Number} started round {plan.Round} in epoch {process.Epoch} at {process.Seed.Time.Now}; "
+                + $"its seed node could lead until {process.Seed.LeadsUntil}"));
         }
     }
 

@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// After healing a run commits rounds by itself, whatever has become of the other runs. It may end only for a reason of its own.
+/// Checks that a run commits rounds after healing, regardless of the other runs, and that no other run causes it to end.
 /// </summary>
 internal sealed class LivenessChecker : WorldChecker
 {
@@ -11,7 +11,7 @@ internal sealed class LivenessChecker : WorldChecker
     private int _from;
     private int _goal;
 
-    // Training can diverge over the many rounds of a concurrent world. The run then rightly refuses the same update again and again.
+    // Training can diverge over the many rounds of a concurrent world. The run then correctly keeps refusing the same update.
     private bool _hasDiverged;
 
     public LivenessChecker(SimulatedRun run, Action<Violation> report)
@@ -36,11 +36,12 @@ internal sealed class LivenessChecker : WorldChecker
 
     public int Committed { get; private set; }
 
-    /// <summary>Whether the run stood still at the end because of the sites' limit on unmasking.</summary>
+    /// <summary>Whether the run stalled at the end because the sites reached their reveal limit.</summary>
     public bool IsSpent { get; private set; }
 
     /// <summary>
-    /// Whether rounds can be expected: it is not paused, does not wait for its privacy population, and its trainer works.
+    /// Whether the run can be expected to advance: it is not paused, not waiting for its privacy population, and its trainer
+    /// works.
     /// </summary>
     public bool CanAdvance => Run is { DesiredState: not RunWish.Pause, IsTrainerBroken: false, WaitsFor: null };
 
@@ -70,8 +71,8 @@ internal sealed class LivenessChecker : WorldChecker
     };
 
     /// <summary>
-    /// Whether too few sites are left that would unmask a sum of the open round. Leaders that died between the sum and its commit
-    /// have used up what privacy allows.
+    /// Whether too few sites are still willing to unmask the open round's sum. Leaders that crashed between unmasking and
+    /// commit have used up the reveal limit.
     /// </summary>
     private bool HasReachedRevealLimit()
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// A computation commits the queries and the result that it would have without faults, bit for bit. If it is masked, no answer
-/// reaches an aggregator in the clear, and no site uses a mask for two queries.
+/// Checks that a computation commits exactly the same queries and result as it would without faults. If it is masked, no answer
+/// reaches an aggregator in the clear, and no site reuses a mask.
 /// </summary>
 internal sealed class ResultChecker : WorldChecker
 {
@@ -18,7 +18,7 @@ internal sealed class ResultChecker : WorldChecker
         run.Folded += Options.Queries!.IsMasked ? (_, order, body) => RequireMask(order, body) : null;
         run.Ended += end => Require(
             SameResult, QueryOutcome.Of(end, run.Models).Result?.SequenceEqual(_expected[^1]) == true,
-            $"the run ended without the result that it has without faults: {end.Detail}");
+            $"the run did not end with the fault-free result: {end.Detail}");
     }
 
     public override void Finish()

@@ -1,13 +1,15 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Draws the options of one run. Each feature has its own random stream, so a new one leaves the other draws as they are.</summary>
+/// <summary>
+/// Generates the options of one run. Each feature has its own random stream, so adding a feature does not change the others.
+/// </summary>
 internal static class RunDraws
 {
     private const int MaskedCentresMin = 4, MaskedCentresMax = 8;
 
     private static readonly string[] Drawn = ["fedprox", "scaffold", "fednova", "fedavgm", "fedadagrad", "fedadam", "fedyogi", "qfedavg", "ditto"];
 
-    /// <summary>Adds the optional features that the run's seed draws.</summary>
+    /// <summary>Adds optional features, chosen by the run's random seed.</summary>
     public static (RunOptions Run, Strategy Strategy) WithFeatures(RunOptions run, int centres, bool hasSlowTail)
     {
         ulong seed = run.Seed;
@@ -15,7 +17,7 @@ internal static class RunDraws
         return WithStrategy(Compressed(WithoutRounds(Robust(run, seed), seed, centres), seed), seed, centres);
     }
 
-    /// <param name="hasSlowTail">Whether some machines are always too slow. A larger quorum than one could then never be met.</param>
+    /// <param name="hasSlowTail">Whether some machines are always too slow. A quorum above one might then never be met.</param>
     public static RunOptions Basic(SeededRandom random, ulong seed, int cohort, bool hasSlowTail, TimeSpan deadline) => new()
     {
         UploadsMin = hasSlowTail ? 1 : 1 + random.NextInt(cohort),
@@ -35,7 +37,7 @@ internal static class RunDraws
         Local = new LocalTraining(),
     };
 
-    /// <summary>What follows how fast centres are, in some worlds.</summary>
+    /// <summary>Enables adaptive deadlines and task sizing in some worlds.</summary>
     private static RunOptions Unequal(RunOptions run, ulong seed)
     {
         var random = new SeededRandom(seed, 0, 1, RandomPurpose.World);
@@ -46,7 +48,7 @@ internal static class RunDraws
         };
     }
 
-    /// <summary>Client-level privacy, in some worlds.</summary>
+    /// <summary>Enables client-level privacy in some worlds.</summary>
     private static RunOptions Private(RunOptions run, ulong seed, int centres)
     {
         var random = new SeededRandom(seed, 0, 2, RandomPurpose.World);
@@ -63,7 +65,7 @@ internal static class RunDraws
                 PopulationSize = centres,
                 ClipNorm = 0.01 + random.NextDouble(),
                 NoiseMultiplier = 0.5 + (3 * random.NextDouble()),
-                // Worlds run until they are healed and some rounds more, whatever that costs.
+                // The budget is unlimited, because a world runs until it has healed and committed a few more rounds.
                 EpsilonMax = double.MaxValue,
                 Delta = 0.5 / centres,
                 Accountant = AccountantKind.Rdp,
@@ -71,7 +73,9 @@ internal static class RunDraws
             },
         };
 
-    /// <summary>Secure aggregation, in some of the worlds with few centres, because its keys cost real time.</summary>
+    /// <summary>
+    /// Enables secure aggregation in some worlds. They must have few sites, because key agreement costs real time.
+    /// </summary>
     private static RunOptions Masked(RunOptions run, ulong seed, int centres)
     {
         var random = new SeededRandom(seed, 0, 3, RandomPurpose.World);
@@ -102,7 +106,7 @@ internal static class RunDraws
         };
     }
 
-    /// <summary>A robust rule, in half of the worlds whose quorum is large enough for the one drawn.</summary>
+    /// <summary>Enables a random robust rule in half of the worlds whose quorum is large enough for it.</summary>
     private static RunOptions Robust(RunOptions run, ulong seed)
     {
         var random = new SeededRandom(seed, 0, 4, RandomPurpose.World);
@@ -116,7 +120,7 @@ internal static class RunDraws
         return isPossible && random.NextBool(0.5) ? run with { Rule = rule } : run;
     }
 
-    /// <summary>Versions in the place of rounds, in some worlds without privacy.</summary>
+    /// <summary>Makes the run asynchronous in some worlds without privacy.</summary>
     private static RunOptions WithoutRounds(RunOptions run, ulong seed, int centres)
     {
         var random = new SeededRandom(seed, 0, 5, RandomPurpose.World);
@@ -146,7 +150,7 @@ internal static class RunDraws
         };
     }
 
-    /// <summary>Another strategy than FedAvg, in half of the worlds that leave room for the one drawn.</summary>
+    /// <summary>Replaces FedAvg with a random strategy in half of the worlds that are compatible with it.</summary>
     private static (RunOptions Run, Strategy Strategy) WithStrategy(RunOptions run, ulong seed, int centres)
     {
         var random = new SeededRandom(seed, 0, 6, RandomPurpose.World);
@@ -156,13 +160,13 @@ internal static class RunDraws
         return !isPossible || !random.NextBool(0.5) ? (run, new FedAvg()) : (run with
         {
             Population = centres,
-            // Where all centres weigh 1, a late one could not weigh less.
+            // If all sites have weight 1, a late update cannot be discounted.
             Late = strategy.WeightOf(ChaosTask.ExamplesMax) == 1 ? LateUpdatePolicy.Refuse : run.Late,
             Local = run.Local with { Strategy = strategy.TrainsPlainly ? null : terms },
         }, strategy);
     }
 
-    /// <summary>Updates and models in fewer bytes, in some of the worlds in which they may be.</summary>
+    /// <summary>Enables compression of updates and models in some of the worlds that allow it.</summary>
     private static RunOptions Compressed(RunOptions run, ulong seed)
     {
         var random = new SeededRandom(seed, 0, 7, RandomPurpose.World);

@@ -1,8 +1,9 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// The server's half of a strategy, taken for one committed record after the other by someone who never dies: what several aggregators made of it together
-/// must be the same, to the bit. Sums are those of plain integers; the strategy's step is its own, which is the matter of its tests.
+/// Replays the server's side of a strategy over the committed records, without any failure. The state that the real aggregators
+/// produced across failovers must match it bit for bit. Sums use plain integers; the strategy's step is the real one, which has
+/// its own tests.
 /// </summary>
 internal sealed class ServerReplay(SimulatedRun run)
 {
@@ -10,21 +11,21 @@ internal sealed class ServerReplay(SimulatedRun run)
     private readonly RunOptions _options = run.Options;
     private readonly ModelVector? _own = SharedLayout.InitialServer(SharedLayout.ModelLength(run.Task.InitialModel.Dimension, run.Task.Strategy), run.Task.Strategy);
 
-    /// <summary>Digest of what the server would keep after the last record; null where it keeps nothing.</summary>
+    /// <summary>The digest of the expected server state after the last record; null if the strategy has none.</summary>
     public Sha256Digest? Own => _own is null ? null : ModelFile.Digest(_own);
 
-    /// <param name="whole">What the sum is divided by; null for its weight.</param>
+    /// <param name="whole">The divisor of the sum; null for its total weight.</param>
     public ModelVector Next(ModelVector model, RoundRecord record, double? whole, Func<AcceptedUpdate, float[]> valuesOf)
     {
         var next = new ModelVector(model.Shape);
-        // Both bounds are powers of two: by as much as the one for numbers is greater, their unit is.
+        // Both bounds are powers of two, so the scalars' unit is coarser by the ratio of the bounds.
         int coarser = Math.ILogB(_strategy.SharedNumberMax) - Math.ILogB(_options.UpdateValueMax);
         var sum = new PlainSum(model.Dimension, record, valuesOf, model.Dimension - _strategy.SharedNumbers.Count, record.ScaleExponent - coarser);
         RoundClose.Run(_strategy, sum, model.Values, next.Values, whole, _options.ServerRoundOf(record.Round, sum.Count), _own is null ? default : _own.Values, shape: model.Shape);
         return next;
     }
 
-    /// <summary>The definition of the ring's sum, element by element.</summary>
+    /// <summary>A naive, element-by-element implementation of the ring sum.</summary>
     private sealed class PlainSum(int dimension, RoundRecord record, Func<AcceptedUpdate, float[]> valuesOf, int numbersAt, int numbersExponent) : IClosedSum
     {
         public int Dimension => dimension;
@@ -53,17 +54,20 @@ internal sealed class ServerReplay(SimulatedRun run)
 }
 
 /// <summary>
-/// The centres' half of a run by centres that never die and remember exactly the updates that committed rounds have counted. What real ones sent must be the
-/// same, to the bit: then no control variate and nothing that compression left over was lost or used twice.
+/// Replays the sites' side of a run without any failure, keeping state only for updates that committed rounds counted. The real
+/// sites' updates must match bit for bit, which shows that no control variate or compression residual was lost or applied
+/// twice.
 /// </summary>
 internal sealed class CentreReplay(SimulatedRun run)
 {
-    // Far above the rounding of any number of rounds, and far below one variate.
+    // The tolerance: far above the rounding error of any number of rounds, and far below one control variate.
     private const double MeanErrorMax = 1e-3;
 
     private readonly Dictionary<ClientId, VolatileMemory> _memories = [];
 
-    /// <summary>What is wrong with the updates of a record, as a sentence; null where nothing is.</summary>
+    /// <summary>
+    /// Returns a description of the first update in the record that differs from the replay, or null if all match.
+    /// </summary>
     public string? FlawOf(RoundRecord record, ModelVector model)
     {
         foreach (AcceptedUpdate update in record.Accepted)
@@ -74,14 +78,17 @@ internal sealed class CentreReplay(SimulatedRun run)
             memory.Settle(record.Round);
             if (made is not LocalUpdate.Ready ready || ready.Note.Body != update.Body)
             {
-                return $"round {record.Round}: {update.Client} sent {update.Body.Short}; one that remembers just its counted updates sends {(made as LocalUpdate.Ready)?.Note.Body.Short ?? "nothing"}";
+                return $"round {record.Round}: {update.Client} sent {update.Body.Short}; a site that keeps state only for "
+                    + $"counted updates sends {(made as LocalUpdate.Ready)?.Note.Body.Short ?? "nothing"}";
             }
         }
 
         return null;
     }
 
-    /// <summary>Whether SCAFFOLD's c is the mean of all c_i, as a sentence where it is not; null too where updates or models are rounded.</summary>
+    /// <summary>
+    /// Returns an error if SCAFFOLD's c is not the mean of all c_i. Null if it is, or if updates or models are compressed.
+    /// </summary>
     public string? FlawOfControl(ModelVector model)
     {
         if (run.Task.Strategy is not Scaffold || run.Options.Local.Compression != UpdateCompression.None || !run.Options.Download.IsPlain)
@@ -95,7 +102,7 @@ internal sealed class CentreReplay(SimulatedRun run)
             double mean = _memories.Values.Sum(memory => memory.Find("control", new RoundNumber(int.MaxValue))?[i] ?? 0.0) / run.Task.Centres;
             if (!(Math.Abs(mean - model.Values[length + i]) <= MeanErrorMax))
             {
-                return $"c[{i}] is {model.Values[length + i]:R}; the mean of the centres' own is {mean:R}";
+                return $"c[{i}] is {model.Values[length + i]:R}; the mean of the sites' control variates is {mean:R}";
             }
         }
 

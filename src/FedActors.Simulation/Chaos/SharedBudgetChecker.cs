@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Runs of one privacy population take turns, and the models that they release cost no more together than the budget. The cost
-/// is computed from the journals, without the ledger.
+/// Checks that runs of one privacy population take turns, and that their released models together stay within the budget. The
+/// cost is computed from the journals, independently of the ledger.
 /// </summary>
 internal sealed class SharedBudgetChecker : WorldChecker
 {

@@ -1,12 +1,13 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// A site never trains more tasks at once than it has slots, and no run starves. While a task waits, another run starts tasks
-/// only until it has had as much time as the waiting run's last task took, and a slot stays unused for a second at most.
+/// Checks that a site never runs more tasks at once than it has slots, and that no run starves. While a task waits, another run
+/// may start tasks only until it has used as much time as the waiting run's last task. A slot may stay idle for at most a
+/// second.
 /// </summary>
 internal sealed class SlotChecker : WorldChecker
 {
-    /// <summary>The longest time for which a node reserves a slot, and then charges the run that it was reserved for.</summary>
+    /// <summary>The longest time for which a node reserves a slot for a run and charges that run for it.</summary>
     private static readonly TimeSpan ReservationMax = TimeSpan.FromMilliseconds(1001);
 
     private readonly Dictionary<SiteProcess, Site> _sites = [];
@@ -73,7 +74,7 @@ internal sealed class SlotChecker : WorldChecker
     private Site SiteOf(SiteProcess process) =>
         _sites.TryGetValue(process, out Site? site) ? site : _sites[process] = new Site(process.Client, Cluster.Runs.Count);
 
-    /// <param name="Overtaken">For each run, the time of the tasks that began after this one was queued.</param>
+    /// <param name="Overtaken">For each run, the total duration of its tasks that started after this task was queued.</param>
     private sealed record Wait(int Run, TimeSpan Since, TimeSpan[] Overtaken);
 
     private sealed class Site(ClientId id, int runs)
@@ -82,7 +83,7 @@ internal sealed class SlotChecker : WorldChecker
 
         public List<Wait> Waiting { get; } = [];
 
-        /// <summary>When each run that trains now began its task.</summary>
+        /// <summary>The start time of each running task, by run.</summary>
         public Dictionary<int, TimeSpan> Running { get; } = [];
 
         public TimeSpan[] LastTask { get; } = new TimeSpan[runs];

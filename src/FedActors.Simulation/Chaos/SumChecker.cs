@@ -1,13 +1,13 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Every committed model equals, bit for bit, what plain integers make of the updates its record lists. The bodies are kept here as they
-/// went in, by digest; the recomputation shares no code with the sum. Under a robust rule the rule itself is asked again, for the updates of
-/// the record alone: what it makes of them is the matter of its own tests.
+/// Checks that every committed model equals, bit for bit, a plain-integer recomputation from the updates in its record. The
+/// bodies are captured by digest as they are added, and the recomputation shares no code with the sum. A robust rule is instead
+/// applied again to the record's updates; the rule itself has its own tests.
 /// </summary>
 internal sealed class SumChecker : WorldChecker
 {
-    // Beyond so many standard deviations noise is no accident in as many worlds as will ever be run.
+    // A deviation beyond this many standard deviations will never occur by chance in any number of worlds that can be run.
     private const double DeviationsMax = 12;
 
     private readonly Dictionary<Sha256Digest, float[]> _bodies = [];
@@ -30,7 +30,7 @@ internal sealed class SumChecker : WorldChecker
         _fullWeight = Options.Encryption?.WeightMax ?? 1L << 28;
         run.Trained += (client, task, model, update) =>
         {
-            // A centre that was made to send nonsense refuses to mask it.
+            // A site with a poisoned (non-finite) update refuses to mask it.
             if (_isMasked && Array.TrueForAll(update.Values, float.IsFinite))
             {
                 _trained.TryAdd((client, task.Round, ModelFile.Digest(model)), update.Values);
@@ -48,7 +48,8 @@ internal sealed class SumChecker : WorldChecker
             float[] values = new float[body.Length];
             body.Read(0, values);
             _bodies.TryAdd(order.Body, values);
-            Require("body-as-named", Sha256Digest.Of(values) == order.Body, $"round {order.Into}: what was folded for {order.Client} is not {order.Body.Short}");
+            Require("body-as-named", Sha256Digest.Of(values) == order.Body, $"round {order.Into}: the body added for "
+                + $"{order.Client} does not have the digest {order.Body.Short}");
         };
     }
 
@@ -70,7 +71,9 @@ internal sealed class SumChecker : WorldChecker
         Require("control-is-the-mean", uneven is null, $"{uneven}");
     }
 
-    /// <summary>The model that the record's updates make; null where it is not the committed one, or nothing is left to compare.</summary>
+    /// <summary>
+    /// Recomputes the record's next model. Returns null if it differs from the committed one or cannot be compared.
+    /// </summary>
     private ModelVector? Next(RoundRecord record, ModelVector model, ModelVector before)
     {
         Sha256Digest name = ModelFile.Digest(model);
@@ -92,7 +95,7 @@ internal sealed class SumChecker : WorldChecker
 
         if (Options.Rule is not null && record.Accepted.Count == 0)
         {
-            // No rule combines nothing; that the quorum was missed is told elsewhere.
+            // A rule cannot combine zero updates. Another checker reports the missed quorum.
             return null;
         }
 
@@ -103,7 +106,8 @@ internal sealed class SumChecker : WorldChecker
         {
             if (!_released.TryGetValue(record.NextModel, out ModelVector? noisy))
             {
-                // Its commit was found out by reading, when the model had made room for younger ones; nothing of it is left to compare.
+                // The commit was discovered by reading the journal after its model had been evicted, so there is nothing to
+                // compare.
                 return null;
             }
 
@@ -118,10 +122,12 @@ internal sealed class SumChecker : WorldChecker
         name = ModelFile.Digest(next);
         return Require(
                 "sum-equals-recomputation", name == record.NextModel,
-                $"round {record.Round}: the record's {record.Accepted.Count} updates make {name.Short}; committed was {record.NextModel.Short}")
+                $"round {record.Round}: the record's {record.Accepted.Count} updates give {name.Short}, but "
+                + $"{record.NextModel.Short} was committed")
             && Require(
                 "server-remembers", _server is null || record.ServerVectors == _server.Own,
-                $"round {record.Round}: the server of {Run.Task.Strategy.Name} keeps {record.ServerVectors?.Short ?? "nothing"}; one that never died keeps {_server!.Own?.Short ?? "nothing"}")
+                $"round {record.Round}: the server state of {Run.Task.Strategy.Name} is "
+                + $"{record.ServerVectors?.Short ?? "nothing"}; without failures it is {_server!.Own?.Short ?? "nothing"}")
             ? next : null;
     }
 
@@ -139,7 +145,9 @@ internal sealed class SumChecker : WorldChecker
         return next;
     }
 
-    /// <summary>Under noise the sum is right where what is left beside it is as wide as the noise should be.</summary>
+    /// <summary>
+    /// Checks that a noisy model differs from the exact one by no more than the noise can explain, and by more than zero.
+    /// </summary>
     private void CheckNoise(ModelVector exact, ModelVector noisy, RoundRecord record)
     {
         double deviation = 0;
@@ -149,7 +157,7 @@ internal sealed class SumChecker : WorldChecker
         }
 
         PrivacyCharge charge = record.Privacy!;
-        // The count of an adapted clip bound takes a part of the budget, so that the sum's noise is somewhat wider than z C.
+        // With adaptive clipping, the count uses part of the budget, so the sum's noise is somewhat larger than z C.
         double widest = DeviationsMax * 2 * charge.NoiseMultiplier * charge.ClipNorm / _cohort;
         Require(
             "noise-as-wide-as-promised", deviation > 0 && deviation <= widest,
@@ -169,7 +177,7 @@ internal sealed class SumChecker : WorldChecker
             }
 
             double step = (long)sum / Math.ScaleB(whole, record.ScaleExponent);
-            // Where centres send their models, the next one is (1 - a) of the present one and a of theirs.
+            // If sites send whole models, the next model is (1 - a) times the current one plus a times theirs.
             next.Values[i] = (float)(model.Values[i] + (_versions is { Mixes: true } ? step - (weight / whole * model.Values[i]) : step));
         }
 
@@ -179,7 +187,7 @@ internal sealed class SumChecker : WorldChecker
     private double WholeOf(RoundRecord record) =>
         record.Privacy is not null ? _cohort : _versions is { } versions ? (double)versions.BufferSize * _fullWeight : record.Accepted.Sum(update => update.Weight);
 
-    /// <summary>What went into the sum: the body, or, where the body was masked, what was trained before.</summary>
+    /// <summary>Returns the values that went into the sum: the body or, if it was masked, the update before masking.</summary>
     private float[] ValuesOf(RoundRecord record, AcceptedUpdate update) =>
         _isMasked ? _trained[(update.Client, update.TrainedFor, _models[update.TrainedFor])] : _bodies[update.Body];
 }

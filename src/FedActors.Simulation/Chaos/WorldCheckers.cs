@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Watches a run, or all runs of its cluster, from outside and reports the invariants that it breaks.</summary>
+/// <summary>Observes a run, or all runs of its cluster, from outside and reports violated invariants.</summary>
 internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
 {
     protected SimulatedRun Run => run;
@@ -17,14 +17,14 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
             .. cluster.Runs.SelectMany(run => OfRun(run, found => report(found with { Detail = $"run {run.Name}: {found.Detail}" }))),
         ];
 
-    /// <summary>Looks at the world after its end.</summary>
+    /// <summary>Runs the final checks after the world has ended.</summary>
     public virtual void Finish()
     {
     }
 
-    /// <summary>Reports a broken invariant.</summary>
-    /// <param name="detail">What was found and what should have been.</param>
-    /// <returns>Whether it holds.</returns>
+    /// <summary>Reports a violation unless the invariant holds.</summary>
+    /// <param name="detail">What was found and what was expected.</param>
+    /// <returns>Whether the invariant holds.</returns>
     protected bool Require(string invariant, bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] ref MessageUnless detail)
     {
         if (!holds)
@@ -48,13 +48,15 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
 
 internal sealed record Violation(string Invariant, string Detail);
 
-/// <summary>No inbox overflowed, no process failed, update bodies did not pile up, and no process outlives its client.</summary>
+/// <summary>
+/// Checks that no inbox overflowed, no process failed, update bodies did not accumulate, and no process outlived its client.
+/// </summary>
 internal sealed class BoundsChecker : WorldChecker
 {
     public BoundsChecker(SimulatedRun run, Action<Violation> report)
         : base(run, report) => run.Observed += (process, _, _) => Require(
             "bounded-queues", process.UpdateStore.Count <= UpdateStore.BodiesPerClientMax * run.Task.Centres,
-            $"{process.UpdateStore.Count} update bodies wait for {run.Task.Centres} centres");
+            $"{process.UpdateStore.Count} update bodies are stored for {run.Task.Centres} sites");
 
     public override void Finish()
     {
@@ -62,18 +64,19 @@ internal sealed class BoundsChecker : WorldChecker
         Require("bounded-queues", Cluster.Loop.Overflows == 0, $"{Cluster.Loop.Overflows} inputs found an inbox full");
         foreach (SiteClient process in Run.Clients)
         {
-            Require("stopped-means-gone", process.Machine.Phase != ClientPhase.Stopped, $"{process.Client} {process.Incarnation} has stopped and is still there");
+            Require("stopped-means-gone", process.Machine.Phase != ClientPhase.Stopped, $"{process.Client} "
+                + $"{process.Incarnation} has stopped but its process still exists");
         }
     }
 }
 
-/// <summary>The model of a committed round is in the store for as long as the store promises to keep it.</summary>
+/// <summary>Checks that the model of a committed round stays in the store for the whole retention period.</summary>
 internal sealed class ModelChecker : WorldChecker
 {
     public ModelChecker(SimulatedRun run, Action<Violation> report)
         : base(run, report) => run.Journal.Answered += (_, record, _, outcome) =>
         {
-            // An older one that is asked about again, late, may have made room for younger ones.
+            // Check only the last round. An older round that is confirmed again late may already have had its model evicted.
             if (outcome == CommitOutcome.Committed && record.Round.Value == run.Journal.LastRound)
             {
                 RequireModel(record);
@@ -82,7 +85,7 @@ internal sealed class ModelChecker : WorldChecker
 
     public override void Finish()
     {
-        // A rule that starts from the last change has the initial model kept too, which takes a place.
+        // A rule that starts from the last change also retains the initial model, which uses one place.
         int kept = Run.ModelsKept - (Options.Rule is { StartsFromLastChange: true } ? 1 : 0);
         foreach (RoundRecord record in Run.Journal.ReadDisk().TakeLast(kept))
         {
@@ -96,8 +99,8 @@ internal sealed class ModelChecker : WorldChecker
 }
 
 /// <summary>
-/// No model is released without its charge: every committed private round names a ledger entry of its own, later than those of the rounds
-/// before, and says what all entries up to it cost together.
+/// Checks that no model is released without a privacy charge. Every committed private round must refer to its own ledger entry,
+/// later than those of earlier rounds, and state the correct total cost up to that entry.
 /// </summary>
 internal sealed class ChargeChecker(SimulatedRun run, Action<Violation> report) : WorldChecker(run, report)
 {
@@ -115,7 +118,7 @@ internal sealed class ChargeChecker(SimulatedRun run, Action<Violation> report) 
         foreach (RoundRecord record in Run.Journal.ReadDisk())
         {
             PrivacyCharge? charge = record.Privacy;
-            if (!Require("release-is-charged", charge is not null, $"round {record.Round} is committed and says nothing of its cost")
+            if (!Require("release-is-charged", charge is not null, $"round {record.Round} is committed without a privacy charge")
                 || !Require(
                     "release-is-charged", charge!.LedgerVersion > last && Cluster.Store.Ledger.Covers(record),
                     $"round {record.Round} names entry {charge.LedgerVersion} of {draws.Count}; the round before named {last}"))
@@ -127,7 +130,8 @@ internal sealed class ChargeChecker(SimulatedRun run, Action<Violation> report) 
             double epsilon = new PrivacyLedger(privacy, Options.CohortSize, record.RunId, [.. draws.Take((int)last)]).Budget.Epsilon;
             Require(
                 "charge-is-right", Math.Abs(epsilon - charge.Epsilon) <= Tolerance && charge.Epsilon <= privacy.EpsilonMax,
-                $"round {record.Round} says epsilon {charge.Epsilon}; the {last} entries up to it cost {epsilon}, allowed are {privacy.EpsilonMax}");
+                $"round {record.Round} states epsilon {charge.Epsilon}; the {last} entries up to it cost {epsilon}, and the "
+                + $"limit is {privacy.EpsilonMax}");
         }
     }
 }

@@ -1,11 +1,12 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// The aggregator of one run and epoch. It is a process within its seed's: it dies or is paused with the seed, and can end alone.
+/// The aggregator of one run and epoch. It runs inside its seed node's process: it crashes or pauses with that process, and can
+/// also stop independently.
 /// </summary>
 internal sealed class AggregatorProcess : IClientLinks
 {
-    /// <summary>The most inputs that may wait: of a million centres, tens of thousands may answer in one moment.</summary>
+    /// <summary>The inbox capacity. With a million sites, tens of thousands may answer in the same instant.</summary>
     private const int InboxMax = 1 << 17;
 
     private readonly SimulatedCluster _cluster;
@@ -45,7 +46,7 @@ internal sealed class AggregatorProcess : IClientLinks
 
     public RunMachine Machine { get; }
 
-    /// <summary>Where it meets the run above; null where this is no region.</summary>
+    /// <summary>The connection to the parent run; null unless this aggregator leads a region.</summary>
     public RegionBridge? Bridge { get; }
 
     public IInbox<RunInput> Inbox => _process;
@@ -68,7 +69,9 @@ internal sealed class AggregatorProcess : IClientLinks
 
     public void Resume() => _process.Resume();
 
-    /// <summary>Passes on what the operator wants. Before the run is open there is no need: opening reads it.</summary>
+    /// <summary>
+    /// Forwards the operator's desired state. This is unnecessary before the run is opened, because opening reads it.
+    /// </summary>
     public void Request(RunWish state)
     {
         if (_desiredState is { } known && known != state)
@@ -78,7 +81,10 @@ internal sealed class AggregatorProcess : IClientLinks
         }
     }
 
-    /// <summary>Its seed leads no more: it decides nothing from now on, but what it has begun to write may still be under way.</summary>
+    /// <summary>
+    /// Stops the aggregator's decisions because its seed node is no longer the leader. Writes that it has started may still be
+    /// in flight.
+    /// </summary>
     public void StepDown(string reason)
     {
         SteppedDownAt = _cluster.Loop.Microseconds;
@@ -102,10 +108,10 @@ internal sealed class AggregatorProcess : IClientLinks
     {
         Kill();
 
-        // One that has been succeeded without knowing it may miss a model that those after it keep no more.
+        // A leader that was replaced without noticing may fail to find a model that its successors have evicted.
         if (cause is StoreTroubleException || (cause is MalformedInputException && _cluster.Store.Lease.Epoch != Epoch))
         {
-            // The seed gives the lease up and tries again later: an aggregator that cannot read its journal leads nothing.
+            // An aggregator that cannot read its journal cannot lead, so the seed node releases the lease and retries later.
             Lane.OnAggregatorGone(this, cause.Message);
         }
         else

@@ -1,17 +1,19 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>Who is there when: late joiners, those who leave for good, days and nights, the trace file.</summary>
+/// <summary>
+/// Schedules when each site is available: late joiners, permanent departures, day-night cycles and the trace file.
+/// </summary>
 internal sealed class Attendance(SimulatedCluster cluster)
 {
     private readonly HashSet<int> _notYetThere = [];
     private readonly HashSet<int> _asleep = [];
     private readonly HashSet<int> _goneForGood = [];
 
-    /// <summary>Whether a process of that centre may be started now.</summary>
+    /// <summary>Whether a process of that site may be started now.</summary>
     public bool Allows(ClientId client) =>
         cluster.MayHave(client) && !_notYetThere.Contains(client.Value) && !_asleep.Contains(client.Value) && !_goneForGood.Contains(client.Value);
 
-    /// <summary>Schedules everything that is to happen, before the first process starts.</summary>
+    /// <summary>Schedules all availability changes. Call it before the first process starts.</summary>
     public void Begin()
     {
         ScheduleAvailability();
@@ -75,7 +77,9 @@ internal sealed class Attendance(SimulatedCluster cluster)
         }
     }
 
-    /// <summary>A centre's first day: at its phase of the period it is awake, or it sleeps until its next morning.</summary>
+    /// <summary>
+    /// Starts a site's first day. Depending on its phase, the site is either awake or asleep until its next morning.
+    /// </summary>
     private void BeginDay(ClientId client, double phase, DeviceOptions devices)
     {
         if (phase < devices.AwakeShare)

@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>A simulated world: seed, run, machines, network, who comes and goes, and what goes wrong.</summary>
+/// <summary>The options of a simulated world: its run, machines, network, membership changes and faults.</summary>
 internal sealed record ClusterOptions
 {
-    /// <summary>The first run's options; its seed is the world's seed.</summary>
+    /// <summary>The first run's options. Its random seed is also the world's.</summary>
     public required RunOptions Run { get; init; }
 
     public ClientOptions Client { get; init; } = new();
@@ -12,7 +12,7 @@ internal sealed record ClusterOptions
 
     public DeviceOptions Devices { get; init; } = new();
 
-    /// <summary>Who is there when; null for everybody from the beginning.</summary>
+    /// <summary>The joins and departures of sites; null if all sites are present from the start.</summary>
     public MembershipOptions? Membership { get; init; }
 
     public VanishOptions Vanish { get; init; } = new();
@@ -27,19 +27,21 @@ internal sealed record ClusterOptions
 
     public bool OnDemand { get; init; }
 
-    /// <summary>Events of one moment come in random order.</summary>
+    /// <summary>Whether simultaneous events occur in random order.</summary>
     public bool ShuffleTies { get; init; }
 
-    /// <summary>How many regions stand between the centres and the run, each with seeds and a store of its own; 0 for none.</summary>
+    /// <summary>
+    /// The number of regions between the sites and the run, each with its own seed nodes and store; 0 for none.
+    /// </summary>
     public int Regions { get; init; }
 
-    /// <summary>Real threads for training and evaluation; changes nothing but the wall clock.</summary>
+    /// <summary>The number of real threads for training and evaluation. It affects only the wall-clock time.</summary>
     public int Threads { get; init; } = 1;
 
     /// <summary>The concurrent runs as a scenario describes them.</summary>
     public IReadOnlyList<ScriptedRun> ScriptedRuns { get; init; } = [];
 
-    /// <summary>How many tasks of concurrent runs a site trains at once.</summary>
+    /// <summary>The number of tasks of concurrent runs that a site trains at once.</summary>
     public int TrainingSlots { get; init; } = 1;
 
     public int Seeds { get; init; } = 1;
@@ -52,20 +54,22 @@ internal sealed record ClusterOptions
 
     public SimulatedStoreOptions Store { get; init; } = new();
 
-    /// <summary>Virtual time that closing or committing takes the aggregator.</summary>
+    /// <summary>The virtual time that the aggregator needs to close or commit a round.</summary>
     public TimeSpan WorkTime { get; init; } = TimeSpan.FromMicroseconds(100);
 
-    /// <summary>The next model is made in the array of the one before, as where models are too large to hold twice.</summary>
+    /// <summary>
+    /// Whether the next model overwrites the current one, as it does for models that are too large to hold twice.
+    /// </summary>
     public bool ClosesInPlace { get; init; }
 
-    /// <summary>Key pairs of masked rounds that other worlds have used too; null for fresh ones.</summary>
+    /// <summary>A cache of key pairs for masked rounds, shared with other worlds; null to generate fresh keys.</summary>
     internal KnownAgreements? Agreements { get; init; }
 
-    /// <summary>The most models kept; older ones are gone.</summary>
+    /// <summary>The number of models that the store retains.</summary>
     public int ModelsKept { get; init; } = 4;
 }
 
-/// <summary>Who is there from the beginning, who joins and who leaves.</summary>
+/// <summary>The sites that are present at the start, and the joins and departures after it.</summary>
 internal sealed record MembershipOptions
 {
     public required int Initial { get; init; }
@@ -77,7 +81,7 @@ internal sealed record MembershipOptions
     public double LeaveShare { get; init; }
 }
 
-/// <summary>Asked centres that vanish at a random point of their work.</summary>
+/// <summary>Options for selected sites that vanish at a random point in their task.</summary>
 internal sealed record VanishOptions
 {
     public double Probability { get; init; }

@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>What each kind of fault does to a world, and how it ends.</summary>
+/// <summary>Injects each kind of fault into a world, and ends it.</summary>
 internal static class FaultScript
 {
-    /// <summary>Strikes now; whatever ends by itself is scheduled to end.</summary>
+    /// <summary>Injects the fault now, and schedules its end if it is temporary.</summary>
     public static void Strike(SimulatedCluster cluster, Fault fault)
     {
         if (cluster.FaultsAreOver)
@@ -37,7 +37,7 @@ internal static class FaultScript
         switch (fault.Kind)
         {
             case FaultKind.CentreCrash:
-                // One in two with its whole machine, which then says nothing.
+                // In half of the crashes the whole machine fails, so its connections are not closed.
                 process?.Crash(silently: fault.IsEven);
                 cluster.BootLater(client, fault.Duration);
                 break;
@@ -65,7 +65,7 @@ internal static class FaultScript
                 run.Request(RunWish.Pause);
                 run.Cluster.Loop.After(fault.Duration, () =>
                 {
-                    // After healing, chaos decides when paused runs resume.
+                    // After healing, the chaos run decides when paused runs resume.
                     if (--run.Pauses == 0 && !run.Cluster.FaultsAreOver)
                     {
                         run.Request(RunWish.Run);

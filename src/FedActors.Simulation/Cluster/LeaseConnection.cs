@@ -1,6 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>A seed's own connection for the lease: one question after the other, each answered, or given up after the time-out.</summary>
+/// <summary>
+/// A seed node's dedicated connection for the lease. Requests are sent one at a time, and each is answered or times out.
+/// </summary>
 internal sealed class LeaseConnection(SeedProcess seed)
 {
     private readonly Queue<Action> _waiting = new();
@@ -12,7 +14,7 @@ internal sealed class LeaseConnection(SeedProcess seed)
         Queue(() => Call(question, view => Answer(view, askedAt)));
     }
 
-    /// <summary>Gives the lease up; whoever stands still or cannot be reached finds that out by the lease's expiry.</summary>
+    /// <summary>Releases the lease. If the request is lost, other seed nodes must wait for the lease to expire.</summary>
     public void Release(Epoch epoch) => Queue(() => Call(
         lease =>
         {

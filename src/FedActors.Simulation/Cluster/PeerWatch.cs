@@ -1,14 +1,17 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>How seeds learn that their leader is gone: its connection breaks and is refused, or it says so. A cut link says nothing.</summary>
+/// <summary>
+/// Simulates how seed nodes learn that their leader is gone: its connection is reset and refused, or it announces its
+/// resignation. A cut link gives no signal.
+/// </summary>
 internal sealed class PeerWatch(SimulatedCluster cluster)
 {
-    /// <summary>A process died: its machine tells whoever was connected to it.</summary>
+    /// <summary>Notifies the connected seed nodes that a process has died, as its operating system would.</summary>
     public void OnGone(SeedProcess gone, Epoch epoch) => TellOthers(gone, new LeadershipInput.LeaderGone(epoch));
 
     public void OnResigned(SeedProcess leader, Epoch epoch) => TellOthers(leader, new LeadershipInput.LeaderResigned(epoch));
 
-    /// <summary>Connects to a leader that was just heard of; if its process is not there any more, the machine says so.</summary>
+    /// <summary>Connects to a newly discovered leader. If its process no longer exists, the connection is refused.</summary>
     public void Watch(SeedProcess watcher, SeedIncarnation leader, Epoch epoch)
     {
         SeedComputer host = cluster.HostOf(leader);

@@ -1,9 +1,11 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>What a world of one level becomes where regions stand between its centres and the run: a run of regions, and one of centres in each.</summary>
+/// <summary>
+/// Splits a flat world into two levels: a parent run whose sites are regions, and a run of sites within each region.
+/// </summary>
 internal static class RegionSplit
 {
-    // Spreads the seeds of regions: what they draw for themselves must not be alike.
+    // Spreads the regions' random seeds, so that their random streams differ.
     private const ulong SeedStride = 0x9E37_79B9_7F4A_7C15;
 
     public static ClusterTask TaskAbove(ClusterTask task, ClusterOptions options) => options.Regions == 0 ? task : task with { Centres = options.Regions };
@@ -25,7 +27,10 @@ internal static class RegionSplit
 
     public static ClusterTask TaskBelow(ClusterTask task) => task with { Evaluator = null };
 
-    /// <summary>The run of one region: its centres are asked as often as in a world of one level, and all that ends a run is decided above.</summary>
+    /// <summary>
+    /// Returns the options of one region. Its sites are selected as often as in a flat world, and the parent run decides when
+    /// the run ends.
+    /// </summary>
     public static ClusterOptions Below(ClusterOptions options, RegionPlace place)
     {
         RunOptions run = options.Run;
@@ -45,33 +50,33 @@ internal static class RegionSplit
         };
     }
 
-    /// <summary>Where the part of that number ends when so many are dealt out evenly.</summary>
+    /// <summary>Returns the exclusive end of a part when the total is divided evenly.</summary>
     public static int End(int total, int part, int parts) => (int)((long)total * (part + 1) / parts);
 
-    /// <summary>The number of the region that has that site.</summary>
+    /// <summary>Returns the number of the region that contains that site.</summary>
     public static int RegionOf(int site, int sites, int regions) => Enumerable.Range(0, regions).First(part => site < End(sites, part, regions));
 
     private static int Share(int of, int part, int whole) => Math.Max(1, (int)Math.Ceiling((double)of * part / whole));
 }
 
-/// <summary>Where a region is in a world of two levels.</summary>
-/// <param name="Above">The world whose centre it is.</param>
-/// <param name="First">The first of its centres, whose numbers are those that they would have in a world of one level.</param>
-/// <param name="End">The centre after its last one.</param>
+/// <summary>A region's position in a two-level world.</summary>
+/// <param name="Above">The parent world, in which the region is one site.</param>
+/// <param name="First">The region's first site. Sites keep the numbers that they would have in a flat world.</param>
+/// <param name="End">The exclusive end of the region's site numbers.</param>
 internal sealed record RegionPlace(SimulatedCluster Above, int Number, int First, int End)
 {
     public ClientId Client => new(Number);
 
     public bool Has(ClientId centre) => centre.Value >= First && centre.Value < End;
 
-    /// <summary>Another process leads the region: it is another life of the centre above.</summary>
+    /// <summary>Called when a new process leads the region. The parent run sees it as a new incarnation of the site.</summary>
     public void Lead()
     {
         Above.YoungestOf(Client)?.Crash(silently: false);
         Above.Boot(Client);
     }
 
-    /// <summary>The process that led the region has gone, or leads no more.</summary>
+    /// <summary>Called when the region's leader has died or stepped down.</summary>
     public void Leave(AggregatorProcess aggregator)
     {
         if (Above.YoungestOf(Client) is { } process && process.ClientOf(Above.FirstRun)?.Region == aggregator)

@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>A seed's machine: its name, clock and disk outlive its processes.</summary>
+/// <summary>A seed node's machine. Its name, clock and disk outlive its processes.</summary>
 internal sealed class SeedComputer
 {
     private readonly SimulatedCluster _cluster;
@@ -24,18 +24,18 @@ internal sealed class SeedComputer
 
     public DriftingTime Time { get; }
 
-    /// <summary>Random bits of this machine: process ids.</summary>
+    /// <summary>The machine's random stream, used for process-specific values.</summary>
     public SeededRandom Random { get; }
 
-    /// <summary>Update bodies that have arrived here, by run. They are on disk, so they outlive a killed process.</summary>
+    /// <summary>The update bodies received here, by run. They are on disk, so they outlive a killed process.</summary>
     public UpdateStore[] UpdateStores { get; }
 
-    /// <summary>The process that runs here, alive or dead; null before the first.</summary>
+    /// <summary>The machine's latest process, alive or dead; null before the first one starts.</summary>
     public SeedProcess? Process { get; private set; }
 
     public bool IsUp => Process is { IsAlive: true };
 
-    /// <summary>Starts a process unless one runs.</summary>
+    /// <summary>Starts a process unless one is running.</summary>
     public void BootIfNone()
     {
         if (!IsUp && !_cluster.HasEnded)
@@ -45,7 +45,7 @@ internal sealed class SeedComputer
         }
     }
 
-    /// <summary>Whatever ails it is over: its clock is no worse than at the beginning, its process goes on or is there again.</summary>
+    /// <summary>Ends the machine's faults: restores its clock rate, and resumes or restarts its process.</summary>
     public void Heal()
     {
         Time.Rate = _rate;
@@ -57,15 +57,15 @@ internal sealed class SeedComputer
         BootIfNone();
     }
 
-    /// <summary>Starts a process after a while, unless one runs by then.</summary>
+    /// <summary>Starts a process after the delay, unless one is running by then.</summary>
     public void BootLater(TimeSpan delay) => _cluster.Loop.After(delay, BootIfNone);
 }
 
-/// <summary>How the seeds' clocks differ; each seed's own is drawn from the world's seed.</summary>
+/// <summary>How the seed nodes' clocks differ. Each clock is derived from the world's random seed.</summary>
 internal sealed record SeedClockOptions
 {
     public TimeSpan OffsetMax { get; init; }
 
-    /// <summary>A seed's clock runs too fast or too slow by up to this share, in [0, 0.9].</summary>
+    /// <summary>The maximum relative drift of a seed node's clock, in [0, 0.9].</summary>
     public double DriftMax { get; init; }
 }

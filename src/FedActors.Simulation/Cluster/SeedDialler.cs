@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>A centre's way to whoever leads: it calls one seed after the other, and at once the one that it was sent to.</summary>
+/// <summary>Finds the leader for a site: it dials the seed nodes in turn, and follows a redirect immediately.</summary>
 internal sealed class SeedDialler
 {
     private const int SentOnMax = 3;
@@ -31,7 +31,7 @@ internal sealed class SeedDialler
         (_retries, _sentOn) = (0, 0);
     }
 
-    /// <summary>The session is gone: call again, after a little while that differs from centre to centre.</summary>
+    /// <summary>Dials again after a random delay, because the session was lost.</summary>
     public void OnSessionLost()
     {
         Session = null;
@@ -67,7 +67,7 @@ internal sealed class SeedDialler
         After(_cluster.Network.Delay() * 2, () => Arrive(host));
     }
 
-    /// <summary>The call has arrived: nobody is there, or somebody who stands still, or somebody who answers.</summary>
+    /// <summary>Handles a call that has reached a machine, whose process may be down, paused or running.</summary>
     private void Arrive(SeedComputer host)
     {
         if (!host.IsUp)
@@ -126,7 +126,7 @@ internal sealed class SeedDialler
         }
     }
 
-    /// <summary>Goes on after a while unless the process has ended or something else has begun by then.</summary>
+    /// <summary>Runs the action after the delay, unless the process has ended or a newer call has started by then.</summary>
     private void After(TimeSpan delay, Action action, Action? otherwise = null)
     {
         int call = ++_call;
@@ -144,16 +144,18 @@ internal sealed class SeedDialler
     }
 }
 
-/// <summary>How centres reach seeds.</summary>
+/// <summary>The timings of the sessions between sites and seed nodes.</summary>
 internal sealed record SessionOptions
 {
-    /// <summary>A session over which nothing gets through for so long is given up by both sides.</summary>
+    /// <summary>Both sides close a session that carries no traffic for this long.</summary>
     public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(6);
 
-    /// <summary>How long a centre waits for a seed that does not answer its call.</summary>
+    /// <summary>How long a site waits for a seed node to answer its call.</summary>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The shortest first wait before the next seed is called; up to three times as long at random.</summary>
+    /// <summary>
+    /// The minimum delay before the next seed node is dialled. Random jitter makes it up to three times as long.
+    /// </summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(50);
 
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(2);

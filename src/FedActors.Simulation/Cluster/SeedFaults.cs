@@ -71,7 +71,7 @@ internal static class SeedFaults
         }
     }
 
-    /// <summary>The seed dies in the next commit of whichever run commits first.</summary>
+    /// <summary>Crashes the seed node during the next commit of any run.</summary>
     private static void CrashInNextCommit(SimulatedCluster cluster, SeedComputer host, TimeSpan duration)
     {
         cluster.Store.Journals.ForEach(journal => journal.DiesInNextAppend = Die);
@@ -101,7 +101,9 @@ internal static class SeedFaults
         cluster.Loop.After(duration, () => seed.Time.Rate = cluster.FaultsAreOver ? seed.Time.Rate : calm);
     }
 
-    /// <summary>Each seed and each centre falls on one side; the store's side is the first.</summary>
+    /// <summary>
+    /// Partitions the network, putting each seed node and site on a random side. The store is on the first side.
+    /// </summary>
     private static void Split(SimulatedCluster cluster, Fault fault)
     {
         var random = new SeededRandom(cluster.Options.Run.Seed, fault.Target, (int)fault.At.TotalMilliseconds, RandomPurpose.Faults);

@@ -1,9 +1,11 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>What one seed process has for one run: the sessions and, while the seed leads, the aggregator.</summary>
+/// <summary>One seed node process's state for one run: the sessions and, while it is the leader, the aggregator.</summary>
 internal sealed class SeedLane
 {
-    /// <summary>Aggregators of earlier epochs have nothing left to do; the last ones may still have work in progress.</summary>
+    /// <summary>
+    /// The number of recent aggregators that are tracked, because they may still have work in progress. Older ones have none.
+    /// </summary>
     private const int AggregatorsMax = 3;
 
     private readonly List<AggregatorProcess> _aggregators = [];
@@ -22,10 +24,10 @@ internal sealed class SeedLane
 
     public UpdateStore UpdateStore => Seed.Host.UpdateStores[Run.Index];
 
-    /// <summary>The aggregator of the seed's present epoch; null if the seed does not lead this run.</summary>
+    /// <summary>The aggregator of the seed node's current epoch; null if it does not lead this run.</summary>
     public AggregatorProcess? Aggregator { get; private set; }
 
-    /// <summary>Starts, directs or closes the run as the store says.</summary>
+    /// <summary>Starts, updates or closes the run according to its state in the store.</summary>
     public void Refresh(Epoch epoch)
     {
 #if FEDACTORS_PLANTED_BUG
@@ -65,7 +67,7 @@ internal sealed class SeedLane
 
     public void Resume() => _aggregators.ForEach(aggregator => aggregator.Resume());
 
-    /// <summary>An aggregator was fenced or cannot use the store, so the seed gives up the lease for all runs.</summary>
+    /// <summary>Releases the lease for all runs, because an aggregator was fenced or cannot use the store.</summary>
     public void OnAggregatorGone(AggregatorProcess aggregator, string reason)
     {
         _aggregators.Remove(aggregator);

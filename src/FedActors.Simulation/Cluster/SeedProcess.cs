@@ -1,6 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>One incarnation of a seed: its leadership and a lane for each run. It dies or is paused as a whole.</summary>
+/// <summary>
+/// One incarnation of a seed node: its leadership machine and a lane for each run. It crashes or pauses as a whole.
+/// </summary>
 internal sealed class SeedProcess
 {
     private static readonly TimeSpan RefreshRetryDelay = TimeSpan.FromSeconds(1);
@@ -33,15 +35,15 @@ internal sealed class SeedProcess
 
     public IReadOnlyList<SeedLane> Lanes => _lanes;
 
-    /// <summary>The epoch in which this seed leads all runs; null if it does not lead.</summary>
+    /// <summary>The epoch in which this seed node leads all runs; null if it is not the leader.</summary>
     public Epoch? Epoch { get; private set; }
 
-    /// <summary>Whom this seed would send nodes to; null where it knows of nobody else who leads.</summary>
+    /// <summary>The seed node to which this one redirects nodes; null if it knows of no other leader.</summary>
     public SeedComputer? Leader { get; private set; }
 
     public LeadershipState State => _leadership.State;
 
-    /// <summary>Until when it may lead, by its machine's clock; null where it does not.</summary>
+    /// <summary>The leader's deadline by its machine's clock; null if this seed node is not the leader.</summary>
     public Instant? LeadsUntil => _leadership.LeadsUntil;
 
     public bool IsAlive => _process.IsAlive;
@@ -54,7 +56,10 @@ internal sealed class SeedProcess
 
     public SeedLane LaneOf(SimulatedRun run) => _lanes[run.Index];
 
-    /// <summary>A run was started or ended, or its desired state changed. A leader that cannot read the store tries later.</summary>
+    /// <summary>
+    /// Reloads the runs after one has started, ended or changed its desired state. A leader that cannot read the store retries
+    /// later.
+    /// </summary>
     public void Refresh()
     {
         if (!IsAlive || Epoch is not { } epoch)
@@ -73,7 +78,7 @@ internal sealed class SeedProcess
 
     public void Start() => Post(new LeadershipInput.Start());
 
-    /// <summary>Something happened to its leadership; it is taken note of when the process next runs.</summary>
+    /// <summary>Queues an input for the leadership machine, to be processed when the process next runs.</summary>
     public void Post(LeadershipInput input) => _process.Tell(input);
 
     public void Kill()
@@ -91,7 +96,7 @@ internal sealed class SeedProcess
         }
     }
 
-    /// <summary>The process ends as an operator asks it to, gives the lease up before, and is started again that much later.</summary>
+    /// <summary>Stops the process gracefully, releasing the lease, and restarts it after the delay.</summary>
     public void Stop(TimeSpan restartAfter)
     {
         _restartAfter = restartAfter;
@@ -123,7 +128,7 @@ internal sealed class SeedProcess
 
         if (input is LeadershipInput.Stop)
         {
-            // What it did before its end stays done: its release is on its way.
+            // Requests sent before the exit, such as the lease release, are still delivered.
             Kill();
             Host.BootLater(_restartAfter);
         }
@@ -149,7 +154,7 @@ internal sealed class SeedProcess
             case LeadershipEffect.SetTimer timer: host.StartTimer((int)timer.Timer, timer.Due, new LeadershipInput.TimerDue(timer.Timer)); break;
             case LeadershipEffect.CancelTimer timer: host.CancelTimer((int)timer.Timer); break;
             case LeadershipEffect.Report report: Cluster.SeedObserved?.Invoke(this, report.Event); break;
-            default: throw new InvariantBrokenException($"A seed has no way to perform {effect.GetType().Name}.");
+            default: throw new InvariantBrokenException($"A seed node cannot perform {effect.GetType().Name}.");
         }
     }
 

@@ -1,7 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// The store as one aggregator reaches it: calls of the work pool that answer, fail, or fail although they were carried out, then or later.
+/// One aggregator's connection to the store. A call may succeed, fail, or fail although the store executes it, immediately or
+/// later.
 /// </summary>
 /// <param name="process">The aggregator's number.</param>
 internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
@@ -39,13 +40,13 @@ internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
 
     public Sha256Digest Put(ModelVector model)
     {
-        // What is on its way is the model of now, whenever it arrives.
+        // Copy the model now, because a delayed write must store its current values.
         ModelVector sent = _copies ? CopyOf(model) : model;
         return Write("a model", () => run.Models.Put(sent), isCarriedOutLate: false);
     }
 
-    // Which models are kept is known to the aggregator's process; what it asks of the store is to delete others. What nobody waits for any more can
-    // only delete too late, or leave a model that no other gives way for; neither does harm.
+    // Marks a model as retained. The aggregator tracks retention and only asks the store to delete other models. A timed-out
+    // request can only delete late or leave an extra model, and both are harmless.
     public void Keep(Sha256Digest digest) => Ask("a model's mark", () =>
     {
         run.Models.Keep(digest);
@@ -79,7 +80,7 @@ internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
         TimeSpan delay = _store.DrawQuestionDelay();
         if (delay > _store.Timeout)
         {
-            // The statement is on its way and nobody waits for it any more.
+            // The caller times out, but the statement is still in flight.
             if (isCarriedOutLate)
             {
                 seed.Cluster.Loop.After(delay, () => Forget(question));
@@ -112,7 +113,7 @@ internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
         }
         catch (StoreTroubleException)
         {
-            // Nobody hears of it.
+            // The caller has already timed out, so the error is lost.
             _store.LostAnswers++;
         }
     }

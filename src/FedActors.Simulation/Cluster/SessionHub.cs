@@ -1,11 +1,11 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>The sessions of one run in one seed process, in the order in which they were opened.</summary>
+/// <summary>The sessions of one run in one seed node process, in the order in which they were opened.</summary>
 internal sealed class SessionHub(SeedLane lane)
 {
     private readonly Dictionary<int, List<SiteSession>> _sessions = [];
 
-    /// <summary>A centre called and this seed leads.</summary>
+    /// <summary>Opens a session for a site that has dialled this seed node while it is the leader.</summary>
     public SiteSession Open(SiteClient centre)
     {
         var session = new SiteSession(lane.Run.Cluster, centre, lane);
@@ -43,7 +43,7 @@ internal sealed class SessionHub(SeedLane lane)
         }
     }
 
-    /// <summary>A session ended on the other side. Whoever has called again by now is not lost.</summary>
+    /// <summary>Handles a session that the site closed. A site that has already reconnected is not reported as lost.</summary>
     public void OnLost(SiteSession lost)
     {
         if (!_sessions.TryGetValue(lost.Centre.Client.Value, out List<SiteSession>? sessions) || !sessions.Remove(lost))
@@ -62,7 +62,7 @@ internal sealed class SessionHub(SeedLane lane)
         }
     }
 
-    /// <summary>Everybody is sent away: this seed does not lead any more, or its process is dead.</summary>
+    /// <summary>Closes all sessions, because this seed node has stepped down or died.</summary>
     public void Close()
     {
         List<SiteSession> all = All();

@@ -1,6 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>A whole federation in one process and in virtual time: seeds, sites, runs, network, store, clocks and faults.</summary>
+/// <summary>
+/// A whole federation in one process and in virtual time: seed nodes, sites, runs, network, store, clocks and faults.
+/// </summary>
 internal sealed class SimulatedCluster : IDisposable
 {
     private static readonly TimeSpan RegionsEndMax = TimeSpan.FromSeconds(5);
@@ -13,8 +15,8 @@ internal sealed class SimulatedCluster : IDisposable
     private SeedProcess? _newestLeader;
     private long _endedAt;
 
-    /// <param name="task">What the first run trains; that run is led from the beginning.</param>
-    /// <param name="concurrent">The runs that start beside it, in the order of their starts.</param>
+    /// <param name="task">The task of the first run, which is active from the start.</param>
+    /// <param name="concurrent">The additional runs, ordered by start time.</param>
     public SimulatedCluster(ClusterTask task, ClusterOptions options, params IReadOnlyList<RunSetup> concurrent)
         : this(RegionSplit.TaskAbove(task, options), RegionSplit.Above(options), concurrent, null)
     {
@@ -45,10 +47,10 @@ internal sealed class SimulatedCluster : IDisposable
 
     public int Centres { get; }
 
-    /// <summary>All runs, in the order of their starts.</summary>
+    /// <summary>All runs, ordered by start time.</summary>
     public IReadOnlyList<SimulatedRun> Runs { get; }
 
-    /// <summary>The seeds' own run; the only one of a cluster with regions or on-demand sites.</summary>
+    /// <summary>The run configured on the seed nodes. It is the only run in a cluster with regions or on-demand sites.</summary>
     public SimulatedRun FirstRun { get; }
 
     public IEnumerable<SimulatedRun> RunsUnderWay => Runs.Where(run => run is { IsSubmitted: true, End: null });
@@ -60,7 +62,7 @@ internal sealed class SimulatedCluster : IDisposable
 
     public ClusterOptions Options { get; }
 
-    /// <summary>The worlds of the regions, whose leaders are the centres of this one; none in a world of one level.</summary>
+    /// <summary>The regions' worlds, whose leaders are the sites of this world; empty in a flat world.</summary>
     public IReadOnlyList<SimulatedCluster> Regions { get; } = [];
 
     public RegionPlace? Place { get; }
@@ -83,7 +85,7 @@ internal sealed class SimulatedCluster : IDisposable
 
     public ParallelJobs Jobs { get; }
 
-    /// <summary>The seed that last began to lead; null if it is dead or has stepped down.</summary>
+    /// <summary>The seed node that most recently became the leader; null if it is dead or has stepped down.</summary>
     public SeedProcess? LeadingSeed => _newestLeader is { IsAlive: true, Epoch: not null } ? _newestLeader : null;
 
     /// <summary>Called when a training at any site enters a phase.</summary>
@@ -93,16 +95,16 @@ internal sealed class SimulatedCluster : IDisposable
 
     public Action<Fault>? FaultStruck { get; set; }
 
-    /// <summary>Told each question of an aggregator that the store has carried out, before the answer is on its way.</summary>
+    /// <summary>Receives each aggregator request that the store has executed, before the answer is sent.</summary>
     public Action<SeedProcess, string>? StoreAnswers { get; set; }
 
-    /// <summary>The first failure of a process: a bug.</summary>
+    /// <summary>The first unhandled exception in a process, which indicates a bug.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>The processes of centres that exist now.</summary>
+    /// <summary>The site processes that currently exist.</summary>
     public IEnumerable<SiteProcess> Living => _processes.OrderBy(pair => pair.Key).SelectMany(pair => pair.Value);
 
-    /// <summary>Starts the seeds, the centres and the clocks of everything that is to happen.</summary>
+    /// <summary>Starts the seed nodes and the sites, and schedules the runs and faults.</summary>
     public void Start()
     {
         foreach (SeedComputer seed in Seeds)
@@ -112,7 +114,7 @@ internal sealed class SimulatedCluster : IDisposable
 
         if (Options.Store.Latency == TimeSpan.Zero)
         {
-            // Whoever leads from the beginning does so before anything else happens.
+            // Elect the first leader before anything else happens.
             Loop.Run(0, () => _newestLeader is not null);
         }
 
@@ -150,10 +152,12 @@ internal sealed class SimulatedCluster : IDisposable
 
     public SimulatedCluster WorldOf(ClientId centre) => Regions.FirstOrDefault(region => region.Place!.Has(centre)) ?? this;
 
-    /// <summary>Whether that centre is one of this world and can be there now: a region is, while somebody leads it.</summary>
+    /// <summary>
+    /// Whether that site belongs to this world and can be present now. A region is present while it has a leader.
+    /// </summary>
     public bool MayHave(ClientId client) => Regions.Count == 0 ? Place?.Has(client) != false : Regions[client.Value].LeadingSeed is not null;
 
-    /// <summary>Whoever is there from the beginning has greeted before the run starts; its own greeting then is a heartbeat.</summary>
+    /// <summary>Registers an initial site before the run starts. The site's own first message then acts as a heartbeat.</summary>
     private void Greet(ClientId client)
     {
         if (!_attendance.Allows(client))
@@ -167,13 +171,13 @@ internal sealed class SimulatedCluster : IDisposable
         FirstRun.Leader?.Inbox.Tell(new RunInput.FromClient(client, first.Incarnation, hello));
     }
 
-    /// <summary>Whether the world has been healed: no fault strikes any more.</summary>
+    /// <summary>Whether the world has been healed, so that no further faults are injected.</summary>
     public bool FaultsAreOver { get; private set; }
 
-    /// <summary>How many storms blow at this moment: the last one to end brings the calm.</summary>
+    /// <summary>The number of active storm faults. The network recovers when the last one ends.</summary>
     public int Storms { get; set; }
 
-    /// <summary>How many doubts lie on the journal at this moment.</summary>
+    /// <summary>The number of active journal-doubt faults.</summary>
     public int Doubts { get; set; }
 
     public IReadOnlyDictionary<FaultKind, long> FaultCounts => _faultCounts;
@@ -184,7 +188,9 @@ internal sealed class SimulatedCluster : IDisposable
         FaultStruck?.Invoke(fault);
     }
 
-    /// <summary>Ends all faults: links whole, network perfect, journal certain, everything up.</summary>
+    /// <summary>
+    /// Ends all faults: restores all links, makes the network and the journal reliable, and restarts every process.
+    /// </summary>
     public void Heal()
     {
         FaultsAreOver = true;
@@ -207,10 +213,12 @@ internal sealed class SimulatedCluster : IDisposable
     public void Run(TimeSpan limit, Func<bool>? until = null) =>
         Loop.Run(limit.Ticks / TimeSpan.TicksPerMicrosecond, () => (HasEnded && HaveRegionsEnded) || Failure is not null || (until?.Invoke() ?? false));
 
-    /// <summary>Regions end a little later than the run, with its last model; one that is away is not waited for.</summary>
+    /// <summary>
+    /// Whether all regions have ended, which happens shortly after the parent run. An unreachable region is not waited for.
+    /// </summary>
     private bool HaveRegionsEnded => Regions.All(region => region.HasEnded || region.LeadingSeed is null) || Loop.Microseconds - _endedAt > RegionsEndMax.TotalMicroseconds;
 
-    /// <summary>Who was asked and counted, centre by centre, as the regions' journals have it.</summary>
+    /// <summary>Returns each site's participation, from the regions' journals.</summary>
     public ParticipationBook ParticipationInRegions()
     {
         var book = new ParticipationBook();
@@ -224,7 +232,7 @@ internal sealed class SimulatedCluster : IDisposable
 
     public void OnLeads(SeedProcess seed) => _newestLeader = seed;
 
-    /// <summary>The store's list of runs or a desired state has changed: every seed that believes it leads reads them.</summary>
+    /// <summary>Makes every seed node that considers itself the leader reload the runs and their desired states.</summary>
     public void NotifySeeds() => Loop.After(TimeSpan.Zero, () =>
     {
         foreach (SeedComputer seed in Seeds)
@@ -235,7 +243,7 @@ internal sealed class SimulatedCluster : IDisposable
 
     public SeedComputer HostOf(SeedIncarnation seed) => Seeds.First(host => host.Name == seed.Name);
 
-    /// <summary>A seed dies. With a single seed, the store's machine is its machine and dies with it.</summary>
+    /// <summary>Crashes a seed node. If it is the only one, the store is on the same machine and crashes too.</summary>
     public void CrashSeed(SeedComputer host, TimeSpan restartAfter)
     {
         if (host.Process is { IsAlive: true } process)
@@ -250,7 +258,7 @@ internal sealed class SimulatedCluster : IDisposable
         }
     }
 
-    /// <summary>Starts a process of that centre, which then looks for the leader.</summary>
+    /// <summary>Starts a process of that site, which then looks for the leader.</summary>
     public void Boot(ClientId client)
     {
         SiteProcess process = Create(client);
@@ -274,7 +282,7 @@ internal sealed class SimulatedCluster : IDisposable
         return process;
     }
 
-    /// <summary>Starts a process of a centre that exists only for this task, as the one incarnation it ever has.</summary>
+    /// <summary>Starts the process of an on-demand site for one task. Such a site always has incarnation 1.</summary>
     private void BootFor(ClientId client, ClientMessage.TrainTask task)
     {
         var process = new SiteProcess(this, client, new Incarnation(1), (task.Key.Round.Value * 31) + task.Key.Attempt);
@@ -282,10 +290,12 @@ internal sealed class SimulatedCluster : IDisposable
         process.Add(FirstRun);
     }
 
-    /// <summary>Starts a process of that centre after a while, unless one lives by then.</summary>
+    /// <summary>Starts a process of that site after the delay, unless one is running by then.</summary>
     public void BootLater(ClientId client, TimeSpan delay) => Loop.After(delay, () => BootIfNone(client));
 
-    /// <summary>Starts a process of that centre unless one lives, it is not there yet, it sleeps, or it has left for good.</summary>
+    /// <summary>
+    /// Starts a process of that site, unless one is running or the site has not joined yet, is asleep or has left permanently.
+    /// </summary>
     public void BootIfNone(ClientId client)
     {
         if (_attendance.Allows(client) && YoungestOf(client) is null)
@@ -294,7 +304,9 @@ internal sealed class SimulatedCluster : IDisposable
         }
     }
 
-    /// <summary>A centre that has vanished comes back after a while; one that exists only for its tasks can then be asked again.</summary>
+    /// <summary>
+    /// Keeps a vanished site away for the duration. Afterwards it restarts or, if it is an on-demand site, accepts tasks again.
+    /// </summary>
     public void StayAway(ClientId client, TimeSpan duration)
     {
         if (!Options.OnDemand)
@@ -338,7 +350,7 @@ internal sealed class SimulatedCluster : IDisposable
         }
     }
 
-    /// <summary>Whether bulk data can move between a centre that exists only for its task and the leader.</summary>
+    /// <summary>Whether bulk data can be transferred between an on-demand site and the leader.</summary>
     public bool IsReachable(ClientId client, LinkDirection direction) =>
         FirstRun.Leader is { IsAlive: true } && !Network.IsCut(client.Value, direction);
 
@@ -425,7 +437,7 @@ internal sealed class SimulatedCluster : IDisposable
         Sites.Dispose();
     }
 
-    /// <summary>On its way to an aggregator whose centres exist only for their tasks.</summary>
+    /// <summary>A message in transit from an on-demand site to the aggregator.</summary>
     private sealed class ArrivalUp(SimulatedCluster cluster, RunInput input) : LoopEvent
     {
         public override void Occur()

@@ -1,13 +1,13 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>What a simulated run trains, with which options, and when an operator starts it.</summary>
+/// <summary>A simulated run's task and options, and the time at which an operator starts it.</summary>
 internal sealed record RunSetup(ClusterTask Task, RunOptions Run, ClientOptions Client, int ModelsKept)
 {
     public TimeSpan StartsAt { get; init; }
 }
 
 /// <summary>
-/// One run of a simulated cluster: its part of the store and of the sites' disks, its state, and the hooks that watch it.
+/// One run of a simulated cluster: its part of the store and of the sites' disks, its state, and the hooks that observe it.
 /// </summary>
 internal sealed class SimulatedRun
 {
@@ -18,7 +18,7 @@ internal sealed class SimulatedRun
     {
         (Cluster, Index, Task, Client) = (cluster, index, setup.Task, setup.Client);
         (StartsAt, ModelsKept) = (setup.StartsAt, setup.ModelsKept);
-        // Signatures differ each time, and a simulation must repeat bit for bit.
+        // Receipts are off, because signatures are randomised and a simulation must be reproducible bit for bit.
         Options = (Task.Computation is { } computation ? setup.Run.ForQueries(QueriesOf(computation))
             : setup.Run.ForModel(Task.InitialModel.Dimension)) with { Receipts = ReceiptDemand.Off };
         Journal = cluster.Store.AddJournal(Options.Seed, cluster.Options.Journal);
@@ -30,7 +30,7 @@ internal sealed class SimulatedRun
 
     public SimulatedCluster Cluster { get; }
 
-    /// <summary>Its place among the cluster's runs, which are in the order of their starts.</summary>
+    /// <summary>The run's index among the cluster's runs, which are ordered by start time.</summary>
     public int Index { get; }
 
     public string Name => Options.RunId;
@@ -64,16 +64,16 @@ internal sealed class SimulatedRun
     /// <summary>The attackers; null if there are none.</summary>
     public MaliciousCentres? Malicious { get; }
 
-    /// <summary>Whether the operator has started it.</summary>
+    /// <summary>Whether the operator has started the run.</summary>
     public bool IsSubmitted { get; private set; }
 
-    /// <summary>Whether a seed has led it, so that the sites know of it.</summary>
+    /// <summary>Whether a seed node has led the run, so that the sites know about it.</summary>
     public bool HasBegun { get; private set; }
 
-    /// <summary>The state that the operator wants, as the store has it.</summary>
+    /// <summary>The run's desired state, as recorded in the store.</summary>
     public RunWish DesiredState { get; private set; }
 
-    /// <summary>How many scripted pauses last now; the run resumes when the last one ends.</summary>
+    /// <summary>The number of active scripted pauses. The run resumes when the last one ends.</summary>
     public int Pauses { get; set; }
 
     /// <summary>Whether every training of this run fails.</summary>
@@ -81,7 +81,7 @@ internal sealed class SimulatedRun
 
     public RunEnd? End { get; private set; }
 
-    /// <summary>Whether it has ended on a cluster that leads other runs too: seeds refuse its sessions.</summary>
+    /// <summary>Whether the run has ended on a cluster with concurrent runs, so that seed nodes refuse its sessions.</summary>
     public bool IsClosed => End is not null && Cluster.HasConcurrentRuns;
 
     /// <summary>
@@ -89,23 +89,27 @@ internal sealed class SimulatedRun
     /// </summary>
     public RunOptions? WaitsFor => PrivacyTurns.WaitsFor(Options, Cluster.RunsUnderWay.Select(run => run.Options));
 
-    /// <summary>Whether the leading seed should have an aggregator for it.</summary>
+    /// <summary>Whether the leader should have an aggregator for this run.</summary>
     public bool NeedsAggregator => IsSubmitted && !IsClosed && (HasBegun || DesiredState == RunWish.Stop || WaitsFor is null);
 
     /// <summary>The newest aggregator, alive or dead.</summary>
     public AggregatorProcess? Leader { get; private set; }
 
-    /// <summary>Its clients in the site processes that exist now.</summary>
+    /// <summary>The run's clients in the site processes that currently exist.</summary>
     public IEnumerable<SiteClient> Clients => Cluster.Living.Select(process => process.ClientOf(this)).OfType<SiteClient>();
 
     public Action<AggregatorProcess, Instant, RunEvent>? Observed { get; set; }
 
     public Action<AggregatorProcess, ClientMessage>? Speaks { get; set; }
 
-    /// <summary>Asked before each effect of an aggregator whether it lives; it may be killed there.</summary>
+    /// <summary>
+    /// Called before each aggregator effect. It may kill the aggregator, and returns whether that is still alive.
+    /// </summary>
     public Func<AggregatorProcess, RoundEffect, bool>? MayPerform { get; set; }
 
-    /// <summary>Asked after each effect of an aggregator whether it lives; it may be killed there.</summary>
+    /// <summary>
+    /// Called after each aggregator effect. It may kill the aggregator, and returns whether that is still alive.
+    /// </summary>
     public Func<AggregatorProcess, RoundEffect, bool>? MayGoOn { get; set; }
 
     public Action<AggregatorProcess, FoldOrder, IUpdateSource>? Folded { get; set; }
@@ -117,14 +121,14 @@ internal sealed class SimulatedRun
     public SiteDisk DiskOf(ClientId site) =>
         _disks.TryGetValue(site.Value, out SiteDisk? disk) ? disk : _disks[site.Value] = new SiteDisk();
 
-    /// <summary>The operator starts it beside the other runs.</summary>
+    /// <summary>Starts the run alongside the others, as an operator would.</summary>
     public void Submit()
     {
         IsSubmitted = true;
         Cluster.NotifySeeds();
     }
 
-    /// <summary>The operator pauses, resumes or stops it. A stop is final.</summary>
+    /// <summary>Pauses, resumes or stops the run, as an operator would. A stop is final.</summary>
     public void Request(RunWish state)
     {
         DesiredState = DesiredState == RunWish.Stop ? RunWish.Stop : state;
@@ -149,7 +153,7 @@ internal sealed class SimulatedRun
 
     public void OnEnded(AggregatorProcess aggregator, RunEnd end)
     {
-        // The end of a concurrent run is a fenced write: a replaced leader must not pass a privacy population's turn on.
+        // Ending a concurrent run is a fenced write, so that a stale leader cannot pass on a privacy population's turn.
         bool isFenced = Cluster.HasConcurrentRuns && !Cluster.Store.Lease.IsFenceOf(aggregator.Seed.Self, aggregator.Epoch);
         if (end.Reason == RunEndReason.SteppedDown || isFenced)
         {

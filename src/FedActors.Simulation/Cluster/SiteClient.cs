@@ -26,7 +26,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             Memory = cluster.Options.OnDemand ? null : run.DiskOf(client).Seen,
             Queries = run.Options.Queries is { } queries ? new QuerySite(queries.IsMasked, run.Task.Configuration) : null,
         }.CreateClient(client, run.Task.ExamplesOf(client), run.Client, Claims(run), isRegion: Region is not null);
-        // What a region had finished, its centres still have. The answer to a query is computed again.
+        // A region saves no finished update, because its sites have theirs. The answer to a query is recomputed instead.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
         _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);
         if (!cluster.Options.OnDemand)
@@ -46,7 +46,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public Incarnation Incarnation { get; }
 
-    /// <summary>The aggregator of the region that this is for the run above; null for a centre.</summary>
+    /// <summary>The aggregator of the region that this client represents in the parent run; null for a single site.</summary>
     public AggregatorProcess? Region { get; }
 
     public bool IsAlive { get; private set; } = true;
@@ -55,12 +55,12 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public IInbox<ClientInput> Inbox => _process;
 
-    /// <summary>Its connection to the seed it took for the leader; null while there is none, and for centres that exist only for a task.</summary>
+    /// <summary>The client's session with the presumed leader; null while there is none, and for on-demand sites.</summary>
     public SiteSession? Session => _dialler?.Session;
 
     public bool KeepsState => Run.Task.Strategy.NeedsMemory(Run.Options.Local) || Run.Options.SitesKeepState;
 
-    /// <summary>Looks for the leader, or has found it from the beginning.</summary>
+    /// <summary>Adopts the given initial session, or starts looking for the leader if it is null.</summary>
     public void Connect(SiteSession? session)
     {
         if (session is null)
@@ -73,7 +73,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         }
     }
 
-    /// <summary>There is a session again: greet the one who leads now.</summary>
+    /// <summary>Notifies the client of a new session, so that it sends a heartbeat to the current leader.</summary>
     public void OnConnected() => _process.Tell(new ClientInput.Connected());
 
     public void OnSessionLost(SiteSession session)
@@ -97,7 +97,9 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         }
     }
 
-    /// <param name="silently">Whether the seed is left to find out by its keep-alive.</param>
+    /// <param name="silently">
+    /// Whether the connection is left open, so that the seed node detects the failure only by its keep-alive.
+    /// </param>
     public void Kill(bool silently)
     {
         if (IsAlive)
@@ -153,7 +155,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     private TimeSpan DrawDuration(LocalTraining local) =>
         Process.Device.DurationOf(local, Run.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random);
 
-    /// <summary>The centre may vanish at any point from here to a little after its expected end.</summary>
+    /// <summary>May schedule the site to vanish at a random time between now and shortly after the task's expected end.</summary>
     private void MayVanish(ClientMessage.TrainTask task)
     {
         VanishOptions vanish = _cluster.Options.Vanish;

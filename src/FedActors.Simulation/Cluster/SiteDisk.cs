@@ -1,14 +1,14 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>A centre's disk: what was finished there outlives its processes.</summary>
+/// <summary>A site's disk, on which finished updates outlive the site's processes.</summary>
 internal sealed class SiteDisk : IFinishedUpdates
 {
     private FinishedUpdate? _kept;
 
-    /// <summary>What the centre keeps from round to round.</summary>
+    /// <summary>The state that the site keeps between rounds.</summary>
     public VolatileMemory Memory { get; } = new();
 
-    /// <summary>What the centre has been told of runs, so that a leader who contradicts another is found out here too.</summary>
+    /// <summary>The site's record of its runs, so that contradictions between leaders are detected in simulations too.</summary>
     public SiteMemory Seen { get; } = new(() => default);
 
     public void Save(FinishedUpdate update) => _kept = update;
@@ -19,8 +19,8 @@ internal sealed class SiteDisk : IFinishedUpdates
 }
 
 /// <summary>
-/// A centre's memory as one training sees it: the real job may be done long before virtual time says so, and what it keeps must not be there if the
-/// centre vanishes in between.
+/// Buffers one training's writes to the site's memory. The real job may finish long before its virtual end, and its writes must
+/// be lost if the site vanishes in between.
 /// </summary>
 internal sealed class StagedMemory(VolatileMemory memory) : ICentreMemory
 {
@@ -33,7 +33,7 @@ internal sealed class StagedMemory(VolatileMemory memory) : ICentreMemory
 
     public void Settle(RoundNumber round) => _waiting.Add(() => memory.Settle(round));
 
-    /// <summary>The training has ended in virtual time too.</summary>
+    /// <summary>Applies the buffered writes, once the training has ended in virtual time.</summary>
     public void Write()
     {
         foreach (Action write in _waiting)

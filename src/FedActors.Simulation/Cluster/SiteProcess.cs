@@ -1,9 +1,14 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>One incarnation of a site's node: a client for each run, which share the machine and its training slots.</summary>
+/// <summary>
+/// One incarnation of a site's node, with a client for each run. The clients share the machine and its training slots.
+/// </summary>
 internal sealed class SiteProcess
 {
-    /// <summary>An operator restarts a node that stopped itself, unless another process of its site runs by then.</summary>
+    /// <summary>
+    /// The delay after which an operator restarts a node that stopped itself, unless another process of the site is running by
+    /// then.
+    /// </summary>
     private static readonly TimeSpan OperatorDelay = TimeSpan.FromSeconds(5);
 
     private readonly SimulatedCluster _cluster;
@@ -32,10 +37,10 @@ internal sealed class SiteProcess
 
     public bool IsAlive { get; private set; } = true;
 
-    /// <summary>Whether the next update, of any run, is to contain NaN.</summary>
+    /// <summary>Whether the next update, of any run, will contain NaN.</summary>
     public bool PoisonNext { get; set; }
 
-    /// <summary>Whether the next update, of any run, is to claim a thousand times its examples.</summary>
+    /// <summary>Whether the next update, of any run, will claim a thousand times its real example count.</summary>
     public bool ForgeNext { get; set; }
 
     public SiteClient? ClientOf(SimulatedRun run) => _clients[run.Index];
@@ -43,7 +48,7 @@ internal sealed class SiteProcess
     /// <summary>Creates the client of a run, without a session.</summary>
     public SiteClient Add(SimulatedRun run) => _clients[run.Index] = new SiteClient(this, run);
 
-    /// <summary>Takes part in a run that is under way: its client looks for the leader.</summary>
+    /// <summary>Joins a run that is in progress. The new client looks for the leader.</summary>
     public void Join(SimulatedRun run)
     {
         if (IsAlive && !_isLeaving && run is { HasBegun: true, IsClosed: false } && ClientOf(run) is null)
@@ -52,7 +57,9 @@ internal sealed class SiteProcess
         }
     }
 
-    /// <summary>The process dies without a message; its machine closes the connections, unless the machine is gone too.</summary>
+    /// <summary>
+    /// Kills the process without a goodbye. Its machine closes the connections, unless the machine has failed too.
+    /// </summary>
     public void Crash(bool silently = true)
     {
         if (IsAlive)
@@ -74,7 +81,7 @@ internal sealed class SiteProcess
         ExitIfLeft();
     }
 
-    /// <summary>A seed said that the client's run has ended.</summary>
+    /// <summary>Removes a client because a seed node reported that its run has ended.</summary>
     public void Remove(SiteClient client)
     {
         client.Kill(silently: false);
@@ -83,7 +90,8 @@ internal sealed class SiteProcess
     }
 
     /// <summary>
-    /// A client has stopped: it has left, or a newer process of the site has superseded this one, which then exits.
+    /// Handles a client that has stopped, either because it left or because a newer process superseded this one, which then
+    /// exits.
     /// </summary>
     public void OnStopped(SiteClient client)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// The connection of one run between a site's process and a seed's. Either side may have closed it without the other knowing:
-/// a cut link reports nothing, and only the keep-alive finds out.
+/// One run's connection between a site's process and a seed node's process. Either side may close it without the other
+/// noticing: a cut link gives no signal, and only the keep-alive detects it.
 /// </summary>
 internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, SeedLane lane)
 {
@@ -16,17 +16,17 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
 
     public bool IsOpenAtCentre { get; private set; } = true;
 
-    /// <summary>Tells the centre's process that it has a session; null once it knows.</summary>
+    /// <summary>Notifies the site's process that it has a session; null once it has been notified.</summary>
     public Action? Welcome { private get; set; }
 
     private int Host => lane.Seed.Host.Index;
 
-    /// <summary>Whether bulk data can move between the two.</summary>
+    /// <summary>Whether bulk data can be transferred over this session.</summary>
     public bool IsReachable(LinkDirection direction) =>
         IsOpenAtCentre && IsOpenAtSeed && lane.Seed is { IsAlive: true, IsPaused: false }
         && !cluster.Network.IsCut(centre.Client.Value, direction, Host);
 
-    /// <summary>The welcome is the first thing that the centre hears over a session, whatever the network's delays.</summary>
+    /// <summary>Delivers the welcome, which always precedes other messages on a session, regardless of network delays.</summary>
     public void Greet()
     {
         Action? welcome = Welcome;
@@ -47,7 +47,7 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
     public void SendDown(ClientMessage message) =>
         cluster.Network.Send(centre.Client.Value, LinkDirection.Down, new ArrivalDown(this, message), Host);
 
-    /// <summary>The seed closes it, or dies: its machine says so if the link lets it.</summary>
+    /// <summary>Closes the seed node's end. The site is notified unless the link is cut.</summary>
     public void CloseAtSeed()
     {
         IsOpenAtSeed = false;
@@ -57,7 +57,9 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
         }
     }
 
-    /// <summary>The centre's process closes it, or dies; a machine that is gone as a whole says nothing.</summary>
+    /// <summary>
+    /// Closes the site's end. If the machine has failed or the link is cut, the seed node notices only by its keep-alive.
+    /// </summary>
     public void CloseAtCentre(bool silently)
     {
         IsOpenAtCentre = false;
@@ -71,7 +73,7 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
         }
     }
 
-    /// <summary>Something is about to be sent: the moment to notice that nothing has got through for too long.</summary>
+    /// <summary>Called before each send. Closes the session if it has been blocked for too long.</summary>
     private void KeepAlive()
     {
         bool isWayOpen = !cluster.Network.IsCut(centre.Client.Value, LinkDirection.Both, Host);
@@ -135,7 +137,8 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
 
             session.Greet();
 
-            // What was still on the way when the centre gave the connection up is read by nobody: the next session must not hear another aggregator's answers.
+            // Drop messages that were in flight when the site closed the session, so that its next session never receives
+            // another aggregator's answers.
             if (session.IsOpenAtCentre)
             {
                 session.Centre.Receive(message);

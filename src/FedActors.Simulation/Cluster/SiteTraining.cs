@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// One training. It waits for a slot of its site; from then on the real job runs on real threads, and its result is taken when
-/// virtual time says that it is done.
+/// One training task. Once it gets a slot at its site, the real job runs on real threads, and its result is collected at the
+/// task's end in virtual time.
 /// </summary>
 internal sealed class SiteTraining(
     SiteClient client, TaskKey key, TrainingTask task, ModelVector model, TimeSpan duration, IInbox<ClientInput> replyTo)
@@ -21,7 +21,7 @@ internal sealed class SiteTraining(
 
     public TrainingPhase Phase { get; private set; }
 
-    /// <summary>How long it has had its slot.</summary>
+    /// <summary>The virtual time since the task got its slot.</summary>
     public TimeSpan Elapsed => TimeSpan.FromMicroseconds(Cluster.Loop.Microseconds - _beganAt);
 
     private SimulatedRun Run => client.Run;
@@ -53,7 +53,7 @@ internal sealed class SiteTraining(
         }
     }
 
-    /// <summary>Trains only the steps that would be done by now, and at least one.</summary>
+    /// <summary>Cuts the training short to the steps that would have completed by now, and at least one.</summary>
     public void Finish()
     {
         _isCutShort = true;
@@ -143,7 +143,7 @@ internal sealed class SiteTraining(
         }
         else if (Run.Malicious is not null)
         {
-            // An attack depends on the round that is open now; other synthetic work is created when it is due.
+            // An attack depends on the currently open round, so create it now. Other synthetic work is created when it is due.
             _work = WorkOf(asked);
         }
     }

@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>Models and updates on their way between a centre's process and its seed, one at a time.</summary>
+/// <summary>Simulates the transfers of models and updates between a site's process and its seed node, one at a time.</summary>
 internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre, Device device)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
@@ -17,7 +17,7 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
     public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo) =>
         Begin(new Handover(this, key, update, replyTo), device.UploadOf(update.BodyBytes));
 
-    /// <summary>Stops what moves for that task; it answers no more.</summary>
+    /// <summary>Cancels the task's transfer. No answer is sent.</summary>
     public void Cancel(TaskKey key)
     {
         if (_present?.Key == key)
@@ -32,7 +32,7 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
         transfer.Begin(duration);
     }
 
-    /// <summary>The place where bodies are put down at the seed that this centre reaches now, or null.</summary>
+    /// <summary>Returns the update store of the seed node that this site can currently reach, or null.</summary>
     private UpdateStore? FindWay()
     {
         if (cluster.Options.OnDemand)
@@ -43,7 +43,10 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
         return centre.Session is { } session && session.IsReachable(LinkDirection.Both) ? session.Lane.UpdateStore : null;
     }
 
-    /// <summary>Takes its time, fails if the way is cut at its end, and then is noticed only after a time-out.</summary>
+    /// <summary>
+    /// One transfer in virtual time. It fails if the link is cut when it ends, or after a timeout if the link was cut at its
+    /// start.
+    /// </summary>
     private abstract class Transfer(SiteTransfers all, TaskKey key, LinkDirection direction, long bytes, IInbox<ClientInput> replyTo) : LoopEvent
     {
         private UpdateStore? _way;
@@ -74,7 +77,7 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
             }
         }
 
-        /// <param name="way">Where bodies are put down; null where nothing got through.</param>
+        /// <param name="way">The seed node's update store; null if the transfer failed.</param>
         protected abstract ClientInput End(UpdateStore? way);
     }
 
@@ -83,7 +86,7 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
     {
         protected override ClientInput End(UpdateStore? way) => way is not null && All.Centre.Run.Models.Find(model) is { } found
             ? new ClientInput.Fetched(Key, model, found, Speed)
-            : new ClientInput.FetchFailed(Key, $"model {model.Short} could not be had", IsGone: way is not null);
+            : new ClientInput.FetchFailed(Key, $"model {model.Short} could not be downloaded", IsGone: way is not null);
     }
 
     private sealed class Handover(SiteTransfers all, TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)

@@ -45,7 +45,7 @@ internal sealed class TrainingSlots(SiteProcess process, EventLoop loop, int slo
 
         if (_queue.ReservedUntil is { } until)
         {
-            // Virtual time counts whole microseconds, and the timer must not ring early.
+            // Virtual time has microsecond resolution, and the timer must not fire early.
             Set(until - Now + TimeSpan.FromMicroseconds(1));
         }
     }

@@ -6,8 +6,10 @@ internal static class AvailabilityTrace
     private const string Header = "seconds,centre,state";
     private const int LinesMax = 10_000_000;
 
-    /// <summary>Reads the file; transitions come back in order of time.</summary>
-    /// <exception cref="MalformedInputException">The file is missing or a line is not as described; names line and column.</exception>
+    /// <summary>Reads the file and returns its transitions in time order.</summary>
+    /// <exception cref="MalformedInputException">
+    /// The file is missing or a line is invalid. The message gives the line and the column.
+    /// </exception>
     public static IReadOnlyList<AvailabilityChange> Read(string path, int centres)
     {
         if (!File.Exists(path))
@@ -65,7 +67,8 @@ internal static class AvailabilityTrace
 
         if (!int.TryParse(fields[1], NumberStyles.None, NumberFormatInfo.InvariantInfo, out int centre) || centre >= centres)
         {
-            throw new MalformedInputException(path, $"line {number}, column centre: '{fields[1]}'; centres run from 0 to {centres - 1}.");
+            throw new MalformedInputException(path, $"line {number}, column centre: '{fields[1]}'; sites are numbered from 0 to "
+                + $"{centres - 1}.");
         }
 
         return fields[2] is "up" or "down"
@@ -74,14 +77,14 @@ internal static class AvailabilityTrace
     }
 }
 
-/// <summary>One line of a trace: a centre becomes reachable or unreachable.</summary>
+/// <summary>One line of a trace: a site becomes reachable or unreachable.</summary>
 internal sealed record AvailabilityChange(TimeSpan At, int Centre, bool Up);
 
 internal enum AvailabilityKind
 {
     Always,
 
-    /// <summary>For a part of each period, at a phase of the centre's own.</summary>
+    /// <summary>Each site is available for a part of each period, with a random phase.</summary>
     DayNight,
     Trace,
 }

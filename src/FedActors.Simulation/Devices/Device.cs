@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Devices;
 
-/// <summary>One centre's machine.</summary>
+/// <summary>One site's machine.</summary>
 internal readonly record struct Device(double ExamplesPerSecond, double UploadBytesPerSecond, double DownloadBytesPerSecond)
 {
     public static Device Draw(DeviceOptions options, ulong seed, int centre)
@@ -25,11 +25,11 @@ internal readonly record struct Device(double ExamplesPerSecond, double UploadBy
 
     public TimeSpan UploadOf(long bytes) => Bounded(bytes / UploadBytesPerSecond);
 
-    /// <summary>A century is as good as never, and fits a time span.</summary>
+    /// <summary>Caps a duration at a century, which is effectively forever and fits into a TimeSpan.</summary>
     private static TimeSpan Bounded(double seconds) => TimeSpan.FromSeconds(Math.Min(seconds, 3.2e9));
 }
 
-/// <summary>What the centres' machines are like.</summary>
+/// <summary>The speed and availability distributions of the sites' machines.</summary>
 internal sealed record DeviceOptions
 {
     public SpeedOptions Compute { get; init; } = new() { Median = 1000 };
@@ -50,7 +50,7 @@ internal sealed record DeviceOptions
 
     public string TraceFile { get; init; } = "";
 
-    /// <summary>Trace: the transitions of all centres in order of time.</summary>
+    /// <summary>With a trace: the transitions of all sites in time order.</summary>
     public IReadOnlyList<AvailabilityChange> Trace { get; init; } = [];
 }
 
@@ -58,7 +58,7 @@ internal sealed record SpeedOptions
 {
     public DistributionKind Distribution { get; init; } = DistributionKind.Constant;
 
-    /// <summary>The median (for Pareto: the fastest), in units a second; positive.</summary>
+    /// <summary>The median speed (for Pareto, the maximum), in units per second; positive.</summary>
     public required double Median { get; init; }
 
     /// <summary>Log-normal: standard deviation of the logarithm.</summary>
@@ -83,12 +83,12 @@ internal sealed record SpeedOptions
     }
 }
 
-/// <summary>The shape of a random quantity.</summary>
+/// <summary>The distribution of a random quantity.</summary>
 internal enum DistributionKind
 {
     Constant,
     LogNormal,
 
-    /// <summary>The median divided by a Pareto variable: a heavy tail of slow ones.</summary>
+    /// <summary>The median divided by a Pareto variable, which gives a heavy tail of slow sites.</summary>
     Pareto,
 }

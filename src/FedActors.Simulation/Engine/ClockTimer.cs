@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// A timer of one machine's clock, for one moment at a time. It is set anew far more often than it rings, so it leaves its event in the heap and looks,
-/// when that occurs, whether it is due by now.
+/// A one-shot timer on one machine's clock. It is reset far more often than it fires, so it leaves its old event in the heap
+/// and checks whether it is due when that event occurs.
 /// </summary>
 internal abstract class ClockTimer(DriftingTime time) : LoopEvent
 {
@@ -13,7 +13,7 @@ internal abstract class ClockTimer(DriftingTime time) : LoopEvent
 
     public bool IsSet { get; private set; }
 
-    /// <summary>Rings that much later by its clock, and not when it was to ring before.</summary>
+    /// <summary>Sets the timer to fire after the delay on its own clock, replacing any earlier due time.</summary>
     public void Set(TimeSpan due)
     {
         Cancel();
@@ -32,7 +32,7 @@ internal abstract class ClockTimer(DriftingTime time) : LoopEvent
         }
     }
 
-    /// <summary>Finds out when it rings in the world's time, which changes with the clock.</summary>
+    /// <summary>Converts the due time to world time, which changes if the clock drifts or jumps, and schedules a check.</summary>
     public void Schedule()
     {
         _due = time.Loop.MomentAt(time.WorldTimeOf(_dueByClock));
@@ -46,7 +46,7 @@ internal abstract class ClockTimer(DriftingTime time) : LoopEvent
     {
         if (!_willLook || time.Loop.Present != _looksAt)
         {
-            // One that was set for an earlier moment since, and has looked then.
+            // This event is stale: the timer was since set to an earlier time and has been checked then.
             return;
         }
 

@@ -1,7 +1,8 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// One machine's monotonic clock: it starts anywhere, runs at its own rate, and may jump forward, as after a suspension. Its timers run by it.
+/// One machine's monotonic clock, which drives its timers. It has an arbitrary origin and its own rate, and may jump forward,
+/// as after a suspension.
 /// </summary>
 internal sealed class DriftingTime
 {
@@ -10,10 +11,10 @@ internal sealed class DriftingTime
     private long _anchorOwn;
     private double _rate;
 
-    /// <summary>The world's own time, which never drifts: it need not know its timers.</summary>
+    /// <summary>Creates the world's reference clock. It never drifts, so it need not track its timers.</summary>
     public DriftingTime(EventLoop loop) => (Loop, _rate) = (loop, 1);
 
-    /// <summary>A clock that is ahead of the world by the offset, and runs at that rate.</summary>
+    /// <summary>Creates a clock that is ahead of the world by the offset and runs at the given rate.</summary>
     public DriftingTime(EventLoop loop, TimeSpan offset, double rate)
     {
         (Loop, _timers, _rate) = (loop, [], rate);
@@ -26,17 +27,19 @@ internal sealed class DriftingTime
 
     public Instant Now => new(Microseconds);
 
-    /// <summary>Own seconds per second of the world.</summary>
+    /// <summary>The clock's rate, in its own seconds per world second.</summary>
     public double Rate
     {
         get => _rate;
         set => SetAnchor(Microseconds, value);
     }
 
-    /// <summary>The clock jumps: what was due in between is due now. Only a clock without timers may jump back.</summary>
+    /// <summary>
+    /// Makes the clock jump, so that all timers in between are due now. Only a clock without timers may jump back.
+    /// </summary>
     public void Jump(TimeSpan forward) => SetAnchor(Microseconds + (forward.Ticks / TimeSpan.TicksPerMicrosecond), _rate);
 
-    /// <summary>When the world's clock shows the moment at which this one shows that.</summary>
+    /// <summary>Converts a time on this clock to world time.</summary>
     public long WorldTimeOf(long own)
     {
         double left = (own - _anchorOwn) / _rate;

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// Virtual time: one thread, one heap of events, one queue of turns to take. Nothing else moves the clock. The same seed gives the same
-/// order of everything.
+/// The single-threaded event loop that advances virtual time, with one heap of events and one queue of turns. The same random
+/// seed always gives the same order of events.
 /// </summary>
 internal sealed class EventLoop
 {
@@ -11,8 +11,10 @@ internal sealed class EventLoop
     private readonly SeededRandom? _ties;
     private ulong _sequence;
 
-    /// <summary>A loop at moment zero.</summary>
-    /// <param name="shuffleTies">Whether events of one moment come in a random order rather than in the order of their scheduling.</param>
+    /// <summary>Creates a loop at time zero.</summary>
+    /// <param name="shuffleTies">
+    /// Whether simultaneous events occur in random order instead of the order in which they were scheduled.
+    /// </param>
     public EventLoop(ulong seed, bool shuffleTies)
     {
         _ties = shuffleTies ? new SeededRandom(seed, 0, 0, RandomPurpose.Schedule) : null;
@@ -27,47 +29,49 @@ internal sealed class EventLoop
     /// <summary>The true time, for processes whose clocks do not drift.</summary>
     public DriftingTime Time { get; }
 
-    /// <summary>Events that have occurred and turns that processes have taken.</summary>
+    /// <summary>The number of events that have occurred, plus the turns that processes have taken.</summary>
     public long Events { get; private set; }
 
-    /// <summary>Inputs that found a process's inbox full.</summary>
+    /// <summary>The number of inputs that were refused by a full inbox.</summary>
     public long Overflows { get; set; }
 
     public int PendingMax { get; private set; }
 
-    /// <summary>A running hash of what happened when: two runs of one world must agree.</summary>
+    /// <summary>A running hash of the event times. Two runs of the same world must give the same value.</summary>
     public ulong Trace { get; private set; } = 14695981039346656037UL;
 
     public void After(TimeSpan delay, LoopEvent happening) => At(Microseconds + Math.Max(0, delay.Ticks / TimeSpan.TicksPerMicrosecond), happening);
 
-    /// <summary>Schedules an event at a moment, which is now if it has passed.</summary>
+    /// <summary>Schedules an event at a time, or now if that time has passed.</summary>
     public void At(long microseconds, LoopEvent happening) => At(MomentAt(microseconds), happening);
 
-    /// <summary>Schedules an event at a moment that <see cref="MomentAt"/> gave.</summary>
+    /// <summary>Schedules an event at a moment returned by <see cref="MomentAt"/>.</summary>
     public void At(LoopMoment moment, LoopEvent happening)
     {
         _pending.Enqueue(happening, moment);
         PendingMax = Math.Max(PendingMax, _pending.Count);
     }
 
-    /// <summary>The moment of an event that is scheduled now for that microsecond, which is the present one if it has passed.</summary>
+    /// <summary>
+    /// Returns the ordering key for a new event at that microsecond, or at the current time if that has passed.
+    /// </summary>
     public LoopMoment MomentAt(long microseconds)
     {
-        // Sixteen random bits before the sequence number shuffle one moment's events and keep every key unique.
+        // Sixteen random bits above the sequence number shuffle simultaneous events and keep every key unique.
         ulong tie = ((_ties?.NextUInt32() ?? 0) & 0xFFFFUL) << 48 | (_sequence++ & 0xFFFF_FFFF_FFFFUL);
         return new LoopMoment(Math.Max(microseconds, Microseconds), tie);
     }
 
     public void After(TimeSpan delay, Action action) => After(delay, new LoopAction(action));
 
-    /// <summary>Lets a process take its turn at the present moment, after those that were to before.</summary>
+    /// <summary>Queues a process's turn at the current time, after the turns that are already queued.</summary>
     public void Schedule(LoopEvent turn) => _turns.Enqueue(turn);
 
     public void Mix(ulong value) => Trace = (Trace ^ value) * 1099511628211UL;
 
-    /// <summary>Runs until nothing is pending, the limit is reached, or the condition says so.</summary>
+    /// <summary>Runs until nothing is pending, the limit is reached, or the condition is true.</summary>
     /// <param name="limitMicroseconds">Events after this moment stay pending.</param>
-    /// <param name="until">Asked after every event; null for never.</param>
+    /// <param name="until">A stop condition, checked after every event; null for none.</param>
     public void Run(long limitMicroseconds, Func<bool>? until)
     {
         TakeTurns();
@@ -92,20 +96,23 @@ internal sealed class EventLoop
     }
 }
 
-/// <summary>An event that calls a delegate; for what happens seldom.</summary>
+/// <summary>An event that calls a delegate. Use it for infrequent events.</summary>
 internal sealed class LoopAction(Action action) : LoopEvent
 {
     public override void Occur() => action();
 }
 
-/// <summary>Something that happens at a moment of virtual time. A class and no interface: there are a dozen kinds, and a virtual call finds each in its place.</summary>
+/// <summary>
+/// An event in virtual time. It is a class instead of an interface, because virtual calls are cheaper with a dozen
+/// implementations.
+/// </summary>
 internal abstract class LoopEvent
 {
-    /// <summary>Makes it happen; runs on the loop's thread.</summary>
+    /// <summary>Handles the event, on the loop's thread.</summary>
     public abstract void Occur();
 }
 
-/// <summary>When an event occurs: the world's microsecond, and the event's place among those of the same one.</summary>
+/// <summary>The ordering key of an event: its microsecond in world time, and its position among simultaneous events.</summary>
 internal readonly record struct LoopMoment(long Microseconds, ulong Tie) : IComparable<LoopMoment>
 {
     public int CompareTo(LoopMoment other) => Microseconds != other.Microseconds ? Microseconds.CompareTo(other.Microseconds) : Tie.CompareTo(other.Tie);

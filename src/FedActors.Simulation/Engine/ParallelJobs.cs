@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// Real threads for pure functions, whose number changes nothing but the wall clock. Behind virtual time, training starts when it starts in the simulated
-/// world, and the loop waits for its result only when the simulated world needs it.
+/// Runs pure functions on real threads, whose number affects only the wall-clock time. A training starts at its virtual start
+/// time, and the loop blocks on its result only when the simulation needs it.
 /// </summary>
 internal sealed class ParallelJobs : IDisposable
 {
@@ -11,7 +11,7 @@ internal sealed class ParallelJobs : IDisposable
     private readonly Thread[] _threads;
     private volatile bool _isOver;
 
-    /// <param name="threads">How many jobs run at the same time, the waiting loop included; one or more.</param>
+    /// <param name="threads">The number of concurrent jobs, including the loop's own thread; at least 1.</param>
     public ParallelJobs(int threads)
     {
         _running = new Job?[threads - 1];
@@ -43,7 +43,8 @@ internal sealed class ParallelJobs : IDisposable
     {
         foreach (Job job in _waiting.GetConsumingEnumerable())
         {
-            // Either the end is seen here, or this job is seen there and cancelled.
+            // Publish the job before checking the flag, so that either this thread sees the shutdown or Dispose cancels the
+            // job.
             Interlocked.Exchange(ref _running[place], job);
             if (_isOver)
             {
@@ -60,7 +61,7 @@ internal sealed class ParallelJobs : IDisposable
 
         protected CancellationToken Cancellation => _cancellation.Token;
 
-        /// <summary>Nobody wants the result any more.</summary>
+        /// <summary>Cancels the job, whose result is no longer needed.</summary>
         public void Cancel() => _cancellation.Cancel();
 
         internal abstract void Run();
@@ -78,13 +79,15 @@ internal sealed class ParallelJobs : IDisposable
             }
             catch (Exception error) when (error is not OutOfMemoryException)
             {
-                // Kept for the loop's thread, which alone may end the run.
+                // Save the exception for the loop's thread, because only that thread may end the run.
                 return (default, error);
             }
         });
 
-        /// <summary>The result, from whichever thread computes it.</summary>
-        /// <exception cref="InvariantBrokenException">The work threw: trainers answer with a failure instead.</exception>
+        /// <summary>Returns the result, computing it on this thread unless another thread has started it.</summary>
+        /// <exception cref="InvariantBrokenException">
+        /// The work threw an exception. Trainers must return a failure instead.
+        /// </exception>
         public TResult Wait() => _outcome.Value is { Error: { } error }
             ? throw new InvariantBrokenException($"A job threw {error.GetType().Name}: {error.Message}\n{error.StackTrace}")
             : _outcome.Value.Result!;

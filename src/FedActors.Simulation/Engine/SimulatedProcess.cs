@@ -1,16 +1,16 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// One simulated process, which gives an executor its turns: inputs in their order, timers by its machine's clock, work that takes virtual time. A paused
-/// one takes nothing until it goes on; a killed one takes nothing any more, and its work never comes back. A crash is nothing but this: no farewell, no
-/// clean-up.
+/// A simulated process that hosts an executor: it delivers inputs in order, fires timers by its machine's clock, and charges
+/// virtual time for work. A paused process handles nothing until it resumes. A killed process handles nothing more and its
+/// pending work is lost, without any clean-up.
 /// </summary>
-/// <param name="failed">Told what the executor threw, which ends it.</param>
+/// <param name="failed">Receives any exception from the executor, which then stops.</param>
 internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput, IExecutorHost<TInput>> take, Action<Exception> failed)
     : LoopEvent, IExecutorHost<TInput>, IInbox<TInput>
     where TInput : class
 {
-    /// <summary>Inputs that it takes before others have their turn.</summary>
+    /// <summary>The maximum number of inputs per turn, before other processes get theirs.</summary>
     private const int TurnMax = 256;
 
     private readonly Queue<Entry> _waiting = new();
@@ -20,12 +20,12 @@ internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput,
     private bool _hasTurn;
     private bool _hasEnded;
 
-    /// <summary>The most inputs from others that may wait.</summary>
+    /// <summary>The maximum number of queued inputs from other processes.</summary>
     public int InboxMax { get; init; } = 1024;
 
     public TimeSpan WorkTime { get; init; }
 
-    /// <summary>Whether the process exists; a paused one does, and one whose executor has stopped.</summary>
+    /// <summary>Whether the process exists. It still does while it is paused, and after its executor has stopped.</summary>
     public bool IsAlive { get; private set; } = true;
 
     public IInbox<TInput> Self => this;
@@ -36,10 +36,10 @@ internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput,
         Stop();
     }
 
-    /// <summary>The process stands still, as under SIGSTOP or in a long garbage collection.</summary>
+    /// <summary>Suspends the process, like SIGSTOP or a long garbage collection.</summary>
     public void Pause() => _isPaused = true;
 
-    /// <summary>The process goes on where it stood, not knowing that time has passed.</summary>
+    /// <summary>Resumes the process, which is not notified that time has passed.</summary>
     public void Resume()
     {
         _isPaused = false;
@@ -138,12 +138,14 @@ internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput,
         }
     }
 
-    /// <summary>What waits: an input that the process was told, or something of its own that becomes one in its turn.</summary>
+    /// <summary>
+    /// A queue entry: either an external input, or a timer or work item that becomes an input when it is dequeued.
+    /// </summary>
     private readonly record struct Entry(TInput? Told, IOwn? Own);
 
     private interface IOwn
     {
-        /// <summary>The input; null where it is not wanted any more.</summary>
+        /// <summary>Returns the input, or null if it has been cancelled.</summary>
         TInput? Open();
     }
 
@@ -178,7 +180,10 @@ internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput,
         }
     }
 
-    /// <summary>Work whose time is over is done at once, in the process's next turn: nobody sees the difference.</summary>
+    /// <summary>
+    /// A work item. It executes in the process's next turn after its virtual duration, which is indistinguishable from running
+    /// in the background.
+    /// </summary>
     private sealed class Work<TResult>(SimulatedProcess<TInput> process, Func<TResult> work, Func<WorkOutcome<TResult>, TInput> toInput) : LoopEvent, IOwn
     {
         public override void Occur() => process.Add(new Entry(null, this));

@@ -1,26 +1,29 @@
 namespace FedActors.Simulation.Faults;
 
-/// <param name="Target">Which centre, seed or run it strikes; with other kinds it only tells one such fault from another.</param>
-/// <param name="Duration">How long it lasts, or how far a clock jumps.</param>
+/// <param name="Target">
+/// The affected site, seed node or run. For other kinds, it only distinguishes faults from each other.
+/// </param>
+/// <param name="Duration">The fault's duration, or the size of a clock jump.</param>
 internal sealed record Fault(TimeSpan At, FaultKind Kind, int Target, TimeSpan Duration)
 {
     /// <summary>
-    /// Whose seeds or store it strikes; null for those of the run itself. A fault of centres strikes this region as the centre that it is for the run; null for the target,
-    /// in whichever region that is.
+    /// The region whose seed nodes or store are affected; null for those of the run itself. For a site fault, a region here is
+    /// affected in its role as a site of the parent run, and null means the target site in any region.
     /// </summary>
     public int? Region { get; init; }
 
-    /// <summary>Chooses between the two forms that some faults have; as good as a coin for faults that were drawn.</summary>
+    /// <summary>Chooses between the two variants that some faults have. For generated faults it acts as a fair coin.</summary>
     internal bool IsEven => (long)Duration.TotalMilliseconds % 2 == 0;
 
     public override string ToString() =>
         $"{At.TotalSeconds,8:0.000} s  {Kind}{Whom}{(Kind.IsFinal() ? "" : $" for {Duration.TotalSeconds:0.###} s")}";
 
     private string Whom =>
-        Kind.StrikesCentre() ? $" of centre {Target}" : Kind.StrikesSeed() ? $" of seed {Target}" : Kind.StrikesRun() ? $" of run {Target}" : "";
+        Kind.StrikesCentre() ? $" of site {Target}" : Kind.StrikesSeed() ? " of seed node "
+            + $"{Target}" : Kind.StrikesRun() ? $" of run {Target}" : "";
 }
 
-/// <summary>What can go wrong in a simulated world; the setting <c>faults.script</c> says what each kind does.</summary>
+/// <summary>The kinds of fault in a simulated world. The setting <c>faults.script</c> describes each kind.</summary>
 public enum FaultKind
 {
     CentreCrash,
@@ -70,6 +73,6 @@ internal static class FaultKinds
 
     public static bool StrikesRun(this FaultKind kind) => kind >= FaultKind.RunPause;
 
-    /// <summary>Whether it has no duration, because it ends its run.</summary>
+    /// <summary>Whether the fault ends its run, and therefore has no duration.</summary>
     public static bool IsFinal(this FaultKind kind) => kind is FaultKind.RunStop or FaultKind.RunFailure;
 }

@@ -3,7 +3,7 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Simulation.Faults;
 
-/// <summary>An entry of <c>faults.script</c>: one fault, or the same one for a share of the centres.</summary>
+/// <summary>An entry of <c>faults.script</c>: one fault, or the same fault for a fraction of the sites.</summary>
 internal sealed record ScriptedFault
 {
     private static readonly SettingType<TimeSpan> Span = Duration(TimeSpan.Zero, TimeSpan.FromDays(3650));
@@ -16,27 +16,35 @@ internal sealed record ScriptedFault
 
     public int Centre { get; init; }
 
-    /// <summary>Which share of the centres it strikes; null where it strikes one, or none.</summary>
+    /// <summary>The fraction of the sites that are affected; null for a single site or none.</summary>
     public double? Share { get; init; }
 
     public int Seed { get; init; }
 
-    /// <summary>Whose seeds or store it strikes, or which region as the centre that it is for the run; null for none.</summary>
+    /// <summary>
+    /// The region whose seed nodes or store are affected, or that is affected as a site of the parent run; null for none.
+    /// </summary>
     public int? Region { get; init; }
 
-    /// <summary>The name of the run that it strikes; null for the scenario's own.</summary>
+    /// <summary>The name of the affected run; null for the scenario's main run.</summary>
     public string? Run { get; init; }
 
     internal static SettingSection<ScriptedFault> Settings { get; } = new SettingSection<ScriptedFault>()
-        .Set("at", Span, o => o.At, (o, v) => o with { At = v }, "When it strikes.")
+        .Set("at", Span, o => o.At, (o, v) => o with { At = v }, "The time at which the fault occurs.")
         .Set("kind", OneOf<FaultKind>() with { Read = (section, name, _) => section.RequiredChoice<FaultKind>(name) }, o => o.Kind, (o, v) => o with { Kind = v }, "One of the kinds above; required.", usual: "")
-        .Set("duration", Span, o => o.Duration, (o, v) => o with { Duration = v }, "How long it lasts.")
-        .Set("centre", Whole(), o => o.Centre, (o, v) => o with { Centre = v }, "The centre that a fault of centres strikes, counted from 0; or share.", usual: "")
-        .Set("share", Number(0, 1).OrNull(0), o => o.Share, (o, v) => o with { Share = v }, "The share of the centres that it strikes in the place of one; the seed chooses them.", usual: "")
-        .Set("seed", Whole(), o => o.Seed, (o, v) => o with { Seed = v }, "The seed that a fault of seeds strikes, counted from 0.")
+        .Set("duration", Span, o => o.Duration, (o, v) => o with { Duration = v }, "The fault's duration.")
+        .Set("centre", Whole(), o => o.Centre, (o, v) => o with { Centre = v }, "For a centre- fault: the affected site, "
+            + "counted from 0. Alternatively, set share.", usual: "")
+        .Set("share", Number(0, 1).OrNull(0), o => o.Share, (o, v) => o with { Share = v },
+            "For a centre- fault: the fraction of the sites that are affected, instead of one site. The random seed chooses "
+            + "them.", usual: "")
+        .Set("seed", Whole(), o => o.Seed, (o, v) => o with { Seed = v }, "For a seed- fault: the affected seed node, counted "
+            + "from 0.")
         .Set("region", Whole().OrNull(0), o => o.Region, (o, v) => o with { Region = v },
-            "With cluster.regions: the region, counted from 0, whose seeds or store it strikes in the place of the run's own; a fault of centres strikes the region's own link to the run.", usual: "")
-        .Set("run", TextOrNull, o => o.Run, "The name of the run that a fault of runs strikes; the scenario's own unless given.", usual: "")
+            "With cluster.regions: the region, counted from 0, whose seed nodes or store are affected instead of the run's. A "
+            + "centre- fault affects the region's link to the run.", usual: "")
+        .Set("run", TextOrNull, o => o.Run, "For a run- fault: the name of the affected run. The default is the scenario's "
+            + "main run.", usual: "")
         .Then(RefuseTarget)
         .Then(RefuseRunSettings);
 
@@ -44,15 +52,18 @@ internal sealed record ScriptedFault
     {
         (string? setting, string reason) = fault switch
         {
-            { Run: not null } when !fault.Kind.StrikesRun() => ("run", "strikes no single run"),
-            { Region: not null } when fault.Kind.StrikesRun() => ("region", "strikes a whole run"),
-            _ when fault.Kind.IsFinal() && entry.HasValue("duration") => ("duration", "ends its run for good"),
+            { Run: not null } when !fault.Kind.StrikesRun() => ("run", "affects no single run"),
+            { Region: not null } when fault.Kind.StrikesRun() => ("region", "affects a whole run"),
+            _ when fault.Kind.IsFinal() && entry.HasValue("duration") => ("duration", "ends its run permanently"),
             _ => (null, ""),
         };
         return setting is null ? fault : throw entry.Error(setting, $"a fault of kind {Kebab(fault.Kind)} {reason}; remove this setting.");
     }
 
-    /// <summary>A fault of centres strikes one or a share of them, a fault of seeds one; any other fault strikes nobody in particular.</summary>
+    /// <summary>
+    /// Validates the fault's target. A site fault needs one site, a share or a region; only a seed node fault may name a seed
+    /// node.
+    /// </summary>
     private static ScriptedFault RefuseTarget(ConfigSection entry, ScriptedFault fault)
     {
         bool names = entry.HasValue("centre"), shares = entry.HasValue("share"), seed = entry.HasValue("seed");
@@ -62,16 +73,17 @@ internal sealed record ScriptedFault
         {
             throw entry.Error(
                 targets == 0 ? "kind" : shares ? "share" : "region",
-                $"a fault of kind {kind} strikes either one centre (centre = 3), a share of them (share = 0.4) or a region (region = 2); found {(targets == 0 ? "neither" : targets == 2 ? "both" : "all")}.");
+                $"a fault of kind {kind} affects either one site (centre = 3), a share of the sites (share = 0.4) or a region "
+                + $"(region = 2); found {(targets == 0 ? "neither" : targets == 2 ? "both" : "all")}.");
         }
 
         if (!fault.Kind.StrikesCentre() && (names || shares))
         {
-            throw entry.Error(names ? "centre" : "share", $"a fault of kind {kind} strikes no single centre; remove this setting.");
+            throw entry.Error(names ? "centre" : "share", $"a fault of kind {kind} affects no single site; remove this setting.");
         }
 
         return fault.Kind.StrikesSeed() || !seed
             ? fault
-            : throw entry.Error("seed", $"a fault of kind {kind} strikes no seed by its number; remove this setting.");
+            : throw entry.Error("seed", $"a fault of kind {kind} affects no numbered seed node; remove this setting.");
     }
 }

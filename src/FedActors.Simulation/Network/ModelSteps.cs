@@ -1,21 +1,25 @@
 namespace FedActors.Simulation.Network;
 
-/// <summary>Which step between models can be had in the place of a model, and which centres have the model that it leads from.</summary>
+/// <summary>
+/// Tracks the step that can be downloaded instead of the latest model, and which sites have the model that it applies to.
+/// </summary>
 internal sealed class ModelSteps
 {
     private readonly Dictionary<(ClientId, Incarnation), Sha256Digest> _held = [];
     private (Sha256Digest Before, Sha256Digest Next, long Bytes)? _last;
 
-    /// <summary>A round has closed with a step that can be fetched; it takes the place of the one before.</summary>
+    /// <summary>Publishes the step of a round that has closed, replacing the previous step.</summary>
     public void Offer(Sha256Digest before, Sha256Digest next, long bytes) => _last = (before, next, bytes);
 
-    /// <summary>How many bytes a centre's process fetches for a model, which it has from then on.</summary>
-    /// <param name="incarnation">Which of its lives: another one has nothing.</param>
+    /// <summary>
+    /// Returns the number of bytes that a site's process downloads for a model, and records that it now has that model.
+    /// </summary>
+    /// <param name="incarnation">The site's incarnation. A new incarnation has no cached model.</param>
     public long BytesOf(ClientId client, Incarnation incarnation, Sha256Digest model, long whole)
     {
         if (_last is not { } step)
         {
-            // Where no step is ever offered, a million centres need no memory.
+            // If no step is ever offered, nothing is recorded, which saves memory with a million sites.
             return whole;
         }
 

@@ -1,17 +1,19 @@
 namespace FedActors.Simulation.Network;
 
-/// <summary>Which ways between seeds, and between seeds and the store, are cut; one way at a time.</summary>
+/// <summary>
+/// Tracks which links between seed nodes, and between seed nodes and the store, are cut. Each direction is separate.
+/// </summary>
 internal sealed class SeedLinks(int seeds)
 {
-    /// <summary>The store's place among the seeds.</summary>
+    /// <summary>The index that denotes the store.</summary>
     public const int Store = -1;
 
     private readonly int[] _cuts = new int[(seeds + 1) * (seeds + 1)];
 
-    /// <summary>Cuts one way once more; it is open again when each cut has been mended.</summary>
+    /// <summary>Adds a cut to one direction of a link. It reopens once every cut has been removed.</summary>
     public void Cut(int from, int to) => _cuts[PlaceOf(from, to)]++;
 
-    /// <summary>Mends one cut of one way.</summary>
+    /// <summary>Removes one cut from one direction of a link.</summary>
     public void Mend(int from, int to)
     {
         ref int cuts = ref _cuts[PlaceOf(from, to)];
@@ -20,7 +22,7 @@ internal sealed class SeedLinks(int seeds)
 
     public void MendAll() => Array.Clear(_cuts);
 
-    /// <summary>Whether nothing gets through that way.</summary>
+    /// <summary>Whether that direction of the link is cut.</summary>
     public bool IsCut(int from, int to) => _cuts[PlaceOf(from, to)] > 0;
 
     private int PlaceOf(int from, int to) => ((from + 1) * (seeds + 1)) + to + 1;

@@ -1,14 +1,16 @@
 namespace FedActors.Simulation.Network;
 
-/// <summary>Carries control messages between centres and seeds with delay, loss, duplication and reordering, and knows which links are cut.</summary>
+/// <summary>
+/// Delivers control messages between sites and seed nodes with delay, loss, duplication and reordering, and tracks cut links.
+/// </summary>
 internal sealed class SimulatedNetwork
 {
-    /// <summary>A day on the way is as good as lost, and fits a time span whatever the distribution's tail.</summary>
+    /// <summary>The cap on a delay. A day is equivalent to a loss, and fits into a TimeSpan for any distribution.</summary>
     private const double DelaySecondsMax = 86_400;
 
     private readonly EventLoop _loop;
     private readonly SeededRandom _random;
-    // How often each way is cut, by direction, seed and centre; a row before the seeds' own counts the cuts of centres' whole links.
+    // The number of cuts, by direction, seed node and site. An extra first row counts cuts of a site's link to all seed nodes.
     private readonly int[] _cuts;
     private readonly long[] _lastDown, _lastUp;
     private readonly int _centres, _ways;
@@ -17,7 +19,7 @@ internal sealed class SimulatedNetwork
 
     public SimulatedNetwork(EventLoop loop, NetworkOptions options, int centres, ulong seed, int seeds = 1)
     {
-        // A single seed's ways are the centres' own.
+        // With a single seed node, the extra row is not needed.
         (_centres, _ways) = (centres, seeds == 1 ? 1 : seeds + 1);
         _cuts = new int[2 * _ways * centres];
         _loop = loop;
@@ -27,23 +29,25 @@ internal sealed class SimulatedNetwork
         _lastUp = new long[centres];
     }
 
-    /// <summary>Messages lost to chance or to a cut link.</summary>
+    /// <summary>The number of messages lost at random or on a cut link.</summary>
     public long Lost { get; private set; }
 
     public long Duplicated { get; private set; }
 
-    /// <summary>Messages that were allowed to overtake others.</summary>
+    /// <summary>The number of messages that were allowed to overtake others.</summary>
     public long Reordered { get; private set; }
 
     /// <summary>Changes the network's quality from now on.</summary>
     public void Become(NetworkOptions options) => _options = options;
 
-    /// <summary>Cuts a centre's link once more, or its way to one of several seeds; it is whole again when each cut has been mended.</summary>
+    /// <summary>
+    /// Adds a cut to a site's whole link, or to its link to one seed node. The link reopens once every cut has been removed.
+    /// </summary>
     public void Cut(int centre, LinkDirection direction, int? seed = null) => Count(centre, direction, seed, 1);
 
     public void Mend(int centre, LinkDirection direction, int? seed = null) => Count(centre, direction, seed, -1);
 
-    /// <summary>Mends every cut of every link; cuts that are mended after this one by one were among them.</summary>
+    /// <summary>Removes all cuts. Later calls that remove those cuts individually have no effect.</summary>
     public void MendAll()
     {
         Array.Clear(_cuts);
@@ -81,13 +85,13 @@ internal sealed class SimulatedNetwork
         }
     }
 
-    /// <summary>The end of a connection arrives once, after all that was sent before in its order.</summary>
+    /// <summary>Delivers a connection close exactly once, after all earlier in-order messages.</summary>
     public void SendEnd(int centre, LinkDirection direction, LoopEvent arrival) =>
         InOrder(centre, direction, _loop.Microseconds + (Delay().Ticks / TimeSpan.TicksPerMicrosecond), arrival);
 
     private void InOrder(int centre, LinkDirection direction, long at, LoopEvent arrival)
     {
-        // A stream keeps its order: nothing arrives before what was sent before it.
+        // A stream preserves order: no message arrives before one that was sent earlier.
         ref long last = ref (direction == LinkDirection.Down ? ref _lastDown[centre] : ref _lastUp[centre]);
         last = Math.Max(at, last + 1);
         _loop.At(last, arrival);
@@ -126,7 +130,7 @@ internal sealed class SimulatedNetwork
     }
 }
 
-/// <summary>The virtual network between aggregator and centres.</summary>
+/// <summary>The options of the virtual network between the aggregator and the sites.</summary>
 internal sealed record NetworkOptions
 {
     /// <summary>A network without faults, for the second phase of a chaos run.</summary>
@@ -143,7 +147,7 @@ internal sealed record NetworkOptions
     public double Reorder { get; init; }
 }
 
-/// <summary>Which way a message goes between the aggregator and a centre.</summary>
+/// <summary>The direction of a message between the aggregator and a site.</summary>
 [Flags]
 public enum LinkDirection
 {

@@ -1,25 +1,29 @@
 namespace FedActors.Simulation.Scenarios;
 
-/// <summary>Attacks what everybody sees of a federated run, the models of its rounds, without client-level privacy and with it.</summary>
-/// <param name="pictures">What centres hold: a set for each run.</param>
-/// <param name="seed">Of models, runs and, since this protects nobody, noise.</param>
+/// <summary>
+/// Demonstrates attacks on the published round models of a federated run, with and without client-level privacy.
+/// </summary>
+/// <param name="pictures">The sites' images: one set per run.</param>
+/// <param name="seed">
+/// The random seed for models, runs and noise. Seeded noise is acceptable because no real data is protected.
+/// </param>
 internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> pictures, ulong seed)
 {
     private const int Rounds = 30, PicturesEach = 4;
 
     private const double Delta = 1e-3, ClipNorm = 0.5, NoiseMultiplier = 12;
 
-    /// <summary>Which centres took part, from the last model of runs without and with privacy.</summary>
+    /// <summary>Infers which sites took part from the final model of runs with and without privacy.</summary>
     public IReadOnlyList<MembershipRow> Membership() =>
     [
-        MembershipOf($"run of {AttackImages.CountEach / PicturesEach} centres, not protected", null),
+        MembershipOf($"run of {AttackImages.CountEach / PicturesEach} sites, not protected", null),
         MembershipOf(FormattableString.Invariant($"run with client privacy, noise multiplier {NoiseMultiplier}"), NoiseMultiplier),
     ];
 
-    /// <summary>The pictures of centres that have one each, from the difference that a round made to the model.</summary>
+    /// <summary>Reconstructs the images of sites that have one image each, from one round's change to the model.</summary>
     public IReadOnlyList<InversionRow> Inversion() =>
     [
-        InversionOf($"mlp, two models of a run, {AttackImages.Few} centres", null), InversionOf("mlp, the same with client privacy, noise multiplier 1", 1),
+        InversionOf($"mlp, two models of a run, {AttackImages.Few} sites", null), InversionOf("mlp, the same with client privacy, noise multiplier 1", 1),
     ];
 
     private MembershipRow MembershipOf(string setting, double? noise) =>
@@ -30,7 +34,8 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> picture
         ModelSpec spec = ModelSpec.SoftmaxRegression(set.Members.FeatureCount, 10, Initialisation.PyTorch);
         var local = new LocalTraining { BatchSize = PicturesEach, Epochs = 5, LearningRate = 0.2 };
 
-        // The attacker does not know the noise: a reference with the same would cancel it.
+        // The reference run uses different noise, because the attacker does not know the real noise and could otherwise cancel
+        // it.
         (ModelVector model, double? epsilon) = Play(spec, set.Members, PicturesEach, new FedAvg(), local, Rounds, noise, seed);
         (ModelVector reference, _) = Play(spec, set.Own, PicturesEach, new FedAvg(), local, Rounds, noise, seed + 1);
         return new MembershipTrial(
@@ -49,7 +54,9 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> picture
         return InversionRow.Of(setting, noise is not null, few, BatchInversion.Of(spec, step, few.Count));
     }
 
-    /// <summary>A run in virtual time of centres that hold so many of the examples each and all take part in every round.</summary>
+    /// <summary>
+    /// Simulates a run in which each site holds <paramref name="each"/> examples and takes part in every round.
+    /// </summary>
     private static (ModelVector Model, double? Epsilon) Play(
         ModelSpec spec, ExampleSet examples, int each, Strategy strategy, LocalTraining local, int rounds, double? noise, ulong seed)
     {

@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Scenarios;
 
-/// <summary>Writes the events of one simulated run to its log, and makes its summary at the end.</summary>
+/// <summary>Writes the events of one simulated run to its log, and builds its summary at the end.</summary>
 internal sealed class RunRecorder
 {
     private readonly Scenario _scenario;
@@ -9,7 +9,7 @@ internal sealed class RunRecorder
     private SimulatedRun _run = null!;
     private long _progressAt;
 
-    /// <exception cref="MalformedInputException">Contributions are asked for that cannot be measured.</exception>
+    /// <exception cref="MalformedInputException">Contributions were requested but cannot be measured.</exception>
     public RunRecorder(Scenario scenario, RunLog log, bool wantsContributions)
     {
         (_scenario, _log) = (scenario, log);
@@ -20,7 +20,7 @@ internal sealed class RunRecorder
     /// <summary>The task to simulate: the scenario's, evaluated through the meter if there is one.</summary>
     public ClusterTask Task => _meter is null ? _scenario.Task : _scenario.Task with { Evaluator = _meter };
 
-    /// <summary>Begins to record; the log counts time from the run's start.</summary>
+    /// <summary>Starts recording. The log measures time from the run's start.</summary>
     public void Watch(SimulatedRun run)
     {
         _run = run;
@@ -54,7 +54,7 @@ internal sealed class RunRecorder
             DownloadedBytes = _run.DownloadedBytes,
         };
 
-        // Without a global model, only the survey says how good the run was.
+        // Without a global model, only the per-site evaluation shows how good the run was.
         if (surveysCentres || !task.Strategy.HasGlobalModel)
         {
             ParticipationBook participation = cluster.Regions.Count == 0 ? _log.Participation : cluster.ParticipationInRegions();
@@ -65,7 +65,9 @@ internal sealed class RunRecorder
         return new SimulationResult(end, summary.WithNotesOn(task.Card, model)) { Model = model };
     }
 
-    /// <summary>Sites are measured in parallel, and the disk of a site that was never asked is created here.</summary>
+    /// <summary>
+    /// Locks because sites are evaluated in parallel, and the disk of a site that was never selected is created here.
+    /// </summary>
     private ICentreMemory MemoryOf(ClientId site)
     {
         lock (_run)

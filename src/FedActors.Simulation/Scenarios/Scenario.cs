@@ -3,7 +3,7 @@ using FedActors.Hocon.Values;
 
 namespace FedActors.Simulation.Scenarios;
 
-/// <summary>A scenario file with everything it needs, read and checked.</summary>
+/// <summary>A parsed and validated scenario file, with its data loaded.</summary>
 internal sealed class Scenario
 {
     private Scenario(FederationOptions options, ClusterOptions cluster, FederatedTask task)
@@ -33,10 +33,10 @@ internal sealed class Scenario
 
     public int Threads => Cluster.Threads;
 
-    /// <summary>Who holds what, as SVG; null where the scenario has no data.</summary>
+    /// <summary>An SVG chart of how the examples are distributed over the sites; null if the scenario has no data.</summary>
     public string? PartitionSvg { get; }
 
-    /// <summary>What was read from a table, in a few lines; none where there is no table.</summary>
+    /// <summary>A few lines that summarise the table that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; }
 
     public FederationOptions Options { get; }
@@ -49,20 +49,25 @@ internal sealed class Scenario
 
     public RunOptions Run => Cluster.Run;
 
-    /// <summary>When the run starts; zero for the scenario's own.</summary>
+    /// <summary>The run's start time; zero for the scenario's main run.</summary>
     public TimeSpan StartsAt { get; private init; }
 
-    /// <summary>The runs beside the scenario's own, in the order of their starts; each is the scenario of that run alone.</summary>
+    /// <summary>The additional runs, ordered by start time. Each is represented as a scenario with only that run.</summary>
     public IReadOnlyList<Scenario> Concurrent { get; private init; } = [];
 
     public IReadOnlyList<Scenario> Runs => field ??= [this, .. Concurrent];
 
-    /// <summary>Each task has a stream of its own, so that neither threads nor the order of training change a bit. Protects nothing.</summary>
+    /// <summary>
+    /// Seeded randomness with one stream per task, so that results do not depend on threads or training order. It provides no
+    /// security.
+    /// </summary>
     private static TrainingSecrets Seeded { get; } = new(
         task => new SeededSecrets(task.RunSeed, task.Round.Value, task.Client.Value));
 
-    /// <summary>Reads a scenario's file, applies the overrides, loads its data.</summary>
-    /// <param name="like">Another scenario, whose data serve where both say the same of data and model; null for none.</param>
+    /// <summary>Reads a scenario file, applies the overrides and loads the data.</summary>
+    /// <param name="like">
+    /// Another scenario, whose data is reused if both have the same data and model settings; null for none.
+    /// </param>
     /// <exception cref="HoconException">A setting is wrong or unknown.</exception>
     /// <exception cref="Core.MalformedInputException">The data is missing or damaged.</exception>
     public static Scenario Load(string path, ScenarioOverrides overrides, Scenario? like = null)
@@ -80,10 +85,10 @@ internal sealed class Scenario
         return Create(0, [.. Enumerable.Range(1, runs.Count - 1).Select(index => Create(index))]);
     }
 
-    /// <summary>The same world with other examples.</summary>
+    /// <summary>Returns the same scenario with another task.</summary>
     public Scenario With(FederatedTask task) => new(Options, Cluster, task);
 
-    /// <summary>All that decides examples, model and measure, as text.</summary>
+    /// <summary>Returns all settings that determine the examples, the model and the evaluator, as text.</summary>
     private static string DataOf(FederationOptions options)
     {
         HoconObject settings = HoconDocument.ParseText(EffectiveConfiguration.Json(options), "(effective configuration)");
@@ -91,14 +96,14 @@ internal sealed class Scenario
             .Select(path => settings.TryFind(path, out HoconValue? value) ? value.ToString() : ""));
     }
 
-    /// <summary>Reads and checks the settings without loading any data; gives those of the scenario's own run.</summary>
+    /// <summary>Reads and validates the settings of the scenario's main run, without loading any data.</summary>
     public static (FederationOptions Options, ClusterOptions Cluster) ReadOptions(string path, ScenarioOverrides overrides)
     {
         ScenarioRunOptions own = ReadRuns(path, overrides)[0];
         return (own.Options, own.Cluster);
     }
 
-    /// <summary>The settings of all runs, in the order of their starts.</summary>
+    /// <summary>Reads the settings of all runs, ordered by start time.</summary>
     public static IReadOnlyList<ScenarioRunOptions> ReadRuns(string path, ScenarioOverrides overrides)
     {
         ScenarioRunOptions own = Read(path, ConfigurationLoader.Load(path, SettingsOf(overrides)), TimeSpan.Zero);
@@ -107,13 +112,15 @@ internal sealed class Scenario
         int sites = own.Options.Data.Centres;
         return concurrent.FirstOrDefault(run => run.Options.Data.Centres != sites) is { } other
             ? throw other.Root.Error(
-                "data.centres", $"found {other.Options.Data.Centres} in run {other.Options.Name}; all runs have the same {sites} sites. "
-                    + "Use run.cohort to ask fewer.")
+                "data.centres", $"found {other.Options.Data.Centres} in run {other.Options.Name}; all runs have the same "
+                    + $"{sites} sites. Use run.cohort to select fewer.")
             : [own, .. concurrent];
     }
 
-    /// <summary>What the file and the overrides set without effect in that place, for all the runs that have it.</summary>
-    /// <exception cref="HoconException">A setting is wrong, unknown, or refused there.</exception>
+    /// <summary>
+    /// Returns the settings in the file and the overrides that have no effect, in that place, on any run that has them.
+    /// </summary>
+    /// <exception cref="HoconException">A setting is invalid, unknown, or not allowed in that place.</exception>
     public static IneffectiveSetting[] Ineffective(string path, ScenarioOverrides overrides, SettingPlace place = SettingPlace.Simulate)
     {
         SettingFile? world = place == SettingPlace.Simulate ? ScenarioSettings.Reference : null;
@@ -143,18 +150,18 @@ internal sealed class Scenario
     }
 }
 
-/// <summary>One run of a scenario file, read and checked.</summary>
+/// <summary>One run of a scenario file, parsed and validated.</summary>
 internal sealed record ScenarioRunOptions(ConfigSection Root, FederationOptions Options, ClusterOptions Cluster, TimeSpan StartsAt);
 
-/// <summary>What the command line changes about a scenario's file.</summary>
+/// <summary>The command line's overrides of a scenario file.</summary>
 internal sealed record ScenarioOverrides
 {
-    /// <summary>The run seed, where it is to differ from the file's.</summary>
+    /// <summary>The random seed; null uses the file's.</summary>
     public ulong? Seed { get; init; }
 
     public int? Rounds { get; init; }
 
-    /// <summary>Threads for training and evaluation; null takes all cores. Never changes a result.</summary>
+    /// <summary>The number of threads for training and evaluation; null uses all cores. It never affects results.</summary>
     public int? Threads { get; init; }
 
     public string? DataDirectory { get; init; }

@@ -7,19 +7,21 @@ internal static class ScenarioReader
 {
     private const int ModelsKeptOfRounds = 4, ModelsKeptOfVersions = 64;
 
-    /// <summary>A seed that nobody competes with renews its lease seldom: that keeps long runs quick and changes nothing.</summary>
+    /// <summary>
+    /// A single seed node has no competitor, so it renews its lease rarely. This speeds up long runs without affecting results.
+    /// </summary>
     private static readonly LeadershipOptions AloneLease = new()
     {
         TimeToLive = TimeSpan.FromMinutes(10), RenewInterval = TimeSpan.FromMinutes(3), DemoteAfter = TimeSpan.FromMinutes(7.5),
     };
 
-    /// <summary>Reads them; the run's own settings have been read already.</summary>
-    /// <param name="baseDirectory">Where relative paths in the file start.</param>
+    /// <summary>Reads the simulator's sections. The run's own settings must have been read already.</summary>
+    /// <param name="baseDirectory">The directory against which relative paths in the file are resolved.</param>
     public static ClusterOptions Read(ConfigSection root, FederationOptions options, string baseDirectory)
     {
         int centres = options.Data.Centres;
         ClusterOptions read = ScenarioSettings.Section.Read(root, ScenarioSettings.Defaults);
-        // The greatest value is known only here.
+        // The upper bound is known only here.
         int initial = root.Section("membership").Int("initial", centres, min: 1, max: centres);
         string[] runs = RunNames(root.Section("concurrent"), read, options.Name);
         var cluster = read with
@@ -30,7 +32,7 @@ internal static class ScenarioReader
             Membership = initial == centres && read.Membership!.LeaveShare == 0 ? null : read.Membership! with { Initial = initial },
             Faults = FaultsOf(root.Section("faults").SectionList("script"), read, runs, centres, options.Seed),
             Leadership = (read.Seeds == 1 ? AloneLease : new LeadershipOptions()) with { ResignedWait = read.Leadership.ResignedWait, ResignedWaitMax = TimeSpan.FromHours(1) },
-            // Versions follow each other faster than a model reaches whoever was asked for it.
+            // Asynchronous runs need a longer history, because versions can advance faster than a site downloads its model.
             ModelsKept = options.Run.Versions is null ? ModelsKeptOfRounds : ModelsKeptOfVersions,
             Threads = options.ThreadCount,
         };
@@ -40,7 +42,7 @@ internal static class ScenarioReader
         return cluster;
     }
 
-    /// <summary>The names of all runs, in the order of their starts.</summary>
+    /// <summary>Returns the names of all runs, ordered by start time.</summary>
     private static string[] RunNames(ConfigSection section, ClusterOptions cluster, string own)
     {
         IReadOnlyList<ScriptedRun> runs = cluster.ScriptedRuns;
@@ -67,7 +69,7 @@ internal static class ScenarioReader
         return [own, .. runs.OrderBy(run => run.At).Select(run => run.Name)];
     }
 
-    /// <summary>Unless told otherwise, the first round waits until a whole cohort is there.</summary>
+    /// <summary>Makes the first round wait for a whole cohort, unless run.members-min is set.</summary>
     private static Core.Rounds.RunOptions WithMembersMin(ConfigSection root, FederationOptions options, int initial, bool onDemand)
     {
         Core.Rounds.RunOptions run = root.Section("run").HasValue("members-min")
@@ -93,15 +95,19 @@ internal static class ScenarioReader
             : null;
         if (excluded is not null)
         {
-            throw root.Error(excluded, "membership.on-demand = true keeps no state of centres between tasks, so centres that come and go, fail by script, deliver late or look for another seed are not possible; remove one of the two.");
+            throw root.Error(excluded, "membership.on-demand = true keeps no state of sites between tasks, so sites cannot "
+                + "join or leave, fail by script, deliver late or switch to another seed node; remove one of the two "
+                + "settings.");
         }
     }
 
     private static void RefuseRegions(ConfigSection section, ClusterOptions cluster, int centres)
     {
         string? flaw = cluster.Regions == 0 ? null
-            : cluster.OnDemand ? "membership.on-demand = true keeps no state of centres between tasks, and a region must know its own; remove one of the two"
-            : cluster.Regions > Math.Min(centres, cluster.Run.CohortSize) ? $"each must have a centre that is asked, and run.cohort = {cluster.Run.CohortSize} of {centres} centres; take fewer regions or a larger cohort"
+            : cluster.OnDemand ? "membership.on-demand = true keeps no state of sites between tasks, but a region must know "
+                + "its sites; remove one of the two settings"
+            : cluster.Regions > Math.Min(centres, cluster.Run.CohortSize) ? "each region needs at least one selected site, and "
+                + $"run.cohort = {cluster.Run.CohortSize} of {centres} sites; use fewer regions or a larger cohort"
             : RegionOptions.ValidateSums(cluster.Run);
         if (flaw is not null)
         {
@@ -122,22 +128,27 @@ internal static class ScenarioReader
     {
         if (!options.Strategy.Create(options.Run.Local).TrainsPlainly && kind is AttackKind.Alie or AttackKind.Ipm or AttackKind.Copycat)
         {
-            throw section.Error("kind", $"found {SettingType.Kebab(kind)}, whose attackers know what honest centres send, but with strategy.name = {options.Strategy.Name} that depends on what only those remember; use sign-flip, gaussian, label-flip or model-replacement.");
+            throw section.Error("kind", $"found {SettingType.Kebab(kind)}, whose attackers must know the honest updates, but "
+                + $"with strategy.name = {options.Strategy.Name} those depend on each site's private state; use sign-flip, "
+                + $"gaussian, label-flip or model-replacement.");
         }
 
         if (options.DrawsUpdates && kind is AttackKind.LabelFlip or AttackKind.ModelReplacement)
         {
-            throw section.Error("kind", $"found {SettingType.Kebab(kind)}, which trains on wrong labels, but updates are drawn and not trained (model.kind = none or training.synthetic = true); use another kind.");
+            throw section.Error("kind", $"found {SettingType.Kebab(kind)}, which trains on wrong labels, but updates are "
+                + "generated instead of trained (model.kind = none or training.synthetic = true); use another kind.");
         }
     }
 
-    /// <summary>Each entry of the script strikes one centre, or a random share of them, or the aggregator.</summary>
+    /// <summary>
+    /// Expands the script's entries into faults. An entry with a share becomes one fault for each randomly chosen site.
+    /// </summary>
     private static List<Fault> FaultsOf(IReadOnlyList<ConfigSection> entries, ClusterOptions cluster, string[] runs, int centres, ulong worldSeed)
     {
         var faults = new List<Fault>();
         foreach ((ConfigSection entry, ScriptedFault fault) in entries.Zip(cluster.Script))
         {
-            // The greatest values are known only here.
+            // The upper bounds are known only here.
             int centre = entry.Int("centre", fault.Centre, min: 0, max: centres - 1), seed = entry.Int("seed", fault.Seed, min: 0, max: cluster.Seeds - 1);
             if (fault.Region >= cluster.Regions)
             {

@@ -3,24 +3,22 @@ namespace FedActors.Simulation.Scenarios;
 internal static class ScenarioRun
 {
     /// <summary>
-    /// A cluster in which nothing was committed and nothing failed for so long, or for fifty deadlines, is stuck.
+    /// A cluster is stuck if no round has been committed or has failed for this long, or for fifty deadlines if that is longer.
     /// </summary>
     private static readonly TimeSpan StallMin = TimeSpan.FromHours(48);
 
     /// <summary>
-    /// Runs the scenario until its own run ends, or until asked to stop; the result has what was committed by then.
+    /// Runs the scenario until its main run ends or a stop is requested. The result covers the rounds committed by then.
     /// </summary>
     /// <param name="log">Collects events; its observer shows progress.</param>
-    /// <param name="wantsContributions">
-    /// Whether to measure what each centre's updates were worth: see <see cref="ContributionMeter"/>.
-    /// </param>
-    /// <param name="surveysCentres">Whether to measure the last model on every centre's examples.</param>
-    /// <exception cref="MalformedInputException">Contributions are asked for that cannot be measured.</exception>
+    /// <param name="wantsContributions">Whether to measure each site's contribution; see <see cref="ContributionMeter"/>.</param>
+    /// <param name="surveysCentres">Whether to evaluate the last model on every site's examples.</param>
+    /// <exception cref="MalformedInputException">Contributions were requested but cannot be measured.</exception>
     public static SimulationResult Run(
         Scenario scenario, RunLog log, CancellationToken stop, bool wantsContributions = false, bool surveysCentres = true) =>
         RunAll(scenario, [log], stop, wantsContributions, surveysCentres)[0];
 
-    /// <summary>As <see cref="Run"/>, until every run that has a log has ended.</summary>
+    /// <summary>Like <see cref="Run"/>, but continues until every run that has a log has ended.</summary>
     /// <param name="logs">A log for each of the first <see cref="Scenario.Runs"/>.</param>
     public static SimulationResult[] RunAll(
         Scenario scenario, IReadOnlyList<RunLog> logs, CancellationToken stop, bool wantsContributions =
@@ -29,7 +27,7 @@ internal static class ScenarioRun
         if (wantsContributions && scenario.Cluster.Regions > 0)
         {
             throw new MalformedInputException(
-                "contributions", "the run sees no centre's update where regions add them up; set cluster.regions = 0.");
+                "contributions", "the run sees only the regions' sums, not the sites' updates; set cluster.regions = 0.");
         }
 
         RunRecorder[] recorders = [.. scenario.Runs.Zip(logs, (run, log) => new RunRecorder(run, log, wantsContributions))];
@@ -58,10 +56,10 @@ internal static class ScenarioRun
 }
 
 /// <summary>How a simulated run ended.</summary>
-/// <param name="End">The run machine's own word.</param>
-/// <param name="Summary">The whole run in one object.</param>
+/// <param name="End">The end that the run's machine reported.</param>
+/// <param name="Summary">The summary of the whole run.</param>
 internal sealed record SimulationResult(RunEnd End, RunSummary Summary)
 {
-    /// <summary>The model that the run leaves; null if it was interrupted.</summary>
+    /// <summary>The run's final model; null if the run was interrupted.</summary>
     public ModelVector? Model { get; init; }
 }

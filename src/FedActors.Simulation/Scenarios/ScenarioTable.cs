@@ -7,16 +7,16 @@ internal sealed record ScenarioTable(TableAxis Rows, TableAxis Columns)
 {
     internal static ScenarioTable None { get; } = new(new TableAxis("", []), new TableAxis("", []));
 
-    /// <summary>The table that a scenario's file asks for, or null where it is one run.</summary>
+    /// <summary>Returns the table that a scenario file requests, or null for a single run.</summary>
     public static ScenarioTable? Find(string path, ScenarioOverrides overrides) =>
         ScenarioSettings.Table.Read(ConfigurationLoader.Load(path, overrides.Settings).Section("table"), None) is { Rows.Values.Count: > 0 } table ? table : null;
 
-    /// <summary>The settings that have no effect in any of its runs.</summary>
+    /// <summary>Returns the settings that have no effect in any of the table's runs.</summary>
     public IneffectiveSetting[] Ineffective(string path, ScenarioOverrides overrides) =>
         IneffectiveSettings.InAll(Cells(overrides).Select(cell => Scenario.Ineffective(path, cell.Overrides)));
 
     /// <summary>Runs the scenario for each pair, row by row.</summary>
-    /// <param name="stop">Ends the table after the round at hand.</param>
+    /// <param name="stop">Stops the table after the current round.</param>
     public IEnumerable<ComparedRun> Run(string path, ScenarioOverrides overrides, CancellationToken stop)
     {
         Scenario? before = null;
@@ -37,6 +37,6 @@ internal sealed record ScenarioTable(TableAxis Rows, TableAxis Columns)
         }));
 }
 
-/// <summary>A setting and the values that it takes one after the other.</summary>
-/// <param name="Setting">Its path, for example <c>aggregation.rule</c>.</param>
+/// <summary>A setting and the values that it takes along one axis of a table.</summary>
+/// <param name="Setting">The setting's path, for example <c>aggregation.rule</c>.</param>
 internal sealed record TableAxis(string Setting, IReadOnlyList<string> Values);

@@ -3,11 +3,11 @@ namespace FedActors.Simulation.Scenarios;
 /// <summary>Runs a computation in a simulated world.</summary>
 internal static class SimulatedQueries
 {
-    // A computation waits for a missing site without a limit, but a simulation has to end.
+    // A computation waits indefinitely for a missing site, but a simulation has to end.
     private static readonly TimeSpan StallMax = TimeSpan.FromHours(48);
 
     /// <summary>Runs until the computation ends, is stuck or is asked to stop.</summary>
-    /// <exception cref="MalformedInputException">The world has a setting that a computation cannot run under.</exception>
+    /// <exception cref="MalformedInputException">The world has a setting that computations do not support.</exception>
     public static SimulatedOutcome Run(
         ClusterOptions world, SimulatedComputation computation, Action<Instant, RunEvent>? observe, CancellationToken stop)
     {
@@ -72,6 +72,6 @@ internal static class SimulatedQueries
 }
 
 /// <summary>How a simulated computation ended.</summary>
-/// <param name="Elapsed">Virtual time until its last commit, or until the simulation gave up.</param>
+/// <param name="Elapsed">The virtual time until the last commit, or until the simulation gave up.</param>
 internal sealed record SimulatedOutcome(
     QueryOutcome Outcome, TimeSpan Elapsed, long Events, long UploadedBytes, long DownloadedBytes);

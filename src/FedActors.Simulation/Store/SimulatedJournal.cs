@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Store;
 
 /// <summary>
-/// The virtual journal: lines on a disk whose unacknowledged tail a crash may lose or tear, appends that only the lease's holder may make,
-/// and whose outcome may stay unknown. It keeps its promise under all faults: what was acknowledged stays.
+/// The virtual journal. Only the lease holder may append, an append's outcome may be unknown, and a crash may lose or tear the
+/// unacknowledged tail. An acknowledged record survives all faults.
 /// </summary>
 internal sealed class SimulatedJournal
 {
@@ -25,34 +25,34 @@ internal sealed class SimulatedJournal
 
     public List<byte[]> Disk { get; } = [];
 
-    /// <summary>Whether a write waits whose outcome nobody has been told.</summary>
+    /// <summary>Whether there is a pending write that has not been acknowledged.</summary>
     public bool HasUnacknowledged => _tail is not null;
 
-    /// <summary>Unacknowledged writes that a crash lost.</summary>
+    /// <summary>The number of unacknowledged writes that crashes have lost.</summary>
     public long Lost { get; private set; }
 
-    /// <summary>Unacknowledged writes that a crash tore.</summary>
+    /// <summary>The number of unacknowledged writes that crashes have torn.</summary>
     public long Torn { get; private set; }
 
-    /// <summary>Appends that were refused because someone else held the lease, or another record stood there.</summary>
+    /// <summary>The number of appends refused because another seed node held the lease or a different record existed.</summary>
     public long Fenced { get; private set; }
 
     public int LastRound => _records.Count;
 
-    /// <summary>Kills the machine in the midst of the next append, once; null lets it live.</summary>
+    /// <summary>If set, it is called once during the next append to crash the machine.</summary>
     public Action? DiesInNextAppend { get; set; }
 
-    /// <summary>Told every answer, with the process that asked and the record's hash.</summary>
+    /// <summary>Receives every append's outcome, with the calling process and the record's hash.</summary>
     public Action<int, RoundRecord, Sha256Digest, CommitOutcome>? Answered { get; set; }
 
     public bool Holds(RoundRecord record) => record.Round.Value <= _hashes.Count && _hashes[record.Round.Value - 1] == record.Hash;
 
-    /// <summary>What is on the disk, read back from its bytes as a checker with no other knowledge would.</summary>
+    /// <summary>Parses the records from the bytes on disk, as an independent checker would.</summary>
     public IReadOnlyList<RoundRecord> ReadDisk()
     {
         for (int i = 0; i < Disk.Count; i++)
         {
-            // Several checkers read it one after the other, and a line that was read is not written to any more.
+            // Cache parsed lines, because several checkers read the disk and a line is never modified.
             if (i == _read.Count || !ReferenceEquals(_read[i].Line, Disk[i]))
             {
                 _read.RemoveRange(i, _read.Count - i);
@@ -64,11 +64,11 @@ internal sealed class SimulatedJournal
     }
 
     /// <summary>One aggregator's view of the journal.</summary>
-    /// <param name="process">Its number: tells committers apart.</param>
-    /// <param name="holder">The seed whose lease it commits under.</param>
+    /// <param name="process">The aggregator's number, which distinguishes committers.</param>
+    /// <param name="holder">The seed node under whose lease the aggregator commits.</param>
     public IRoundJournal OpenedBy(int process, SeedIncarnation holder) => new View(this, process, holder);
 
-    /// <summary>The machine under the journal loses power: the unacknowledged tail is kept, lost or torn.</summary>
+    /// <summary>Simulates a power failure of the journal's machine: the unacknowledged tail is kept, lost or torn.</summary>
     public void Crash()
     {
         if (_tail is null)
@@ -96,7 +96,7 @@ internal sealed class SimulatedJournal
 
     private IReadOnlyList<RoundRecord> Read()
     {
-        // Whoever reads a record may build on it, so reading makes the tail durable first.
+        // A reader may build on a record, so reading makes the tail durable first.
         Sync();
         return [.. _records];
     }
@@ -150,7 +150,10 @@ internal sealed class SimulatedJournal
         return CommitOutcome.Committed;
     }
 
-    /// <summary>The fence: the lease's epoch, its holder, and the next place in the chain. An unacknowledged tail is not in the chain yet.</summary>
+    /// <summary>
+    /// The fencing check: the record must have the lease's epoch and holder, and be next in the chain. An unacknowledged tail
+    /// is not in the chain yet.
+    /// </summary>
     private bool Fits(SeedIncarnation holder, RoundRecord record) =>
         Leads(holder, record.Epoch)
         && _ledger.Covers(record)
@@ -176,7 +179,7 @@ internal sealed class SimulatedJournal
         }
     }
 
-    /// <summary>A line that was cut somewhere must be recognised as damaged; nothing of it may be taken for a record.</summary>
+    /// <summary>Truncates a line at a random point, and asserts that the result is detected as damaged.</summary>
     private void CutOffTorn(byte[] line)
     {
         byte[] torn = line[..(1 + _random.NextInt(line.Length - 1))];
@@ -193,7 +196,10 @@ internal sealed class SimulatedJournal
         Invariant.Require(recognised);
     }
 
-    /// <summary>A record as it lies on the disk; written and hashed once, because with ten thousand updates that is most of a commit's cost.</summary>
+    /// <summary>
+    /// A record's bytes on disk. They are serialised and hashed only once, because with ten thousand updates that dominates the
+    /// cost of a commit.
+    /// </summary>
     private sealed class Line(RoundRecord record)
     {
         public RoundRecord Record => record;
@@ -225,7 +231,9 @@ internal sealed class SimulatedJournal
     }
 }
 
-/// <summary>How the virtual journal misbehaves within its promise: what it acknowledged is durable, nothing else is certain.</summary>
+/// <summary>
+/// The fault rates of the virtual journal. Acknowledged writes are always durable, but any other write may be lost or torn.
+/// </summary>
 internal sealed record JournalFaultOptions
 {
     public double UnknownShare { get; init; }

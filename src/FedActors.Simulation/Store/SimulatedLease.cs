@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Store;
 
-/// <summary>The lease as the virtual store keeps it: one row, by the store's own clock.</summary>
-/// <param name="clock">What the store's clock shows, in microseconds.</param>
+/// <summary>The lease in the virtual store: one row, timed by the store's clock.</summary>
+/// <param name="clock">Returns the store's current time, in microseconds.</param>
 internal sealed class SimulatedLease(Func<long> clock) : ILeaseStore
 {
     private SeedIncarnation? _holder;
@@ -10,12 +10,15 @@ internal sealed class SimulatedLease(Func<long> clock) : ILeaseStore
 
     public Epoch Epoch { get; private set; }
 
-    /// <summary>Times the lease went to someone before it had expired.</summary>
+    /// <summary>The number of times that the lease changed holder before it had expired.</summary>
     public long EarlyTakeOvers { get; private set; }
 
     private TimeSpan Left => TimeSpan.FromMicroseconds(_expiresAt - clock());
 
-    /// <summary>The fence: whether that process may commit under that epoch. An expired lease that nobody has taken still fences nobody out.</summary>
+    /// <summary>
+    /// Whether that process may commit in that epoch. An expired lease still allows commits until another seed node acquires
+    /// it.
+    /// </summary>
     public bool IsFenceOf(SeedIncarnation seed, Epoch epoch) => epoch == Epoch && _holder == seed;
 
     public LeaseView Claim(LeaseClaim claim)
@@ -47,7 +50,7 @@ internal sealed class SimulatedLease(Func<long> clock) : ILeaseStore
         }
     }
 
-    /// <summary>The lease ends now, whoever holds it: an operator's hand, or a clock that was set.</summary>
+    /// <summary>Expires the lease immediately, as an operator's intervention or a clock change would.</summary>
     public void Expire() => _expiresAt = Math.Min(_expiresAt, clock());
 
     private Epoch Next(bool isFree)

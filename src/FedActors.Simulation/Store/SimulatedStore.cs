@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Store;
 
 /// <summary>
-/// The virtual store: lease, ledger and the runs' journals, and the ways in which it is unreachable, slow or full.
+/// The virtual store: the lease, the ledger and the runs' journals, with simulated outages, delays and a full disk.
 /// </summary>
 internal sealed class SimulatedStore
 {
@@ -24,28 +24,28 @@ internal sealed class SimulatedStore
 
     public SimulatedLease Lease { get; }
 
-    /// <summary>One for each run.</summary>
+    /// <summary>One journal per run.</summary>
     public List<SimulatedJournal> Journals { get; } = [];
 
     public SimulatedLedger Ledger { get; }
 
-    /// <summary>How many faults keep every seed from reaching it.</summary>
+    /// <summary>The number of active faults that make the store unreachable.</summary>
     public int Outages { get; set; }
 
-    /// <summary>How many faults keep it from storing anything new.</summary>
+    /// <summary>The number of active faults that make the store refuse new writes.</summary>
     public int Fulls { get; set; }
 
-    /// <summary>Whether questions may still be late; not once everything is healed.</summary>
+    /// <summary>Whether requests may still be delayed beyond their timeout; false after healing.</summary>
     public bool IsLate { get; set; } = true;
 
-    /// <summary>Questions that were answered after their seed had given up.</summary>
+    /// <summary>The number of requests that arrived after their seed node had timed out.</summary>
     public long LateQuestions { get; private set; }
 
     public long LostAnswers { get; set; }
 
     public long FullWrites { get; private set; }
 
-    /// <summary>How long a seed waits for an answer.</summary>
+    /// <summary>How long a seed node waits for an answer.</summary>
     public TimeSpan Timeout => _options.Timeout;
 
     public SimulatedJournal AddJournal(ulong seed, JournalFaultOptions faults)
@@ -56,7 +56,7 @@ internal sealed class SimulatedStore
 
     public void StallUntil(long microseconds) => _answersAt = Math.Max(_answersAt, microseconds);
 
-    /// <summary>How long a question is on its way, and then waits for a store that stands still.</summary>
+    /// <summary>Samples a request's delay, including any wait for a stalled store.</summary>
     public TimeSpan DrawQuestionDelay()
     {
         TimeSpan way = DrawWay();
@@ -94,22 +94,22 @@ internal sealed class SimulatedStore
         }
     }
 
-    /// <summary>The machine under the store restarts: what it had not acknowledged may be lost.</summary>
+    /// <summary>Restarts the store's machine. Unacknowledged writes may be lost.</summary>
     public void Crash() => Journals.ForEach(journal => journal.Crash());
 }
 
-/// <summary>The virtual store that all seeds share.</summary>
+/// <summary>The options of the virtual store that all seed nodes share.</summary>
 internal sealed record SimulatedStoreOptions
 {
-    /// <summary>Median one-way delay between a seed and the store.</summary>
+    /// <summary>The median one-way delay between a seed node and the store.</summary>
     public TimeSpan Latency { get; init; }
 
-    /// <summary>How long a seed waits for an answer before it takes the outcome for unknown.</summary>
+    /// <summary>How long a seed node waits for an answer before it treats the outcome as unknown.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Share of a seed's questions that reach the store only long after the seed has given up, in [0, 1).</summary>
+    /// <summary>The fraction of requests that reach the store long after their seed node has timed out, in [0, 1).</summary>
     public double LateShare { get; init; }
 
-    /// <summary>Store seconds per second of the world.</summary>
+    /// <summary>The rate of the store's clock, in store seconds per world second.</summary>
     public double ClockRate { get; init; } = 1;
 }

@@ -1,4 +1,4 @@
 namespace FedActors.Simulation.Store;
 
-/// <summary>A call of the virtual store failed from the caller's point of view; what became of it is not known.</summary>
+/// <summary>A call to the virtual store failed for the caller. Whether the store executed it is unknown.</summary>
 internal sealed class StoreTroubleException(string message) : IOException(message);

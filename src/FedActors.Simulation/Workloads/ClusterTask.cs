@@ -7,12 +7,14 @@ internal sealed record ClusterTask
 
     public required Func<ClientId, long> ExamplesOf { get; init; }
 
-    /// <summary>The examples that decide how long a task takes. They differ from the announced ones if those are only a bound.</summary>
+    /// <summary>
+    /// The example counts that determine task durations. They differ from the announced counts if those are only upper bounds.
+    /// </summary>
     internal Func<ClientId, long> ExpectedExamplesOf { get => field ?? ExamplesOf; init; }
 
     public required Func<ClientId, ITrainer> TrainerOf { get; init; }
 
-    /// <summary>A trainer of the same centre whose examples have wrong answers, for attacks; null where nothing is trained.</summary>
+    /// <summary>Returns a site's trainer with wrong labels, for attacks; null if nothing is trained.</summary>
     public Func<ClientId, ITrainer>? MisledTrainerOf { get; init; }
 
     public required ModelVector InitialModel { get; init; }
@@ -21,13 +23,13 @@ internal sealed record ClusterTask
 
     public StrategyCatalogue Strategies { get; init; } = StrategyCatalogue.BuiltIn;
 
-    /// <summary>Measures each new model; null where there are no test examples.</summary>
+    /// <summary>Evaluates each new model; null if there are no test examples.</summary>
     public IEvaluator? Evaluator { get; init; }
 
-    /// <summary>Whether training costs nothing in reality, so that it is done on the loop's own thread.</summary>
+    /// <summary>Whether training takes negligible real time, so that it runs on the loop's own thread.</summary>
     public bool IsSynthetic { get; init; }
 
-    /// <summary>What the run computes instead of training; null for training.</summary>
+    /// <summary>The computation that the run performs instead of training; null for training.</summary>
     public SimulatedComputation? Computation { get; init; }
 
     public Sha256Digest Configuration { get; init; }
@@ -36,7 +38,7 @@ internal sealed record ClusterTask
 
     internal const string TrainerKind = "simulated";
 
-    /// <summary>What a strategy's server keeps lies among the models of the virtual store.</summary>
+    /// <summary>The number of blobs stored per round. Server state is kept in the same virtual store as the models.</summary>
     internal int BlobsPerRound => Strategy.ServerVectors.Count > 0 || Computation is not null ? 2 : 1;
 
     public long ModelBytes => 4L * InitialModel.Dimension;

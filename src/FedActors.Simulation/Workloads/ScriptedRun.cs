@@ -4,33 +4,36 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Simulation.Workloads;
 
-/// <summary>An entry of <c>concurrent.runs</c>: a run that starts beside the scenario's own.</summary>
+/// <summary>An entry of <c>concurrent.runs</c>: a run that starts alongside the scenario's main run.</summary>
 internal sealed record ScriptedRun
 {
-    /// <summary>The most runs of a scenario, its own included: what a seed allows by default.</summary>
+    /// <summary>
+    /// The maximum number of runs in a scenario, including the main run. It equals a seed node's default limit.
+    /// </summary>
     public const int RunsMax = 16;
 
     private static readonly SettingType<string> RunName = Text with
     {
         Read = (section, name, _) => section.RequiredString(name) is var text && IsName(text) ? text : throw section.Error(
-            name, $"found \"{text}\"; wanted are 1 to 64 letters, digits, '-' or '_', for example name = quick."),
+            name, $"found \"{text}\"; expected 1 to 64 letters, digits, '-' or '_', for example name = quick."),
     };
 
     public string Name { get; init; } = "";
 
     public TimeSpan At { get; init; }
 
-    /// <summary>The settings that differ from those of the scenario's own run, as JSON.</summary>
+    /// <summary>The settings that differ from those of the scenario's main run, as JSON.</summary>
     public string Changes { get; init; } = "{}";
 
     public static SettingSection<ScriptedRun> Settings { get; } = new SettingSection<ScriptedRun>()
         .Set("name", RunName, o => o.Name, "The run's name: letters, digits, '-' and '_'; required.", usual: "")
-        .Set("at", Duration(TimeSpan.Zero, TimeSpan.FromDays(3650)), o => o.At, "When it starts.")
+        .Set("at", Duration(TimeSpan.Zero, TimeSpan.FromDays(3650)), o => o.At, "The run's start time.")
         .Set("settings", ModelSettings.FreeSection, o => o.Changes,
-            "The settings of reference.conf in which it differs from the scenario's own run, but for data.centres and threads.");
+            "The settings of reference.conf in which this run differs from the scenario's main run, except data.centres and "
+            + "threads.");
 
     /// <summary>
-    /// The configuration of an entry's run as if it were alone in the scenario's world, without scripted faults.
+    /// Returns the configuration of an entry's run as if it were the only run in the scenario, without scripted faults.
     /// </summary>
     /// <exception cref="HoconException">The entry changes something that all runs share.</exception>
     public static ConfigSection Configuration(ConfigSection root, ConfigSection entry)
@@ -50,7 +53,7 @@ internal sealed record ScriptedRun
     private static bool IsName(string text) =>
         text.Length is > 0 and <= 64 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 
-    /// <summary>Merges as HOCON does. Every value keeps its place in the file, for error messages.</summary>
+    /// <summary>Merges two objects as HOCON does. Every value keeps its source location, for error messages.</summary>
     private static HoconObject Overlay(HoconObject under, HoconObject over)
     {
         var fields = new OrderedDictionary<string, HoconField>(under.Fields);

@@ -5,11 +5,11 @@ internal sealed record SimulatedComputation(
     IQuerySource Source, int Sites, Func<ClientId, IQueryAnswerer> AnswererOf, bool IsMasked)
 {
     /// <summary>
-    /// The names of those that the run itself asks: the sites or, if there are any, the regions. Null for their numbers.
+    /// The names of the run's direct participants: the regions if there are any, otherwise the sites. Null uses their numbers.
     /// </summary>
     public IReadOnlyList<string>? Names { get; init; }
 
-    /// <summary>The rows of a site, which decide how long its answers take in virtual time.</summary>
+    /// <summary>Returns a site's row count, which determines how long its answers take in virtual time.</summary>
     public Func<ClientId, long> RowsOf { get; init; } = _ => 1;
 
     public Sha256Digest Configuration { get; init; }

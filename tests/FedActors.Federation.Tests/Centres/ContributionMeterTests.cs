@@ -77,10 +77,10 @@ public sealed class ContributionMeterTests
 
     [Theory]
     [InlineData("training.clip-norm = 1, aggregation.encryption = secagg", "updates are masked")]
-    [InlineData("privacy { mechanism = central, noise-multiplier = 2 }", "the run promises privacy")]
+    [InlineData("privacy { mechanism = central, noise-multiplier = 2 }", "the run uses differential privacy")]
     [InlineData("data.blobs.test-examples = 0", "no test examples")]
-    [InlineData("aggregation.rule = median", "weighs updates against each other")]
-    [InlineData("run.mode = fedbuff", "versions take the place of rounds")]
+    [InlineData("aggregation.rule = median", "compares updates with each other")]
+    [InlineData("run.mode = fedbuff", "the run is asynchronous")]
     public void Runs_that_hide_their_updates_or_measure_nothing_are_refused_with_the_reason(string setting, string words)
     {
         FederationOptions options = Texts.Options($"data {{ source = blobs, centres = 100 }}\n{setting}");

@@ -74,7 +74,7 @@ public sealed class FederationReaderTests
         { "selection.name = uniform\nprivacy.mechanism = central", "run.conf:1:18: selection.name:", ["sampled in secret", "set selection.name = auto"] },
         { "selection.name = oort\ntraining { clip-norm = 1 }\naggregation.encryption = secagg", "run.conf:1:18: selection.name:", ["aggregation.encryption", "no loss leaves a site"] },
         { "selection.name = power-of-choice\ntraining.example-privacy.noise-multiplier = 1", "run.conf:1:18: selection.name:", ["training.example-privacy"] },
-        { "selection.name = oort\ntraining.synthetic = true", "run.conf:1:18: selection.name:", ["updates are drawn and not trained"] },
+        { "selection.name = oort\ntraining.synthetic = true", "run.conf:1:18: selection.name:", ["updates are generated instead of trained"] },
         { "selection.name = oort\nrun.mode = fedbuff", "run.conf:1:18: selection.name:", ["no cohort to choose"] },
         { "selection.name = poisson\nrun.over-selection = 1.5", "run.conf:1:18: selection.name:", ["over-selection = 1.5"] },
         { "threads = -1", "run.conf:1:11: threads:", ["0 to 1024"] },

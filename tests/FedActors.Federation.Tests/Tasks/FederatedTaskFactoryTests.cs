@@ -184,7 +184,7 @@ public sealed class FederatedTaskFactoryTests
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(options, directory.Path));
 
         Assert.StartsWith(directory["a.csv"], error.Message);
-        Assert.Contains("column \"y\" has 3 classes; model.kind = logistic tells 2 apart. Set model.kind = softmax or mlp.", error.Message);
+        Assert.Contains("column \"y\" has 3 classes; model.kind = logistic supports only 2. Set model.kind = softmax or mlp.", error.Message);
     }
 
     [Fact]

@@ -84,7 +84,7 @@ public sealed class TorchTaskTests
         {
             return create();
         }
-        catch (MalformedInputException error) when (error.Message.Contains("could not be fetched", StringComparison.Ordinal) || error.Message.Contains("libtorch trains it, which comes for", StringComparison.Ordinal))
+        catch (MalformedInputException error) when (error.Message.Contains("could not be fetched", StringComparison.Ordinal) || error.Message.Contains("this model is trained by libtorch, which is available for", StringComparison.Ordinal))
         {
             Assert.Skip(error.Message);
             throw;

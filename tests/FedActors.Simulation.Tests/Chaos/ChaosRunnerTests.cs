@@ -128,7 +128,7 @@ public sealed class ChaosRunnerTests
     {
         ChaosWorld world = Enumerable.Range(1000, 50).Select(seed => ChaosWorld.Draw((ulong)seed)).First(drawn => drawn.Cluster.Faults.Count > 5);
         string[] lines = world.Describe().Split('\n');
-        Assert.StartsWith($"seed {world.Seed}: {world.Centres} centres", lines[0]);
+        Assert.StartsWith($"seed {world.Seed}: {world.Centres} sites", lines[0]);
         Assert.Equal(world.Cluster.Faults.Count, lines.Count(line => line.Contains(" for ") && line.StartsWith("    ", StringComparison.Ordinal)));
     }
 

@@ -41,8 +41,8 @@ public sealed class RegionScenarioTests
     [InlineData("aggregation.rule=median", "needs each site's update")]
     [InlineData("run.mode=fedbuff | run.uploads-min=1", "run.mode is asynchronous")]
     [InlineData("run.late=carry", "use refuse")]
-    [InlineData("run.cohort=5 | run.uploads-min=5", "take fewer regions")]
-    [InlineData("membership.on-demand=true", "must know its own")]
+    [InlineData("run.cohort=5 | run.uploads-min=5", "use fewer regions")]
+    [InlineData("membership.on-demand=true", "must know its sites")]
     [InlineData("faults.script=[{ at = 1s, kind = aggregator-crash, region = 6 }]", "from 0 to 5")]
     public void What_the_sum_of_a_region_cannot_answer_is_refused(string setting, string reason)
     {

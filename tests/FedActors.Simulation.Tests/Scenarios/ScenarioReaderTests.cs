@@ -94,7 +94,7 @@ public sealed class ScenarioReaderTests : IDisposable
     [InlineData("membership { initial = 5, joins-from = 5s, joins-until = 4s }", "5:", "membership.joins-until", "joins-from")]
     [InlineData("membership.leave-share = 1.5", "5:", "membership.leave-share", "1.5")]
     [InlineData("faults.vanish.probability = 2", "5:", "faults.vanish.probability", "2")]
-    [InlineData("faults.journal.torn-share = 0.7", "5:", "faults.journal.torn-share", "sum of at most 1")]
+    [InlineData("faults.journal.torn-share = 0.7", "5:", "faults.journal.torn-share", "sum must be at most 1")]
     [InlineData("faults.script = [{ at = 1s, kind = centre-fire, centre = 1 }]", "5:", "kind", "centre-crash")]
     [InlineData("faults.script = [{ at = 1s }]", "5:", "kind", "")]
     [InlineData("faults.script = [{ at = 1s, kind = centre-cut }]", "5:", "kind", "neither")]
