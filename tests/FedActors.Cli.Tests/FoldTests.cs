@@ -64,7 +64,7 @@ public sealed class FoldTests : IDisposable
 
     [Theory]
     [InlineData("training.example-privacy { noise-multiplier = 1, clip-norm = 1 }", "spend the privacy budget again")]
-    [InlineData("validation.leave-one-site-out = true", "folds within sites only")]
+    [InlineData("validation.leave-one-site-out = true", "support only folds within sites")]
     public void What_cannot_be_validated_is_refused_with_the_reason(string setting, string reason)
     {
         CliOutcome outcome = CliProcess.Run(_directory.Path, ["simulate", "run.conf", "--set", setting]);

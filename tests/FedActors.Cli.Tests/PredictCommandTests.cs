@@ -37,7 +37,7 @@ public sealed class PredictCommandTests : IDisposable
         Assert.StartsWith("'=1+1,yes,0.", lines[1], StringComparison.Ordinal);
         Assert.StartsWith("-5,no,0.", lines[2], StringComparison.Ordinal);
         Assert.StartsWith("c,yes,0.", lines[3], StringComparison.Ordinal);
-        Assert.Contains("1 missing value filled as the model's schema says: ward 1", outcome.Output, StringComparison.Ordinal);
+        Assert.Contains("1 missing value filled from the model's schema: ward 1", outcome.Output, StringComparison.Ordinal);
         Assert.Contains("on 3 rows with a known label: accuracy 100.0 %", outcome.Output, StringComparison.Ordinal);
     }
 
@@ -154,8 +154,8 @@ public sealed class PredictCommandTests : IDisposable
 
         Assert.Equal((3, ""), (wrong.Code, wrong.Output));
         Assert.Contains("Is it \"ill\"?", wrong.Errors, StringComparison.Ordinal);
-        Assert.Matches("patient_id +passed over", right.Output);
-        Assert.DoesNotContain("count as numbers", right.Output, StringComparison.Ordinal);
+        Assert.Matches("patient_id +skipped", right.Output);
+        Assert.DoesNotContain("are read as numbers", right.Output, StringComparison.Ordinal);
     }
 
     [Fact]

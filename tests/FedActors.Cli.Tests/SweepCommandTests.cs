@@ -62,7 +62,7 @@ public sealed class SweepCommandTests : IDisposable
     [InlineData("--try run.rounds=2,5", "--rounds applies to all trials")]
     [InlineData("--try run.rounds=2,5 --search halving", "halving determines how long")]
     [InlineData("--try seed=1,2 --seed 3", "--seed applies to all trials")]
-    [InlineData("--try training.epochs=1,2 --by r2", "--by is r2, but the model tells classes")]
+    [InlineData("--try training.epochs=1,2 --by r2", "--by is r2, but the model predicts classes")]
     [InlineData("--try training.epochs=0,2", "--try training.epochs=0")]
     public void A_sweep_that_could_name_no_true_winner_is_refused(string arguments, string words)
     {

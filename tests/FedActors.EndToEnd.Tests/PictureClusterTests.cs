@@ -48,8 +48,8 @@ public sealed class PictureClusterTests
         cluster.Node(1, [.. Data(directory, 1, "cat", "dog"), "data.pictures.size=[16, 16]"]);
 
         string said = seed.Await("columns", line => line.TryGetProperty("reason", out _)).Sentence;
-        Assert.Contains("node-0 has pictures of 3 x 8 x 8", said, StringComparison.Ordinal);
-        Assert.Contains("Set data.pictures.size", said, StringComparison.Ordinal);
+        Assert.Contains("node-0 has images of 3 x 8 x 8", said, StringComparison.Ordinal);
+        Assert.Contains("Use the same data.pictures.size", said, StringComparison.Ordinal);
     }
 
     /// <summary>A folder for each class; each has a colour of its own.</summary>

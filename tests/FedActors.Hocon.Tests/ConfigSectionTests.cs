@@ -63,14 +63,14 @@ public sealed class ConfigSectionTests
     }
 
     [Theory]
-    [InlineData("rounds = many", "t:1:10: rounds: found the text \"many\"; wanted is a whole number from 1 to 100, for example rounds = 10.")]
-    [InlineData("rounds = 0", "t:1:10: rounds: found 0; wanted is a whole number from 1 to 100")]
-    [InlineData("rounds = 1.5", "found 1.5; wanted is a whole number")]
-    [InlineData("rounds = [1]", "found a list of 1 values; wanted is a whole number")]
-    [InlineData("rounds { a = 1 }", "found a section of 1 settings; wanted is a whole number")]
-    [InlineData("rounds = 1e300", "found 1e300; wanted is")]
-    [InlineData("rounds = 1e-30", "found 1e-30; wanted is")]
-    [InlineData("rounds = true", "found true; wanted is")]
+    [InlineData("rounds = many", "t:1:10: rounds: found the text \"many\"; expected a whole number from 1 to 100, for example rounds = 10.")]
+    [InlineData("rounds = 0", "t:1:10: rounds: found 0; expected a whole number from 1 to 100")]
+    [InlineData("rounds = 1.5", "found 1.5; expected a whole number")]
+    [InlineData("rounds = [1]", "found a list of 1 values; expected a whole number")]
+    [InlineData("rounds { a = 1 }", "found a section of 1 settings; expected a whole number")]
+    [InlineData("rounds = 1e300", "found 1e300; expected")]
+    [InlineData("rounds = 1e-30", "found 1e-30; expected")]
+    [InlineData("rounds = true", "found true; expected")]
     public void Wrong_whole_number_is_told(string text, string message) =>
         Assert.Contains(message, ErrorOf(() => Read(text).Int("rounds", 10, min: 1, max: 100)));
 
@@ -80,7 +80,7 @@ public sealed class ConfigSectionTests
     [InlineData("NaN")]
     [InlineData("1e999")]
     public void Number_outside_exclusive_bounds_is_told(string value) => Assert.Contains(
-        "wanted is a number above 0 and below 1, for example q = 0.5.",
+        "expected a number above 0 and below 1, for example q = 0.5.",
         ErrorOf(() => Read($"q = {value}").Double("q", 0.5, 0, 1, minExclusive: true, maxExclusive: true)));
 
     [Fact]
@@ -106,14 +106,14 @@ public sealed class ConfigSectionTests
     {
         var section = Read("x = {}, neg = -1s, big = 2 GiB, list = [1, a], empty = \"\"");
         Assert.Contains("true, yes or on, or false, no or off", ErrorOf(() => section.Bool("x", true)));
-        Assert.Contains("wanted is a text, for example x = \"...\"", ErrorOf(() => section.String("x", "")));
+        Assert.Contains("expected a text, for example x = \"...\"", ErrorOf(() => section.String("x", "")));
         Assert.Contains("a duration with a unit of ns, us, ms, s, m, h or d", ErrorOf(() => section.Duration("x", TimeSpan.Zero)));
         Assert.Contains("of at least 0 s, for example neg = 30 s", ErrorOf(() => section.Duration("neg", TimeSpan.FromSeconds(30))));
         Assert.Contains("from 0 to 1024 bytes, for example big = 1 KiB", ErrorOf(() => section.SizeBytes("big", 0, max: 1024)));
-        Assert.Contains("list[1]: found the text \"a\"; wanted is a whole number, for example list = [10, 10]", ErrorOf(() => section.Ints("list")));
-        Assert.Contains("wanted is a list, each value a text", ErrorOf(() => section.Strings("neg")));
-        Assert.Contains("wanted is a section in braces, for example neg { ... }", ErrorOf(() => section.Section("neg")));
-        Assert.Contains("list[0]: found 1; wanted is a section in braces", ErrorOf(() => section.SectionList("list")));
+        Assert.Contains("list[1]: found the text \"a\"; expected a whole number, for example list = [10, 10]", ErrorOf(() => section.Ints("list")));
+        Assert.Contains("expected a list, each value a text", ErrorOf(() => section.Strings("neg")));
+        Assert.Contains("expected a section in braces, for example neg { ... }", ErrorOf(() => section.Section("neg")));
+        Assert.Contains("list[0]: found 1; expected a section in braces", ErrorOf(() => section.SectionList("list")));
         Assert.Contains("found an empty text", ErrorOf(() => section.RequiredString("empty")));
     }
 
@@ -121,15 +121,15 @@ public sealed class ConfigSectionTests
     public void Missing_required_settings_are_told_at_their_section()
     {
         var section = Read("\nnet { host = x }").Section("net");
-        Assert.StartsWith("t:2:5: net.name: found no such setting, which is required: a text", ErrorOf(() => section.RequiredString("name")));
+        Assert.StartsWith("t:2:5: net.name: this required setting is missing; expected a text", ErrorOf(() => section.RequiredString("name")));
         Assert.Contains("one of quorum, trimmed-mean, fed-avg2, http-only; write for example p = quorum", ErrorOf(() => section.RequiredChoice<Policy>("p")));
     }
 
     [Theory]
-    [InlineData("policy = trimed-mean", "wanted is one of quorum, trimmed-mean, fed-avg2, http-only, for example policy = trimmed-mean.")]
-    [InlineData("policy = TrimmedMean", "found the text \"TrimmedMean\"; wanted is one of")]
-    [InlineData("policy = 1", "found 1; wanted is one of")]
-    [InlineData("policy = []", "found a list of 0 values; wanted is one of")]
+    [InlineData("policy = trimed-mean", "expected one of quorum, trimmed-mean, fed-avg2, http-only, for example policy = trimmed-mean.")]
+    [InlineData("policy = TrimmedMean", "found the text \"TrimmedMean\"; expected one of")]
+    [InlineData("policy = 1", "found 1; expected one of")]
+    [InlineData("policy = []", "found a list of 0 values; expected one of")]
     public void Wrong_choice_lists_the_right_ones(string text, string message) =>
         Assert.Contains(message, ErrorOf(() => Read(text).Choice("policy", Policy.Quorum)));
 
@@ -219,7 +219,7 @@ public sealed class ConfigSectionTests
     [InlineData("1e40 MB")]
     [InlineData("MB")]
     [InlineData("5 parsecs")]
-    public void Wrong_size_is_told(string text) => Assert.Contains("wanted is a size", ErrorOf(() => Read($"z = {text}").SizeBytes("z", 0)));
+    public void Wrong_size_is_told(string text) => Assert.Contains("expected a size", ErrorOf(() => Read($"z = {text}").SizeBytes("z", 0)));
 
     [Theory]
     [InlineData("5 S")]
@@ -227,5 +227,5 @@ public sealed class ConfigSectionTests
     [InlineData("soon")]
     [InlineData("5 weeks")]
     public void Wrong_duration_is_told(string text) =>
-        Assert.Contains("wanted is a duration", ErrorOf(() => Read($"t = {text}").Duration("t", TimeSpan.Zero)));
+        Assert.Contains("expected a duration", ErrorOf(() => Read($"t = {text}").Duration("t", TimeSpan.Zero)));
 }

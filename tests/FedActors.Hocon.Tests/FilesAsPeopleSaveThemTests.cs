@@ -44,7 +44,7 @@ public sealed class FilesAsPeopleSaveThemTests
     [InlineData("wait = 1,5 s, b = 1", "t:1:8: wait: found 1,5, which has a decimal comma; write 1.5.")]
     [InlineData("rate = 0,125", "write 0.125.")]
     [InlineData("rounds = 1,000", "t:1:10: rounds: found 1,000, which has a comma; write 1000, or 1.000 if it is a decimal comma.")]
-    [InlineData("rounds = 1,000,000", "found 1,000,000, which has commas or points between thousands")]
+    [InlineData("rounds = 1,000,000", "found 1,000,000, which has thousands separators")]
     [InlineData("rates = [0,05, 0,1]", "t:1:10: rates: found 0,05, which has a decimal comma; write 0.05.")]
     public void Decimal_comma_is_named(string text, string message) => AssertRefused(text, message);
 
@@ -68,11 +68,11 @@ public sealed class FilesAsPeopleSaveThemTests
     [InlineData("a := 1", "found '=' where a value is expected; one '=' or ':' is enough.")]
     [InlineData("a == 1", "one '=' or ':' is enough.")]
     [InlineData("[data]\nsource = csv", "a section is written name { ... }, not [name].")]
-    [InlineData("a = “my run”", "t:1:5: a: found “my run” in typographic quotes, which would belong to the text; write straight double ones: \"my run\".")]
+    [InlineData("a = “my run”", "t:1:5: a: found “my run” in typographic quotes, which would be part of the text; use straight double quotes: \"my run\".")]
     [InlineData("a = „one, two“", "in typographic quotes")]
-    [InlineData("a = 'x.csv'", "t:1:5: a: found 'x.csv' in single quotes, which would belong to the text; write straight double ones: \"x.csv\".")]
-    [InlineData("a = 1 }\nb = 2", "t:1:7: found '}' after a value; no '{' is open there")]
-    [InlineData("a = 1\n}", "t:2:1: found '}' where a setting's name is expected; no '{' is open there")]
+    [InlineData("a = 'x.csv'", "t:1:5: a: found 'x.csv' in single quotes, which would be part of the text; use straight double quotes: \"x.csv\".")]
+    [InlineData("a = 1 }\nb = 2", "t:1:7: found '}' after a value; no '{' is open here")]
+    [InlineData("a = 1\n}", "t:2:1: found '}' where a setting's name is expected; no '{' is open here")]
     [InlineData("data {\n  csv {\n    file = x\n}\nrun { rounds = 1 }", "opens at t:1:6; close it with '}', perhaps before line 4, whose '}' closes the object that opens at t:2:7.")]
     public void Other_notation_is_refused_with_ours(string text, string message) => AssertRefused(text, message);
 
@@ -89,7 +89,7 @@ public sealed class FilesAsPeopleSaveThemTests
     [InlineData("""f = "C:\data\patients.csv" """, """Write a path as "C:/data/patients.csv" or "C:\\data\\patients.csv".""")]
     [InlineData("""f = "C:\new\table.csv" """, """it would be C:\new\table.csv, with control characters. Write a path as "C:/new/table.csv" or "C:\\new\\table.csv".""")]
     [InlineData("""f = "C:\\data\new.csv" """, """Write a path as "C:/data/new.csv" or "C:\\data\\new.csv".""")]
-    [InlineData("""f = "C:\new\" """, "is a quote inside the text")]
+    [InlineData("""f = "C:\new\" """, "is an escaped quote")]
     [InlineData("""f = data\patients.csv""", "found a backslash outside quotes. Write a path as")]
     public void Path_of_Windows_is_refused_with_the_way_to_write_it(string text, string message) => AssertRefused(text, message);
 

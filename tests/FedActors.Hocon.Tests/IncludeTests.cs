@@ -62,7 +62,7 @@ public sealed class IncludeTests
     public void Missing_required_include_names_what_was_looked_for()
     {
         var error = Assert.Throws<HoconException>(() => Parse(("main.conf", "a {\n  include required(\"b\") }")));
-        Assert.Contains("main.conf:2:3: a: the required include \"b\" is not there (looked for b.properties, b.json, b.conf in", error.Message);
+        Assert.Contains("main.conf:2:3: a: the required include \"b\" does not exist (looked for b.properties, b.json, b.conf in", error.Message);
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class IncludeTests
     {
         var error = Assert.Throws<HoconException>(() => Parse(
             ("main.conf", "include \"b\""), ("b.conf", "x { include \"sub/../c.conf\" }"), ("c.conf", "include \"b.conf\"")));
-        Assert.Contains("found an include that loops: b.conf -> c.conf -> b.conf", error.Message);
+        Assert.Contains("found an include cycle: b.conf -> c.conf -> b.conf", error.Message);
         Assert.Equal("x", error.Path);
     }
 

@@ -50,7 +50,7 @@ public sealed class OverrideTests
     public void Address_without_quotes_is_shown_how_a_shell_keeps_them()
     {
         var error = Assert.Throws<HoconException>(() => With("", "listen=0.0.0.0:80"));
-        Assert.EndsWith("stands in double quotes, and the whole in single ones: --set 'name=\"0.0.0.0:7443\"'.", error.Message);
+        Assert.EndsWith("must be in double quotes, and the whole argument in single quotes: --set 'name=\"0.0.0.0:7443\"'.", error.Message);
     }
 
     private static HoconObject With(string text, string assignment) => HoconDocument.ParseText(text, "t", new HoconParseOptions { Overrides = [assignment] });

@@ -46,13 +46,13 @@ public sealed class SubstitutionTests
         Assert.Equal(canonical, HoconDocument.ParseText(text).ToCanonicalJson());
 
     [Theory]
-    [InlineData("net { port = ${ports.main} }", "t:1:14: net.port: found ${ports.main}, but neither a setting nor an environment variable ports.main is there")]
+    [InlineData("net { port = ${ports.main} }", "t:1:14: net.port: found ${ports.main}, but there is no setting or environment variable ports.main")]
     [InlineData("a = ${a}", "found ${a}, which leads back to itself: ${a} (t:1:5) -> ${a} (t:1:5)")]
     [InlineData("a = ${b}\nb = ${a}", "${a} (t:2:5) -> ${a} (t:2:5)")]
     [InlineData("a = ${b}\nb = ${c}\nc = ${a}", "leads back to itself")]
     [InlineData("a { b = ${a} }", "t:1:5: a.b.b: found an object that contains itself")]
     [InlineData("a = [${a}]", "leads back to itself")]
-    [InlineData("a = [1], b = y${a}z", "t:1:14: b: found a text next to a list; only texts, only lists or only objects can be joined")]
+    [InlineData("a = [1], b = y${a}z", "t:1:14: b: found a text next to a list; only values of the same kind (text, list or object) can be joined")]
     [InlineData("a = {} [1]", "found an object next to a list")]
     [InlineData("a = 5, a += 1", "found a text next to a list")]
     public void Unresolvable_text_is_told(string text, string message)
@@ -76,7 +76,7 @@ public sealed class SubstitutionTests
     {
         var root = HoconDocument.ParseText("p = ${PORT}", "t", new HoconParseOptions { Environment = _ => "x" });
         var error = Assert.Throws<HoconException>(() => new ConfigSection(root).Int("p", 1));
-        Assert.StartsWith("environment variable PORT: p: found the text \"x\"; wanted is a whole number", error.Message);
+        Assert.StartsWith("environment variable PORT: p: found the text \"x\"; expected a whole number", error.Message);
     }
 
     [Fact]

@@ -69,7 +69,7 @@ public sealed class SyntaxTests
     [InlineData("a = [1, 2", "t:1:10: a: found the end of the text inside the list that opens at t:1:5; close it with ']'.")]
     [InlineData("a = 1\n}", "t:2:1: found '}' where a setting's name is expected")]
     [InlineData("a = 1 b = 2", "t:1:9: found '=' after a value; separate settings with a newline or a comma.")]
-    [InlineData("a = 0.0.0.0:80", "t:1:12: found ':' after a value; a text that has ':' in it stands in double quotes, such as ")]
+    [InlineData("a = 0.0.0.0:80", "t:1:12: found ':' after a value; text that contains ':' must be in double quotes, such as ")]
     [InlineData("net {\n  port = \n}", "t:2:3: net.port: found no value after the setting's name")]
     [InlineData("a 1\nb = 2", "t:1:1: a 1: found a name without a value; write a = 1.")]
     [InlineData("a = [1,,2]", "t:1:8: a: found two commas in a row; remove one.")]

@@ -64,7 +64,7 @@ public sealed class DisclosureTests : IDisposable
         var agreed = new AgreedColumns([table.Profile], CellMin, false);
         TableRows rows = table.Read(agreed.Schema with { Label = agreed.Schema.Label with { RareClasses = ["relapse"] } });
         Assert.Equal((39, 39L, 0L), (rows.Examples.Count, agreed.Statistics.Rows, agreed["y"].Missing));
-        Assert.Contains(rows.Notes, note => note.StartsWith("1 row left out", StringComparison.Ordinal));
+        Assert.Contains(rows.Notes, note => note.StartsWith("1 row skipped", StringComparison.Ordinal));
     }
 
     [Fact]

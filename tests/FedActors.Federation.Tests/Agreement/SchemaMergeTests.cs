@@ -19,7 +19,7 @@ public sealed class SchemaMergeTests
         Assert.Equal(["Surgery", "cardiology", "icu"], draft.Schema.Columns[1].Categories);
         Assert.Equal(["no", "yes"], draft.Schema.Label.Classes);
         Assert.True(draft.Schema.Label.IsYesNo);
-        Assert.Equal("column \"note\" is passed over: ben has no such column", Assert.Single(draft.Notes));
+        Assert.Equal("column \"note\" is skipped: ben has no such column", Assert.Single(draft.Notes));
         Assert.Equal(["note"], draft.Schema.Ignored);
     }
 
@@ -27,7 +27,7 @@ public sealed class SchemaMergeTests
     public void Columns_that_all_sites_have_and_nobody_can_use_are_named_with_the_reason()
     {
         string none = Refused(("anna", Of("vessels,y\n?,a\n?,b\n")), ("ben", Of("vessels,y\n?,a\n?,b\n")));
-        Assert.Contains("column \"vessels\" is passed over: no site has a value in it", none, StringComparison.Ordinal);
+        Assert.Contains("column \"vessels\" is skipped: no site has a value in it", none, StringComparison.Ordinal);
         Assert.DoesNotContain("in common", none, StringComparison.Ordinal);
         Assert.Contains("no column in common", Refused(("anna", Of("age,y\n1,a\n2,b\n")), ("ben", Of("weight,y\n1,a\n2,b\n"))), StringComparison.Ordinal);
     }
@@ -37,7 +37,7 @@ public sealed class SchemaMergeTests
     {
         SchemaDraft draft = Merge(("anna", Table(["a", "b"], Number("x"), Words("zip", "02139", "10001"))), ("ben", Table(["a", "b"], Number("x"), Number("zip"))));
         Assert.Equal(["x"], draft.Schema.Columns.Select(column => column.Name));
-        Assert.Contains("anna has codes that begin with 0 in it, and others numbers", Assert.Single(draft.Notes), StringComparison.Ordinal);
+        Assert.Contains("anna has codes that begin with 0 in it, and other sites have numbers", Assert.Single(draft.Notes), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class SchemaMergeTests
 
         draft = Merge(("anna", Of("x,vessels,y\n1,?,a\n2,?,b\n")), ("ben", Of("x,vessels,y\n3,?,a\n4,,b\n")));
         Assert.Equal("x", Assert.Single(draft.Schema.Columns).Name);
-        Assert.Equal("column \"vessels\" is passed over: no site has a value in it", Assert.Single(draft.Notes));
+        Assert.Equal("column \"vessels\" is skipped: no site has a value in it", Assert.Single(draft.Notes));
     }
 
     [Fact]
@@ -97,9 +97,9 @@ public sealed class SchemaMergeTests
     }
 
     [Theory]
-    [InlineData("m w,m w,female male", "say at c which is which: data.csv.spellings = { \"female\" = ..., \"male\" = ... } with \"m\" or \"w\"")]
-    [InlineData("female male,m w,m w", "say at a which is which: data.csv.spellings = { \"female\" = ..., \"male\" = ... } with \"m\" or \"w\"")]
-    [InlineData("1 2,m w,m w,female male", "say at a which is which: data.csv.spellings = { \"1\" = ..., \"2\" = ... }, and at d which is which: data.csv.spellings = { \"female\" = ..., \"male\" = ... }")]
+    [InlineData("m w,m w,female male", "set at c: data.csv.spellings = { \"female\" = ..., \"male\" = ... }, replacing the dots with \"m\" or \"w\"")]
+    [InlineData("female male,m w,m w", "set at a: data.csv.spellings = { \"female\" = ..., \"male\" = ... }, replacing the dots with \"m\" or \"w\"")]
+    [InlineData("1 2,m w,m w,female male", "set at a: data.csv.spellings = { \"1\" = ..., \"2\" = ... }, and at d: data.csv.spellings = { \"female\" = ..., \"male\" = ... }")]
     public void The_odd_site_maps_its_words_and_not_the_many(string words, string setting)
     {
         Assert.Contains(setting, Refused(ByLetter(words)), StringComparison.Ordinal);
@@ -120,7 +120,7 @@ public sealed class SchemaMergeTests
     [InlineData("alive died unknown,alive dead,alive", "a has", "set at b: data.csv.spellings = { dead = died }")]
     [InlineData("neg pos,neg positive,neg pos,neg", "a and c have", "set at b: data.csv.spellings = { positive = pos }")]
     [InlineData("none type-1,none type-one,none type-1", "a and c have", "set at b: data.csv.spellings = { \"type-one\" = \"type-1\" }")]
-    [InlineData("1 2,0 1,1 2", "a and c have", "data.csv.spellings = { y { \"0\" = ..., \"1\" = ... } } with \"1\" or \"2\" in the place of the dots")]
+    [InlineData("1 2,0 1,1 2", "a and c have", "data.csv.spellings = { y { \"0\" = ..., \"1\" = ... } }, replacing the dots with \"1\" or \"2\"")]
     [InlineData("alive deceased,alive dead", "a has", "set at b: data.csv.spellings = { dead = deceased }")]
     [InlineData("healthy sick,healthy ill", "a has", "classes = [healthy, ill, sick] }")]
     [InlineData("none asthma,none yes", "a has", "set at b: data.csv.spellings = { yes = asthma }")]
@@ -148,7 +148,7 @@ public sealed class SchemaMergeTests
     public void A_column_that_one_site_misspells_is_not_passed_over_in_silence()
     {
         string said = Refused(("anna", Table(["a", "b"], Number("pressure"), Number("age"))), ("ben", Table(["a", "b"], Number("presure"), Number("age"))));
-        Assert.Contains("anna has a column \"pressure\", ben has none and one named \"presure\"", said, StringComparison.Ordinal);
+        Assert.Contains("anna has a column \"pressure\", but ben has \"presure\" instead", said, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -156,7 +156,7 @@ public sealed class SchemaMergeTests
     {
         SiteTable usual = Table(["a", "b"], Number("pressure"), Number("temperature"), Number("age"));
         string said = Refused(("anna", Table(["a", "b"], Number("presure"), Number("Temperatur"), Number("age"))), ("ben", usual), ("carla", usual));
-        Assert.Contains("ben and carla have a column \"temperature\", anna has none and one named \"Temperatur\"", said, StringComparison.Ordinal);
+        Assert.Contains("ben and carla have a column \"temperature\", but anna has \"Temperatur\" instead", said, StringComparison.Ordinal);
         Assert.Contains("map them at anna: data.csv.spellings = { \"presure\" = \"pressure\", \"Temperatur\" = \"temperature\" };", said, StringComparison.Ordinal);
     }
 
@@ -174,7 +174,7 @@ public sealed class SchemaMergeTests
         SchemaColumn column = Merge(("anna", Table(["a", "b"], binary)), ("ben", Table(["a", "b"], Words("smokes", "no", "yes")))).Schema.Columns[0];
         Assert.Equal((ColumnKind.YesNo, 2), (column.Kind, column.Width));
         Assert.Contains("has dates at ben and numbers at anna", Refused(("anna", Table(["a", "b"], Number("x"))), ("ben", Table(["a", "b"], new SiteColumn("x", ColumnKind.Date)))), StringComparison.Ordinal);
-        Assert.Contains("numbers at anna and words at ben", Refused(("anna", Table(["a", "b"], Number("x"))), ("ben", Table(["a", "b"], Words("x", "high", "low")))), StringComparison.Ordinal);
+        Assert.Contains("numbers at anna and text at ben", Refused(("anna", Table(["a", "b"], Number("x"))), ("ben", Table(["a", "b"], Words("x", "high", "low")))), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class SchemaMergeTests
         Assert.Contains("every value is different", Assert.Single(draft.Notes), StringComparison.Ordinal);
 
         string remarks = string.Concat(Enumerable.Range(0, 1001).Select(i => $"w{i}z;{i % 7};{(i % 2 == 0 ? "a" : "b")}\n"));
-        Assert.Contains("column \"remark\" is passed over: at anna it has more than 1000 different values",
+        Assert.Contains("column \"remark\" is skipped: at anna it has more than 1000 different values",
             Merge(("anna", Of($"remark;x;y\n{remarks}")), ("ben", Of("remark;x;y\nlow;1;a\nhigh;2;b\nlow;3;a\n"))).Notes);
     }
 
@@ -196,7 +196,7 @@ public sealed class SchemaMergeTests
         SiteTable anna = Table(["a", "b"], Number("x")) with { MissingWords = ["-999", "Unknown"] }, ben = Table(["a", "b"], Number("x")), carla = Table(["a", "b", "unknown"], Number("x"));
         SchemaDraft draft = Merge(("anna", anna), ("ben", ben));
         Assert.Equal(["-999", "Unknown"], draft.Schema.MissingWords);
-        Assert.Contains("\"-999\", \"Unknown\" also counts as missing at ben, because other sites say so", Assert.Single(draft.Notes), StringComparison.Ordinal);
+        Assert.Contains("\"-999\", \"Unknown\" also counts as missing at ben, because other sites declare it", Assert.Single(draft.Notes), StringComparison.Ordinal);
         Assert.Equal(["-999"], Merge(("anna", anna), ("carla", carla)).Schema.MissingWords);
         Assert.Empty(Merge(("ben", ben), ("carla", carla)).Schema.MissingWords);
 

@@ -29,10 +29,10 @@ public sealed class FederationReaderTests
         { "run.over-selection = 0.9", "run.conf:1:22: run.over-selection:", ["at least 1"] },
         { "run.late = drop", "run.conf:1:12: run.late:", ["one of refuse, carry"] },
         { "run.target-accuracy = 1.5", "run.conf:1:23: run.target-accuracy:", ["above 0 and at most 1"] },
-        { "run { cohort = 5, uploads-min = 6 }", "run.conf:1:33: run.uploads-min:", ["found 6", "the cohort of 5", "wanted is 1 to 5"] },
-        { "run.cohort = 31", "run.conf:1:14: run.cohort:", ["found 31", "there are 30 centres (data.centres)", "Lower run.cohort or raise data.centres"] },
-        { "run { cohort = 40, uploads-min = 35 }", "run.conf:1:34: run.uploads-min:", ["found 35", "there are 30 centres (data.centres)", "wanted is at most 30"] },
-        { "run.members-min = 31", "run.conf:1:19: run.members-min:", ["wanted is at most 30"] },
+        { "run { cohort = 5, uploads-min = 6 }", "run.conf:1:33: run.uploads-min:", ["found 6", "the cohort of 5", "expected 1 to 5"] },
+        { "run.cohort = 31", "run.conf:1:14: run.cohort:", ["found 31", "there are 30 sites (data.centres)", "Lower run.cohort or raise data.centres"] },
+        { "run { cohort = 40, uploads-min = 35 }", "run.conf:1:34: run.uploads-min:", ["found 35", "there are 30 sites (data.centres)", "expected at most 30"] },
+        { "run.members-min = 31", "run.conf:1:19: run.members-min:", ["expected at most 30"] },
         { "clients.heartbeat = 20s", "run.conf:1:21: clients.heartbeat:", ["found 20 s", "15 s (run.silence-max)"] },
         { "clients.retry-delay-max = 1s", "run.conf:1:27: clients.retry-delay-max:", ["clients.retry-delay (2 s)"] },
         { "training.batch-size = ful", "run.conf:1:23: training.batch-size:", ["the text \"ful\"", "or full"] },
@@ -41,40 +41,40 @@ public sealed class FederationReaderTests
         { "training { optimizer = adam, momentum = 0.9 }", "run.conf:1:41: training.momentum:", ["found 0.9", "optimizer is adam"] },
         { "strategy.name = fedzero", "run.conf:1:17: strategy.name:", ["fedprox, scaffold", "fedsgd"] },
         { "strategy.reduction = sum", "run.conf:1:22: strategy.reduction:", ["strategy.name = fedsgd"] },
-        { "strategy.name = fedsgd\ntraining.momentum = 0.9", "run.conf:2:21: training.momentum:", ["one gradient and take no steps", "set momentum = 0"] },
+        { "strategy.name = fedsgd\ntraining.momentum = 0.9", "run.conf:2:21: training.momentum:", ["one gradient and take no local steps", "set momentum = 0"] },
         { "strategy.name = fedsgd\ntraining.epochs = 2", "run.conf:2:19: training.epochs:", ["set epochs = 1"] },
         { "strategy.name = fedsgd\ntraining.optimizer = adam", "run.conf:2:22: training.optimizer:", ["set optimizer = sgd"] },
         { "model.kind = linear", "run.conf:1:14: model.kind:", ["data.source = synthetic gives classes"] },
         { "model.kind = logistic", "run.conf:1:14: model.kind:", ["has 10"] },
-        { "model.kind = none", "run.conf:1:14: model.kind:", ["belong together"] },
+        { "model.kind = none", "run.conf:1:14: model.kind:", ["must be used together"] },
         { "model { kind = mlp, hidden = [] }", "run.conf:1:30: model.hidden:", ["hidden = [200, 200]"] },
         { "model { hidden = [200, 0] }", "run.conf:1:24: model.hidden[1]:", ["found 0"] },
         { "data.source = linear\nmodel.kind = linear\nrun.target-accuracy = 0.9", "run.conf:3:23: run.target-accuracy:", ["use run.target-loss"] },
         { "training.synthetic = true\nrun.target-loss = 0.1", "run.conf:2:19: run.target-loss:", ["nothing is measured"] },
-        { "training.synthetic = true\ntraining.example-privacy.noise-multiplier = 1", "run.conf:2:45: training.example-privacy.noise-multiplier:", ["nobody to protect"] },
+        { "training.synthetic = true\ntraining.example-privacy.noise-multiplier = 1", "run.conf:2:45: training.example-privacy.noise-multiplier:", ["no examples to protect"] },
         { "training.example-privacy.mechanism = ftrl", "run.conf:1:38: training.example-privacy.mechanism:", ["noise-multiplier"] },
         { "training.example-privacy { noise-multiplier = 1, restart-epochs = 2 }", "run.conf:1:67: training.example-privacy.restart-epochs:", ["mechanism = ftrl"] },
         { "run.fedasync.alpha = 1.5", "run.conf:1:22: run.fedasync.alpha:", ["above 0 and at most 1"] },
         { "run.fedasync.alpha = 0", "run.conf:1:22: run.fedasync.alpha:", ["above 0 and at most 1"] },
         { "run.fedbuff.exponent = 0", "run.conf:1:24: run.fedbuff.exponent:", ["above 0"] },
         { "run.fedbuff.hinge.slope = -1", "run.conf:1:27: run.fedbuff.hinge.slope:", ["above 0"] },
-        { "run { mode = fedbuff, fedbuff.buffer = 31 }", "run.conf:1:40: run.fedbuff.buffer:", ["found 31", "there are 30 centres (data.centres)", "wanted is at most 30"] },
+        { "run { mode = fedbuff, fedbuff.buffer = 31 }", "run.conf:1:40: run.fedbuff.buffer:", ["found 31", "there are 30 sites (data.centres)", "expected at most 30"] },
         { "run { mode = fedbuff, fedbuff.buffer = 3, uploads-min = 4 }", "run.conf:1:57: run.uploads-min:", ["found 4", "made of 3"] },
-        { "partition.kind = dirichlet", "run.conf:1:18: partition.kind:", ["split by centre already"] },
+        { "partition.kind = dirichlet", "run.conf:1:18: partition.kind:", ["already partitioned by site"] },
         { "data.source = idx\npartition.kind = natural", "run.conf:2:18: partition.kind:", ["data.csv.key"] },
         { "data.source = idx\npartition.kind = continuous", "run.conf:2:18: partition.kind:", ["continuous", "data.csv.key"] },
         { "partition.distribution = pareto", "run.conf:1:26: partition.distribution:", ["one of log-normal, power-law"] },
         { "partition.exponent = 11", "run.conf:1:22: partition.exponent:", ["found 11", "at most 10"] },
         { "data { source = csv, csv { label = y } }", "run.conf:1:26: data.csv.file:", ["required", "file = \"...\""] },
         { "data.source = idx\npartition { kind = inner-dirichlet, test-share = 1 }", "run.conf:2:50: partition.test-share:", ["below 1"] },
-        { "partition.test-share = 0.2", "run.conf:1:24: partition.test-share:", ["test examples of its own already"] },
-        { "data.idx.classes = [3]", "run.conf:1:20: data.idx.classes:", ["2 or more, all different"] },
+        { "partition.test-share = 0.2", "run.conf:1:24: partition.test-share:", ["already gives each site its own test examples"] },
+        { "data.idx.classes = [3]", "run.conf:1:20: data.idx.classes:", ["2 or more distinct classes"] },
         { "selection.name = fastest", "run.conf:1:18: selection.name:", ["one of auto, uniform, poisson, power-of-choice, oort, fedcs"] },
         { "selection { name = oort, oort.exploration = 2 }", "run.conf:1:45: selection.oort.exploration:", ["found 2", "1"] },
         { "selection.name = uniform\nprivacy.mechanism = central", "run.conf:1:18: selection.name:", ["sampled in secret", "set selection.name = auto"] },
         { "selection.name = oort\ntraining { clip-norm = 1 }\naggregation.encryption = secagg", "run.conf:1:18: selection.name:", ["aggregation.encryption", "no loss leaves a site"] },
         { "selection.name = power-of-choice\ntraining.example-privacy.noise-multiplier = 1", "run.conf:1:18: selection.name:", ["training.example-privacy"] },
-        { "selection.name = oort\ntraining.synthetic = true", "run.conf:1:18: selection.name:", ["updates are generated instead of trained"] },
+        { "selection.name = oort\ntraining.synthetic = true", "run.conf:1:18: selection.name:", ["updates are synthetic"] },
         { "selection.name = oort\nrun.mode = fedbuff", "run.conf:1:18: selection.name:", ["no cohort to choose"] },
         { "selection.name = poisson\nrun.over-selection = 1.5", "run.conf:1:18: selection.name:", ["over-selection = 1.5"] },
         { "threads = -1", "run.conf:1:11: threads:", ["0 to 1024"] },
@@ -235,7 +235,7 @@ public sealed class FederationReaderTests
     {
         HoconException error = Assert.Throws<HoconException>(() => Texts.Options($"{setting} = {found}, membership {{ initial = 5 }}"));
 
-        Assert.Contains($"{setting}: found {found}, but there are 30 centres (data.centres)", error.Message);
+        Assert.Contains($"{setting}: found {found}, but there are 30 sites (data.centres)", error.Message);
     }
 
     [Fact]
@@ -307,7 +307,7 @@ public sealed class FederationReaderTests
     {
         HoconException error = Assert.Throws<HoconException>(() => ConfigurationLoader.Load("no-such.conf", []));
 
-        Assert.Equal("no-such.conf: the file is not there; check the path, which is relative to the current folder.", error.Message);
+        Assert.Equal("no-such.conf: the file does not exist; check the path, which is relative to the current folder.", error.Message);
     }
 
     [Fact]

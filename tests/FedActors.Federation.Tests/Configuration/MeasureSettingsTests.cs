@@ -25,11 +25,11 @@ public sealed class MeasureSettingsTests
     }
 
     [Theory]
-    [InlineData("run { best-by = auc }", "found auc, but the seed has no test examples, and the run promises", "aggregation.encryption = secagg-plus, training.clip-norm = 1, run { cohort = 10, uploads-min = 8 }")]
-    [InlineData("run { best-by = r2 }", "found r2, but the model tells classes; use loss, accuracy, auc")]
-    [InlineData("run { patience = 3 }", "found 3, but nothing says what is to improve; set run.best-by")]
+    [InlineData("run { best-by = auc }", "found auc, but the seed node has no test examples, and the run's privacy settings prevent", "aggregation.encryption = secagg-plus, training.clip-norm = 1, run { cohort = 10, uploads-min = 8 }")]
+    [InlineData("run { best-by = r2 }", "found r2, but the model predicts classes; use loss, accuracy, auc")]
+    [InlineData("run { patience = 3 }", "found 3, but no metric is selected; set run.best-by")]
     [InlineData("training.class-weights = [1, 2, 3]", "found 3 weights, but there are 2 classes")]
-    [InlineData("training { class-weights = balanced, example-privacy.noise-multiplier = 1 }", "is what training.example-privacy hides")]
+    [InlineData("training { class-weights = balanced, example-privacy.noise-multiplier = 1 }", "class counts, which training.example-privacy hides")]
     [InlineData("training.class-weights = [0, 0]", "all weights are 0")]
     public void What_cannot_be_measured_or_weighed_is_refused_with_the_fix(string text, string reason, string more = "") =>
         Assert.Contains(reason, Assert.Throws<HoconException>(() => Texts.Options($"{Declared}, data.centres = 10\n{text}\n{more}")).Message, StringComparison.Ordinal);

@@ -41,11 +41,11 @@ public sealed class PolicyReaderTests
     [InlineData("metrics = [accuracy]", "node.policy.metrics", "global-accuracy")]
     [InlineData("models = [small]", "node.policy.models", "64 hexadecimal digits")]
     [InlineData("models = [0]", "node.policy.models", "found \"0\"")]
-    [InlineData("metrics-noise = 0.0001", "node.policy.metrics-noise", "less hides nothing")]
+    [InlineData("metrics-noise = 0.0001", "node.policy.metrics-noise", "Less noise than that gives no protection")]
     [InlineData("cohort-min = 0", "node.policy.cohort-min", "at least 1")]
     [InlineData("privacy.required = everybody", "node.policy.privacy.required", "none, example, client")]
     [InlineData("privacy.required = client", "node.policy.privacy.required", "for example epsilon-max = 8")]
-    [InlineData("privacy { required = example, clip-max = 1 }", "node.policy.privacy.required", "found example without a bound")]
+    [InlineData("privacy { required = example, clip-max = 1 }", "node.policy.privacy.required", "found example without a limit")]
     [InlineData("chort-min = 5", "node.policy.chort-min", "did you mean 'cohort-min'?")]
     public void A_mistake_is_refused_by_name(string text, string setting, string piece)
     {

@@ -35,7 +35,7 @@ public sealed class RuleReaderTests
     [InlineData("aggregation { rule = median, encryption = secagg-plus }, training.clip-norm = 1", "aggregation.rule", "encryption", "sum")]
     [InlineData("aggregation.rule = median, privacy { mechanism = central, noise-multiplier = 1 }", "aggregation.rule", "mechanism", "noise")]
     [InlineData("aggregation.rule = median, run.late = carry", "run.late", "one vote", "refuse")]
-    [InlineData("aggregation.rule = median, compression.top-k = 0.01", "compression.top-k", "0.01", "stand still")]
+    [InlineData("aggregation.rule = median, compression.top-k = 0.01", "compression.top-k", "0.01", "would not change")]
     [InlineData("aggregation.rule = trimmed-mean, compression.top-k = 0.5", "compression.top-k", "trimmed-mean")]
     [InlineData("aggregation.rule = bulyan, compression.top-k = 0.5", "compression.top-k", "bulyan")]
     [InlineData("aggregation.rule = crum", "aggregation.rule", "krum", "median")]

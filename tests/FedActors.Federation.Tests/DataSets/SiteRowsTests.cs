@@ -87,7 +87,7 @@ public sealed partial class SiteRowsTests : IDisposable
         using SiteRows rows = SiteRows.Open(_wards.Source(), new() { Where = "ward in (icu, dental)", Ignored = ["days_to_death"] });
 
         Assert.Contains("data.where names \"dental\", which no row has in \"ward\"", rows.Notes);
-        Assert.Contains("the run ignores \"days_to_death\", which is no column here", rows.Notes);
+        Assert.Contains("the run ignores \"days_to_death\", which is not a column at this site", rows.Notes);
         Assert.Throws<DataRequestException>(() => _wards.Load("label = died, ignored = [days_to_death]"));
     }
 
@@ -161,9 +161,9 @@ public sealed partial class SiteRowsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("source = blobs, where = \"a = 1\"", "applies to tables")]
-    [InlineData("source = declared, label = y, ignored = [Y]", "data.label names too")]
-    [InlineData("source = declared, columns = [a], csv.ignored = [a]", "data.columns names too")]
+    [InlineData("source = blobs, where = \"a = 1\"", "applies only to tables")]
+    [InlineData("source = declared, label = y, ignored = [Y]", "data.label also names")]
+    [InlineData("source = declared, columns = [a], csv.ignored = [a]", "data.columns also names")]
     public void A_request_that_no_table_can_meet_is_refused_in_the_configuration(string data, string problem) =>
         Assert.Contains(problem, Assert.Throws<HoconException>(() => Texts.Options($"data {{ {data} }}")).Message, StringComparison.Ordinal);
 

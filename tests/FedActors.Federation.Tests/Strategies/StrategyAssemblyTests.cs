@@ -43,7 +43,7 @@ public sealed class StrategyAssemblyTests
 
     [Theory]
     [InlineData("nowhere.dll", "there is no such file")]
-    [InlineData("FedActors.Core.xml", "no assembly that can be loaded")]
+    [InlineData("FedActors.Core.xml", "cannot be loaded as an assembly")]
     [InlineData("FedActors.Core.dll", "has no strategy")]
     public void What_is_no_assembly_of_strategies_is_refused_at_its_place(string file, string reason)
     {

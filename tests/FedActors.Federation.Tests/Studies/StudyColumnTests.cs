@@ -49,7 +49,7 @@ public sealed class StudyColumnTests
     [Theory]
     [InlineData("y,x\n1,alive.\n2,dead", "\"alive\" and \"alive.\" are two levels")]
     [InlineData("y,x\n1,alive\n2,died", "are two levels")]
-    [InlineData("y,x\n1,A\n2,D", "no word in common")]
+    [InlineData("y,x\n1,A\n2,D", "no level in common")]
     public void Levels_that_may_mean_the_same_stay_apart_and_get_a_note(string table, string note) =>
         Assert.Contains(note, Assert.Single(new StudyTrial(Glm("y ~ x"), ["y,x\n1,alive\n2,dead", table]).Study.Notes!));
 
@@ -99,7 +99,7 @@ public sealed class StudyColumnTests
         var trial = new StudyTrial(
             "analysis.kind = describe", [Table("age,note", 30, row => $"{40 + (row % 9)},{(row < 2 ? "call" : "")}")], 5);
 
-        Assert.Contains("\"note\" is left out", Assert.Single(trial.Run().Study.Notes!));
+        Assert.Contains("\"note\" is omitted", Assert.Single(trial.Run().Study.Notes!));
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class StudyColumnTests
 
     [Theory]
     [InlineData("y ~ .", "", "y,z\n1,2\n2,3", "b has no column \"x\"")]
-    [InlineData("y ~ x", "", "y,x\n1,low\n2,high", "numbers at a and words at b")]
+    [InlineData("y ~ x", "", "y,x\n1,low\n2,high", "numbers at a and text at b")]
     [InlineData("y ~ x", "", "y,x\n1,5 lb\n2,7 lb\n3,9 lb", "kg at a, lb at b")]
     [InlineData("y ~ x", "analysis.reference.xx = 2", "y,x\n1,5\n2,7", "no analysis uses. Is it \"x\"?")]
     public void Tables_that_do_not_go_together_are_refused(string formula, string settings, string table, string message) =>

@@ -55,8 +55,8 @@ public sealed class StudySettingTests
     [InlineData("analysis.formula = \"y ~ (x\"", "analysis.formula", "at character")]
     [InlineData("analysis.famly = gaussian", "analysis.famly", "Did you mean 'family'?")]
     [InlineData("analysis.ties = efron", "analysis.ties", "It belongs to cox.")]
-    [InlineData("analysis.levels.x = [a, A]", "analysis.levels.x", "all different")]
-    [InlineData("analyses { \"a/b\".kind = describe }", "analyses.a/b", "names files")]
+    [InlineData("analysis.levels.x = [a, A]", "analysis.levels.x", "distinct")]
+    [InlineData("analyses { \"a/b\".kind = describe }", "analyses.a/b", "is used in file names")]
     [InlineData("validation { folds = 5, fold-column = f }", "validation.folds", "remove one")]
     [InlineData("privacy.epsilon = 1", "privacy", "differential privacy")]
     [InlineData("privacy.mechanism = central", "privacy.mechanism", "differential privacy")]
@@ -66,7 +66,7 @@ public sealed class StudySettingTests
     [InlineData("compression { values = int8 }", "compression", "exact sum")]
     [InlineData("run.mode = fedasync", "run.mode", "exact sum")]
     [InlineData("data.source = blobs", "data.source", "needs a table")]
-    [InlineData("data.columns = [x]", "data.columns", "name their columns")]
+    [InlineData("data.columns = [x]", "data.columns", "name their own columns")]
     public void A_wrong_setting_is_refused_at_its_line(string setting, string path, string problem)
     {
         HoconException error = Assert.Throws<HoconException>(() => Read(Glm("y ~ x", setting)));

@@ -52,10 +52,10 @@ public sealed class BuiltInNetworkTests
         Assert.Equal(parameters, FederatedTaskFactory.CreateForSeed(Texts.Options($"data {{ source = declared, declared {{ picture = {picture}, classes = 10 }} }}, model {{ {model} }}")).Shape.Dimension);
 
     [Theory]
-    [InlineData("picture = [1, 7, 9]", "kind = resnet18", "takes pictures of 8 x 8 pixels or more, and these are 1 x 7 x 9")]
+    [InlineData("picture = [1, 7, 9]", "kind = resnet18", "needs images of at least 8 x 8 pixels, but these are 1 x 7 x 9")]
     [InlineData("features = 64", "kind = cnn, layers = [dense 8, pool 2]", "has \"pool 2\" after a dense layer")]
     [InlineData("features = 64", "kind = cnn, layers = [pool 4, pool 4]", "pictures of 8 x 8 pixels have shrunk to 2 x 2")]
-    [InlineData("features = 64", "kind = cnn, layers = [conv 4 5x5 valid, conv 4 5x5 valid]", "has \"conv 4 5x5 valid\" where pictures of 8 x 8 pixels have shrunk to 4 x 4")]
+    [InlineData("features = 64", "kind = cnn, layers = [conv 4 5x5 valid, conv 4 5x5 valid]", "has \"conv 4 5x5 valid\" at a point where images of 8 x 8 pixels have shrunk to 4 x 4")]
     public void A_network_that_does_not_go_with_the_examples_is_refused(string declared, string model, string reason)
     {
         var error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.CreateForSeed(Texts.Options($"data {{ source = declared, declared {{ {declared} }} }}, model {{ {model} }}")));
@@ -64,9 +64,9 @@ public sealed class BuiltInNetworkTests
     }
 
     [Theory]
-    [InlineData("kind = cnn, layers = [conv 4]", "found the layer \"conv 4\"; wanted is \"conv 32 5x5\"")]
-    [InlineData("kind = cnn, layers = [conv 4 2x2]", "Windows are square and of an odd width")]
-    [InlineData("kind = mlp, layers = [dense 4]", "model.kind = mlp has no use for them")]
+    [InlineData("kind = cnn, layers = [conv 4]", "found the layer \"conv 4\"; expected \"conv 32 5x5\"")]
+    [InlineData("kind = cnn, layers = [conv 4 2x2]", "Windows must be square, with an odd width")]
+    [InlineData("kind = mlp, layers = [dense 4]", "model.kind = mlp does not use them")]
     public void Layers_that_are_none_are_refused_where_they_stand(string model, string reason)
     {
         var error = Assert.Throws<HoconException>(() => Texts.Options($"data {{ source = declared, declared {{ features = 64, classes = 2 }} }}, model {{ {model} }}"));
@@ -79,7 +79,7 @@ public sealed class BuiltInNetworkTests
     {
         var error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(Texts.Options("data.source = blobs, model.kind = lstm")));
 
-        Assert.Contains("reads characters by their numbers, 0 to 2", error.Message);
+        Assert.Contains("reads character codes from 0 to 2", error.Message);
     }
 
     private static void RequireLearning(FederationOptions options, FederatedTask task, int classes)

@@ -48,7 +48,7 @@ public sealed class OwnNetworkTests : IDisposable
         string file = Path.Combine(_directory, "net.pt");
         File.WriteAllText(file, "no network");
 
-        RequireRefusal($"kind = torchscript, script = \"{file}\"", "is no TorchScript file that can be read");
+        RequireRefusal($"kind = torchscript, script = \"{file}\"", "cannot be read as a TorchScript file");
     }
 
     private static void RequireLearningTwice(string model)

@@ -55,11 +55,11 @@ public sealed class ProcessTaskTests : IDisposable
     /// <summary>The node's log has the reason in full. Seeds hear it without what the script itself has said, which may be a row of the data.</summary>
     [Theory]
     [InlineData("loss = float('nan')", "", "the loss is nan in step 1")]
-    [InlineData("raise ValueError('Smith, John')", "", "ended with exit code 1", "; it said last: ValueError: Smith, John")]
-    [InlineData("os.kill(os.getpid(), signal.SIGSEGV)", "", "was ended by signal 11")]
-    [InlineData("os._exit(0)", "", "ended before its task did")]
-    [InlineData("time.sleep(1000)", "trainer.silence-max = 3 s", "it said nothing for 3 s")]
-    [InlineData("eaten = b'x' * (1 << 29); time.sleep(1000)", "trainer.memory-max = 256M", "256 MB are allowed")]
+    [InlineData("raise ValueError('Smith, John')", "", "ended with exit code 1", "; its last output was: ValueError: Smith, John")]
+    [InlineData("os.kill(os.getpid(), signal.SIGSEGV)", "", "was terminated by signal 11")]
+    [InlineData("os._exit(0)", "", "exited before its task was finished")]
+    [InlineData("time.sleep(1000)", "trainer.silence-max = 3 s", "it sent nothing for 3 s")]
+    [InlineData("eaten = b'x' * (1 << 29); time.sleep(1000)", "trainer.memory-max = 256M", "the limit is 256 MB")]
     [InlineData("bias[0] = float('inf')", "", "layers.0.bias has values that are not finite")]
     public void A_fault_costs_its_task_and_the_next_one_is_trained(string fault, string settings, string reason, string own = "")
     {
@@ -91,7 +91,7 @@ public sealed class ProcessTaskTests : IDisposable
             """, out _, out FederatedTask task, "data.centres = 1, run.cohort = 1");
 
         Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 1));
-        Assert.Contains("has other parameters than when the run began: w[2] in the place of w[1]", Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 2)).Reason);
+        Assert.Contains("has different parameters from those at the start of the run: w[2] instead of w[1]", Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 2)).Reason);
         File.Delete(changed);
         Assert.IsType<TrainingOutcome.Trained>(Train(task, round: 3));
     }
@@ -175,7 +175,7 @@ public sealed class ProcessTaskTests : IDisposable
     [InlineData("import fedactors\nfor task in fedactors.tasks({}): pass", "the model has no parameters to train")]
     [InlineData("import fedactors\nfor task in fedactors.tasks(7): pass", "cannot train a int")]
     [InlineData("import no_such_module", "No module named 'no_such_module'")]
-    [InlineData("print('hello')", "ended before its task did")]
+    [InlineData("print('hello')", "exited before its task was finished")]
     public void A_script_that_trains_nothing_is_refused_at_the_start(string script, string reason)
     {
         var error = Assert.Throws<MalformedInputException>(() => Task(script, out _, out _));

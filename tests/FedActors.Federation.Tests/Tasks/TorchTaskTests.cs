@@ -57,7 +57,7 @@ public sealed class TorchTaskTests
     }
 
     [Theory]
-    [InlineData("data { source = declared, declared { features = 30, classes = 2 } }", "the examples have 30 features that are none")]
+    [InlineData("data { source = declared, declared { features = 30, classes = 2 } }", "the examples' 30 features are not an image")]
     [InlineData("data { source = blobs }", "set data.source = declared")]
     public void A_seed_refuses_what_it_cannot_lead(string data, string reason)
     {

@@ -211,7 +211,7 @@ public sealed class DatasetDownloadTests : IDisposable
         var refusal = await Assert.ThrowsAsync<MalformedInputException>(
             () => download.FetchAsync(Manifest(server.Address), _directory.Path, null, CancellationToken.None));
 
-        Assert.Contains("not received in 5 tries; the last failed with: nothing came for 60 seconds", refusal.Message);
+        Assert.Contains("not received in 5 tries; the last failed with: no data was received for 60 seconds", refusal.Message);
     }
 
     [Fact]

@@ -56,8 +56,8 @@ public sealed class IdxReaderTests : IDisposable
     public static TheoryData<string, byte[], string> Damage => new()
     {
         { "magic", [1, 2, 8, 1, 0, 0, 0, 1, 9], "at offset 0: an IDX file begins with the bytes 00 00; found 01 02" },
-        { "type", IdxFiles.Build(7, [1], 9), "at offset 2: the type is 08, 09, 0B, 0C, 0D or 0E; found 07" },
-        { "no dimensions", IdxFiles.Build(8, []), "at offset 3: the number of dimensions is 1 to 8; found 0" },
+        { "type", IdxFiles.Build(7, [1], 9), "at offset 2: the type must be 08, 09, 0B, 0C, 0D or 0E; found 07" },
+        { "no dimensions", IdxFiles.Build(8, []), "at offset 3: the number of dimensions must be 1 to 8; found 0" },
         { "many dimensions", IdxFiles.Build(8, [1, 1, 1, 1, 1, 1, 1, 1, 1], 9), "found 9" },
         { "zero dimension", IdxFiles.Build(8, [2, 0]), "at offset 8: dimension 2 of 2 is 0" },
         { "negative dimension", IdxFiles.Build(8, [-1], 9), "at offset 4: dimension 1 of 1 is -1" },
@@ -66,10 +66,10 @@ public sealed class IdxReaderTests : IDisposable
         { "absurd size in gzip", IdxFiles.Compress(IdxFiles.Build(8, [500_000_000], 9)), "make 500000008 bytes; the file can hold at most" },
         { "too short", IdxFiles.Build(8, [3], 9, 9), "3 values of 1 bytes make 11 bytes; the file can hold at most 10" },
         { "too short in gzip", IdxFiles.Compress(IdxFiles.Build(8, [3], 9, 9)), "at offset 10: the contents end within the values; 1 more bytes" },
-        { "too long", IdxFiles.Build(8, [3], 9, 9, 9, 9), "at offset 11: the contents end here by the dimensions 3; found more bytes" },
-        { "bytes after gzip", [.. IdxFiles.Compress(Sample), 1, 2, 3], "bytes are missing or follow the end" },
-        { "not a number", IdxFiles.Build(0x0D, [1], 0x7F, 0xC0, 0, 0), "at offset 8: values are finite float32 numbers; found NaN" },
-        { "too large for float32", IdxFiles.Build(0x0E, [1], 0x7F, 0xE0, 0, 0, 0, 0, 0, 0), "at offset 8: values are finite" },
+        { "too long", IdxFiles.Build(8, [3], 9, 9, 9, 9), "at offset 11: the dimensions 3 imply that the contents end here; found more bytes" },
+        { "bytes after gzip", [.. IdxFiles.Compress(Sample), 1, 2, 3], "the file is truncated or has trailing data" },
+        { "not a number", IdxFiles.Build(0x0D, [1], 0x7F, 0xC0, 0, 0), "at offset 8: values must be finite float32 numbers; found NaN" },
+        { "too large for float32", IdxFiles.Build(0x0E, [1], 0x7F, 0xE0, 0, 0, 0, 0, 0, 0), "at offset 8: values must be finite" },
         { "empty", [], "at offset 0: the contents end within the magic number; 4 more bytes" },
     };
 

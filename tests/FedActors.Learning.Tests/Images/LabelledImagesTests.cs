@@ -100,8 +100,8 @@ public sealed class LabelledImagesTests : IDisposable
         LabelledImages data = Read(new ImageOptions());
 
         Assert.Equal(2, data.Train.Count);
-        Assert.Contains(data.Notes, note => note.StartsWith($"{Path.Combine("a", "2.png")} cannot be read and is left out", StringComparison.Ordinal));
-        Assert.Contains($"1 file is no PNG or JPEG and passed over: {Path.Combine("b", "notes.txt")}", data.Notes);
+        Assert.Contains(data.Notes, note => note.StartsWith($"{Path.Combine("a", "2.png")} cannot be read and is skipped", StringComparison.Ordinal));
+        Assert.Contains($"1 file is not PNG or JPEG and skipped: {Path.Combine("b", "notes.txt")}", data.Notes);
         Assert.Contains("2.png", Assert.Throws<MalformedInputException>(() => Read(new ImageOptions { Broken = BrokenImages.Refuse })).Message);
     }
 
@@ -132,7 +132,7 @@ public sealed class LabelledImagesTests : IDisposable
         LabelledImages data = Read(new ImageOptions { Classes = ["dog", "cat"], Spellings = [new Spelling("hund", "dog")] });
 
         Assert.Equal((1, 2, 0), (data.Train.Count, data.Train.ClassCount, data.Train.Labels[0]));
-        Assert.Contains("passed over, because the run has no such class: bird", data.Notes);
+        Assert.Contains("skipped, because the run has no such class: bird", data.Notes);
     }
 
     [Theory]
@@ -150,7 +150,7 @@ public sealed class LabelledImagesTests : IDisposable
         Assert.Equal((7, 1f, 0f), (data.Train.Labels[1], data.Train.Features[3072 + 1023], data.Train.Features[3072 + 1024]));
 
         Write(test, picture[1..]);
-        Assert.Contains("Fetch the set again", Assert.Throws<MalformedInputException>(() => Read(new ImageOptions())).Message);
+        Assert.Contains("Download the data set again", Assert.Throws<MalformedInputException>(() => Read(new ImageOptions())).Message);
     }
 
     private LabelledImages Read(ImageOptions options) => LabelledImages.Read(_directory.Path, options, threadsMax: 2);

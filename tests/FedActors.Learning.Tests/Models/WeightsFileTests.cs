@@ -52,7 +52,7 @@ public sealed class WeightsFileTests : IDisposable
         WeightsFile file = Write(Roles with { OmitsBase = true, FrozenDigest = $"{ModelFile.Digest(Model)}" });
 
         Assert.Equal(ModelFile.Digest(Model), file.FrozenDigest([]));
-        Assert.Contains("other trained tensors", Assert.Throws<MalformedInputException>(() => file.Travelling(["mean"])).Message);
+        Assert.Contains("a different set of trained tensors", Assert.Throws<MalformedInputException>(() => file.Travelling(["mean"])).Message);
     }
 
     [Theory]

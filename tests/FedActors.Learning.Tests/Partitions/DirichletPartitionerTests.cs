@@ -60,7 +60,7 @@ public sealed class DirichletPartitionerTests : PartitionerContract
         var refusal = Assert.Throws<MalformedInputException>(
             () => new DirichletPartitioner(0.001, 10).Partition(PartitionInput.Labelled(twoClasses, 2), 20, 1));
 
-        Assert.Contains("in 1000 draws the smallest centre had 0 examples at best; 10 are asked", refusal.Message);
+        Assert.Contains("in 1000 draws the smallest site had at most 0 examples, but 10 are required", refusal.Message);
         Assert.Contains("larger alpha", refusal.Message);
     }
 
@@ -69,6 +69,6 @@ public sealed class DirichletPartitionerTests : PartitionerContract
     {
         var refusal = Assert.Throws<MalformedInputException>(() => new DirichletPartitioner(0.5).Partition(Sample(150), 100, 1));
 
-        Assert.Contains("100 centres with at least 10 examples each need 1000 examples; the set has 150", refusal.Message);
+        Assert.Contains("100 sites with at least 10 examples each need 1000 examples; the set has 150", refusal.Message);
     }
 }

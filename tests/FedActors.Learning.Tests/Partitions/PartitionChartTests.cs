@@ -66,7 +66,7 @@ public sealed class PartitionChartTests
 
         Assert.Equal(2 * shown, widths.Length);
         Assert.All(widths, w => Assert.Equal(320, w));
-        Assert.Equal("Examples per centre", root.Element(Svg + "title")!.Value);
+        Assert.Equal("Examples per site", root.Element(Svg + "title")!.Value);
         Assert.Contains($"{centres} centres hold {centres * 2} examples", root.Element(Svg + "desc")!.Value);
         Assert.Equal(shown < centres, root.Element(Svg + "desc")!.Value.Contains($"{shown} of them are drawn"));
     }

@@ -53,9 +53,9 @@ public sealed class PathologicalPartitionerTests : PartitionerContract
     }
 
     [Theory]
-    [InlineData(ClassAssignment.Random, 4, 2, "4 centres with 2 classes each have 8 of the 10 classes")]
-    [InlineData(ClassAssignment.Deterministic, 4, 6, "4 centres with 6 classes each have 9 of the 10 classes")]
-    [InlineData(ClassAssignment.Random, 4, 11, "11 classes per centre are asked for; the set has 10")]
+    [InlineData(ClassAssignment.Random, 4, 2, "4 sites with 2 classes each cover only 8 of the 10 classes")]
+    [InlineData(ClassAssignment.Deterministic, 4, 6, "4 sites with 6 classes each cover only 9 of the 10 classes")]
+    [InlineData(ClassAssignment.Random, 4, 11, "11 classes per site were requested; the set has 10")]
     public void Numbers_that_leave_classes_out_are_refused(ClassAssignment assignment, int centres, int perCentre, string words) =>
         Assert.Contains(words, Assert.Throws<MalformedInputException>(() => new PathologicalPartitioner(perCentre, assignment).Partition(Sample(1000), centres, 1)).Message);
 
@@ -66,6 +66,6 @@ public sealed class PathologicalPartitionerTests : PartitionerContract
         int[] labels = [.. Enumerable.Range(0, 10).Select(i => i % 2), .. Enumerable.Repeat(2, 20)];
         var refusal = Assert.Throws<MalformedInputException>(() => new PathologicalPartitioner(3).Partition(PartitionInput.Labelled(labels, 3), 10, 1));
 
-        Assert.Contains("class 0 has 5 examples, and 10 centres are to have some of them", refusal.Message);
+        Assert.Contains("class 0 has 5 examples, too few for the 10 sites that it is assigned to", refusal.Message);
     }
 }

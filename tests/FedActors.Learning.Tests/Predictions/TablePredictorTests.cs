@@ -35,7 +35,7 @@ public sealed class TablePredictorTests : IDisposable
 
         Assert.Equal(["a", "b", "c", "d", "e"], rows.Select(row => row.Kept[0]));
         Assert.Equal([2, 3, 4, 5, 6], rows.Select(row => row.Line));
-        Assert.Equal("temp: \"warm\" is no number", rows[1].Problem);
+        Assert.Equal("temp: \"warm\" is not a number", rows[1].Problem);
         Assert.Equal(1, rows.Count(row => row.Problem is not null));
         Assert.Equal((5, 1), (predictor.Rows, predictor.Unscored));
     }
@@ -58,16 +58,16 @@ public sealed class TablePredictorTests : IDisposable
         Assert.Equal(rows[3].Scores, rows[2].Scores);
         Assert.Equal(
             [
-                "2 missing values filled as the model's schema says: temp 1, ward 1",
-                "2 values that the model does not know taken as missing: ward \"hall\" 2. If the model knows them by other words, say which is which: "
-                    + "--set 'data.csv.spellings={\"ward\"={\"hall\"=...}}' with \"a\" or \"b\" in the place of the dots",
+                "2 missing values filled from the model's schema: temp 1, ward 1",
+                "2 values unknown to the model treated as missing: ward \"hall\" 2. If the model uses other names for them, map them: "
+                    + "--set 'data.csv.spellings={\"ward\"={\"hall\"=...}}', replacing the dots with \"a\" or \"b\"",
             ],
             predictor.Notes);
     }
 
     [Theory]
-    [InlineData("hall'; true '", "say in data.csv.spellings which of them is \"a\" or \"b\"")]
-    [InlineData("Flur 3", "say which is which: --set 'data.csv.spellings={\"ward\"={\"Flur 3\"=...}}' with \"a\" or \"b\" in the place of the dots")]
+    [InlineData("hall'; true '", "map them to \"a\" or \"b\" with data.csv.spellings")]
+    [InlineData("Flur 3", "map them: --set 'data.csv.spellings={\"ward\"={\"Flur 3\"=...}}', replacing the dots with \"a\" or \"b\"")]
     public void An_option_to_paste_has_no_word_that_a_shell_would_run(string ward, string advice)
     {
         _ = Predict($"id,temp,ward\na,37,\"{ward}\"\nb,37,a\n", out TablePredictor predictor).Count();
@@ -81,8 +81,8 @@ public sealed class TablePredictorTests : IDisposable
         _ = Predict("id,temp,ward\na,37,north\nb,37,B\n", out TablePredictor known);
 
         Assert.Equal(
-            "the model knows no value of ward in this file (\"north\", \"south\") and takes \"b\" for it in every row: the answers may be wrong. If it knows them by other words, "
-                + "say which is which: --set 'data.csv.spellings={\"ward\"={\"north\"=..., \"south\"=...}}' with \"a\" or \"b\" in the place of the dots",
+            "the model knows no value of ward in this file (\"north\", \"south\") and uses \"b\" in every row: the predictions may be wrong. If the model uses other names for these values, "
+                + "map them: --set 'data.csv.spellings={\"ward\"={\"north\"=..., \"south\"=...}}', replacing the dots with \"a\" or \"b\"",
             strange.Warnings.Single());
         Assert.Empty(known.Warnings);
     }
@@ -98,7 +98,7 @@ public sealed class TablePredictorTests : IDisposable
     public void A_row_of_totals_gets_no_answer_and_that_is_told()
     {
         Assert.Equal(3, Predict("id,temp,ward\na,37,a\nb,38,b\nc,37,a\nTotal,112,\n", out TablePredictor predictor).Count());
-        Assert.Equal("the last row (\"Total\") sums up the others and is left out", predictor.Notes.Single());
+        Assert.Equal("the last row (\"Total\") is a total and is skipped", predictor.Notes.Single());
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class TablePredictorTests : IDisposable
         Assert.Contains("there is no column \"temp\"; the file has \"id\", \"tmp\", \"ward\". Is it \"tmp\"?", absent.Message, StringComparison.Ordinal);
 
         var kept = Assert.Throws<MalformedInputException>(() => Predict("patient_id,temp,ward\n1,38.5,a\n", out _));
-        Assert.EndsWith("Is it \"patient_id\"? Then say so: --keep patient_id.", kept.Message, StringComparison.Ordinal);
+        Assert.EndsWith("Is it \"patient_id\"? If so, use --keep patient_id.", kept.Message, StringComparison.Ordinal);
 
         var unclear = Assert.Throws<MalformedInputException>(() => Predict("id;temp;ward\n1;38.500;a\n2;36.500;b\n", out _));
         Assert.Contains("data.csv.decimal", unclear.Message, StringComparison.Ordinal);

@@ -49,7 +49,7 @@ public sealed class TrainedModelTests : IDisposable
         Assert.True(TrainedModel.Open(ModelPath, new ModelCard { Schema = Blood }).IsClassifier);
 
         File.WriteAllBytes(ModelPath, SafetensorsWriter.ToArray(ModelSpec.Mlp([2, 4, 3], Activation.Relu, Loss.CrossEntropy).Initialise(1)));
-        Assert.Contains("does not say which function follows them", Refusal(new ModelCard { Schema = Blood }), StringComparison.Ordinal);
+        Assert.Contains("does not record their activation function", Refusal(new ModelCard { Schema = Blood }), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class TrainedModelTests : IDisposable
         Assert.Contains("takes 3 features; its schema has 2", Refusal(new ModelCard { Schema = Blood }), StringComparison.Ordinal);
 
         File.WriteAllBytes(ModelPath, SafetensorsWriter.ToArray(ModelSpec.SoftmaxRegression(2, 4).Initialise(1)));
-        Assert.Contains("tells 4 classes apart; its schema has 3", Refusal(new ModelCard { Schema = Blood }), StringComparison.Ordinal);
+        Assert.Contains("has 4 classes; its schema has 3", Refusal(new ModelCard { Schema = Blood }), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class ColumnKindTests : IDisposable
         TableProfile profile = Open(cells, new TableOptions()).Profile;
 
         Assert.Equal((kind, reason), (profile.Columns[0].Kind, profile.Columns[0].PassedOver));
-        Assert.Equal(kind == ColumnKind.Category, profile.Notes.Contains("codes that begin with 0 are words and no numbers: x (02139). Name columns that measure something in data.csv.numeric"));
+        Assert.Equal(kind == ColumnKind.Category, profile.Notes.Contains("codes that begin with 0 are read as categories, not numbers: x (02139). If a column is a measurement, list it in data.csv.numeric"));
     }
 
     [Fact]
@@ -75,21 +75,21 @@ public sealed class ColumnKindTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Patient", "P{0:000}", 3, "it says whose the row is")]
-    [InlineData("subject_id", "{0}", 50, "it says whose the row is")]
-    [InlineData("Kundennummer", "{0}", 3, "it says whose the row is")]
-    [InlineData("Nachname", "Huber {0}", 50, "it says whose the row is")]
-    [InlineData("bed", "B{0:000}", 3, "its values look like numbers of persons or things, each in a few rows")]
+    [InlineData("Patient", "P{0:000}", 3, "it identifies a person or other subject")]
+    [InlineData("subject_id", "{0}", 50, "it identifies a person or other subject")]
+    [InlineData("Kundennummer", "{0}", 3, "it identifies a person or other subject")]
+    [InlineData("Nachname", "Huber {0}", 50, "it identifies a person or other subject")]
+    [InlineData("bed", "B{0:000}", 3, "its values look like identifiers, each occurring in only a few rows")]
     [InlineData("bed", "B{0:000}", 30, null)]
     [InlineData("stay", "{0}", 3, null)]
     [InlineData("patient age", "{0}", 3, null)]
     [InlineData("patients", "{0}", 3, null)]
     [InlineData("Mitarbeiter", "{0}", 3, null)]
     [InlineData("Kunden", "{0}", 3, null)]
-    [InlineData("Kunden", "Huber {0}", 3, "it says whose the row is")]
-    [InlineData("Patienten-ID", "{0}", 3, "it says whose the row is")]
-    [InlineData("mrn", "{0}", 3, "it says whose the row is")]
-    [InlineData("phone", "66412{0}", 3, "it says whose the row is")]
+    [InlineData("Kunden", "Huber {0}", 3, "it identifies a person or other subject")]
+    [InlineData("Patienten-ID", "{0}", 3, "it identifies a person or other subject")]
+    [InlineData("mrn", "{0}", 3, "it identifies a person or other subject")]
+    [InlineData("phone", "66412{0}", 3, "it identifies a person or other subject")]
     public void Whose_a_row_is_is_not_learnt_from_though_each_has_several_rows(string column, string value, int rowsOfEach, string? reason)
     {
         string rows = string.Concat(Enumerable.Range(0, 40 * rowsOfEach).Select(i => $"{string.Format(CultureInfo.InvariantCulture, value, 3 + (i * 7 % 40))};no\n"));
@@ -107,7 +107,7 @@ public sealed class ColumnKindTests : IDisposable
     [InlineData("telephone", "none,yes,none", false)]
     [InlineData("telephone", "landline,mobile,mobile", false)]
     public void Few_numbers_and_names_of_persons_stay_out_too(string column, string cells, bool isPassedOver) => Assert.Equal(
-        isPassedOver ? "it says whose the row is" : null, Table.Open(_directory.Write("a.csv", $"{column};y\n{cells.Replace(",", ";no\n", StringComparison.Ordinal)};yes\n"), new TableOptions()).Profile.Columns[0].PassedOver);
+        isPassedOver ? "it identifies a person or other subject" : null, Table.Open(_directory.Write("a.csv", $"{column};y\n{cells.Replace(",", ";no\n", StringComparison.Ordinal)};yes\n"), new TableOptions()).Profile.Columns[0].PassedOver);
 
     [Theory]
     [InlineData("-,2.5,3.5,-")]
@@ -146,7 +146,7 @@ public sealed class ColumnKindTests : IDisposable
 
     [Theory]
     [InlineData("Abel,Boll,Cole,Dorn,Eder,Fink", "every value is different", "every value is different")]
-    [InlineData("1,2,3,4,5,6", "it numbers the rows", null)]
+    [InlineData("1,2,3,4,5,6", "it is a row number", null)]
     public void Identifiers_are_no_features_unless_somebody_wants_them(string cells, string reason, string? reasonAsNumber)
     {
         Assert.Equal(reason, Profile(cells, new TableOptions()).PassedOver);
@@ -159,7 +159,7 @@ public sealed class ColumnKindTests : IDisposable
     {
         string cells = string.Join(',', Enumerable.Range(0, 5000).Select(i => i == 4321 ? "oops" : $"{i * 7 % 5003}.5"));
 
-        Assert.StartsWith("line 4323: \"oops\" is no number", Profile(cells, new TableOptions()).Doubt, StringComparison.Ordinal);
+        Assert.StartsWith("line 4323: \"oops\" is not a number", Profile(cells, new TableOptions()).Doubt, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -181,9 +181,9 @@ public sealed class ColumnKindTests : IDisposable
     }
 
     [Theory]
-    [InlineData("\"1,234\",\"5,678\",\"2,345\",\"3,456\"", "line 2: \"1,234\" may be a thousand or have decimals. Set data.csv.decimal")]
+    [InlineData("\"1,234\",\"5,678\",\"2,345\",\"3,456\"", "line 2: \"1,234\" may have a thousands separator or a decimal separator. Set data.csv.decimal")]
     [InlineData("01/02/2024,03/04/2024,05/06/2024,07/08/2024", "line 2: \"01/02/2024\" may begin with the day or with the month. Set data.csv.dates")]
-    [InlineData("1.5,2.5,3.5,4x", "line 5: \"4x\" is no number, and most values of the column are")]
+    [InlineData("1.5,2.5,3.5,4x", "line 5: \"4x\" is not a number, although most values in the column are")]
     [InlineData("12%,93%,15,88%", "line 4: \"15\" has no percent sign")]
     [InlineData("1,3,2,1e39", "line 5: \"1e39\" is outside float32")]
     public void What_can_be_read_in_two_ways_is_refused_with_its_cell_and_setting(string cells, string expected) =>
@@ -265,10 +265,10 @@ public sealed class ColumnKindTests : IDisposable
     public void A_number_apart_from_all_others_that_comes_again_and_again_is_called_odd(string number, string? odd)
     {
         string cells = string.Join(',', Enumerable.Range(0, 200).Select(i => i % 20 == 3 ? number : $"{20 + (i * 7 % 79)}"));
-        string[] notes = [.. Open(cells, new TableOptions()).Profile.Notes.Where(note => note.StartsWith("odd values", StringComparison.Ordinal))];
+        string[] notes = [.. Open(cells, new TableOptions()).Profile.Notes.Where(note => note.StartsWith("suspicious values", StringComparison.Ordinal))];
 
-        Assert.Equal(odd is null ? [] : [$"odd values, far from all others and again and again: x ({odd}). If they stand for missing ones, set data.csv.missing = [\"{odd}\"]"], notes);
-        Assert.DoesNotContain(Open(cells, new TableOptions { MissingWords = [number] }).Profile.Notes, note => note.StartsWith("odd values", StringComparison.Ordinal));
+        Assert.Equal(odd is null ? [] : [$"suspicious values that occur repeatedly, far from all others: x ({odd}). If they mean missing, set data.csv.missing = [\"{odd}\"]"], notes);
+        Assert.DoesNotContain(Open(cells, new TableOptions { MissingWords = [number] }).Profile.Notes, note => note.StartsWith("suspicious values", StringComparison.Ordinal));
     }
 
     [Fact]

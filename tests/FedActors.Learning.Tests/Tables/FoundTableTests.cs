@@ -48,7 +48,7 @@ public sealed class FoundTableTests : IDisposable
     }
 
     [Theory]
-    [InlineData("30,36.5,no\n61,39.1,yes\n33,36.7,no\n", "the file seems to have no line with names, and its columns are called c1 to c3")]
+    [InlineData("30,36.5,no\n61,39.1,yes\n33,36.7,no\n", "the file seems to have no header line, so its columns are called c1 to c3")]
     [InlineData("age,temp\n30,36.5\n", "there is no column \"sick\"; the file has \"age\", \"temp\"")]
     [InlineData("age,sikc\n30,no\n31,yes\n", "Is it \"sikc\"?")]
     [InlineData("temp,sick\n36,5,no\n39,1,yes\n", "Quote fields that contain the delimiter")]
@@ -186,7 +186,7 @@ public sealed class FoundTableTests : IDisposable
         Schema schema = SchemaFit.Of(table.Profile, options);
 
         Assert.Equal((rows, rows, rows), (table.Profile.Rows, table.Read(schema).Examples.Count, table.Read(schema).Examples.Count));
-        Assert.Equal(rows == 3, table.Profile.Notes.Any(note => note.Contains("up the others", StringComparison.Ordinal)));
+        Assert.Equal(rows == 3, table.Profile.Notes.Any(note => note.Contains("is a total", StringComparison.Ordinal)));
         Assert.Equal(61, table.Profile.Find("age")!.Quantiles[^1]);
     }
 
@@ -197,7 +197,7 @@ public sealed class FoundTableTests : IDisposable
         TableProfile Read(string last) => Table.Open(_directory.Write("a.csv", $"art;amount;pieces;y\n{rows}{last}"), new TableOptions { Label = "y" }).Profile;
 
         Assert.Equal((40, 2050.5), (Read("*;82020,0;120;\n").Rows, Read("*;82020,0;120;\n").Find("amount")!.Mean));
-        Assert.Contains("the last row (\"amount 82020\") sums up the others and is left out", Read("*;82020,0;120;\n").Notes);
+        Assert.Contains("the last row (\"amount 82020\") is a total and is skipped", Read("*;82020,0;120;\n").Notes);
         Assert.Equal(41, Read("b;82020,0;3;1\n").Rows);
     }
 
@@ -210,13 +210,13 @@ public sealed class FoundTableTests : IDisposable
     public void A_row_of_units_below_the_names_is_no_row(string text, int rows)
     {
         Table table = Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" });
-        Assert.Equal((rows, rows == 3), (table.Profile.Rows, table.Profile.Notes.Contains("line 2 has units and is passed over")));
+        Assert.Equal((rows, rows == 3), (table.Profile.Rows, table.Profile.Notes.Contains("line 2 has units and is skipped")));
         Assert.Equal(rows, table.Read(SchemaFit.Of(table.Profile, table.Options)).Examples.Count);
     }
 
     [Theory]
-    [InlineData("id,age,y\n1,30,no\n2,61,yes\n3,33,no\n\n(3 rows affected)\n", "the last row (\"(3 rows affected)\") is a remark and is left out")]
-    [InlineData("id;age;y\n1;30;no\n2;61;yes\n3;33;no\nSumme;124;\n__________\nStand: 1.2.2024;;\n", "the last rows (\"Summe\", \"Stand: 1.2.2024\") are remarks or sums and are left out")]
+    [InlineData("id,age,y\n1,30,no\n2,61,yes\n3,33,no\n\n(3 rows affected)\n", "the last row (\"(3 rows affected)\") is a remark and is skipped")]
+    [InlineData("id;age;y\n1;30;no\n2;61;yes\n3;33;no\nSumme;124;\n__________\nStand: 1.2.2024;;\n", "the last rows (\"Summe\", \"Stand: 1.2.2024\") are remarks or totals and are skipped")]
     public void Remarks_below_a_table_are_no_rows(string text, string note)
     {
         TableProfile profile = Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" }).Profile;

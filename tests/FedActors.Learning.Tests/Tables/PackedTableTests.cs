@@ -47,7 +47,7 @@ public sealed class PackedTableTests : IDisposable
         byte[] whole = Gzip(Text, level);
 
         Assert.Equal(50, Open(whole).Profile.Rows);
-        Assert.All(Enumerable.Range(2, whole.Length - 5), length => Assert.Contains("the gzip file is cut off", Refusal(whole[..length])));
+        Assert.All(Enumerable.Range(2, whole.Length - 5), length => Assert.Contains("the gzip file is truncated", Refusal(whole[..length])));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class PackedTableTests : IDisposable
 
         Assert.Equal(50, Open([.. first, .. second]).Profile.Rows);
         Assert.Equal(50, Open([.. first, .. second, 0, 0, 0]).Profile.Rows);
-        Assert.Contains("is cut off", Refusal([.. first, .. second[..40]]));
+        Assert.Contains("is truncated", Refusal([.. first, .. second[..40]]));
         first[^6] ^= 1;
         Assert.Contains("is damaged", Refusal([.. first, .. second]));
     }
@@ -68,7 +68,7 @@ public sealed class PackedTableTests : IDisposable
         byte[] one = Tar(("out/._a.csv", [0]), ("out/README.txt", [65]), ("out/a.csv", Text));
 
         Assert.Equal(["the table in the archive is out/a.csv"], Open(one).Profile.Notes);
-        Assert.Contains("is cut off", Refusal(one[..(one.AsSpan().IndexOf(Text) + 100)]));
+        Assert.Contains("is truncated", Refusal(one[..(one.AsSpan().IndexOf(Text) + 100)]));
         Assert.Contains("a tar archive with several tables: \"a.csv\", \"b.csv\"", Refusal(Gzip(Tar(("a.csv", Text), ("b.csv", Text)))));
         Assert.Contains("another gzip file", Refusal(Tar(("a.csv.gz", Gzip(Text)))));
     }

@@ -76,7 +76,7 @@ public sealed class ParquetTests : IDisposable
 
         Write(_directory.File("0.parquet"), [Of("x", [1]), Of("y", ["no"])]);
         string second = Write(_directory.File("1.parquet"), [Of("z", [1]), Of("y", ["no"])]);
-        Assert.Contains("the part 1.parquet has other columns than 0.parquet: it lacks \"x\" and adds \"z\"", Refusal());
+        Assert.Contains("the part 1.parquet has different columns from 0.parquet: it lacks \"x\" and adds \"z\"", Refusal());
 
         File.WriteAllBytes(second, File.ReadAllBytes(second)[..^9]);
         Assert.Contains("the part 1.parquet is damaged", Refusal());

@@ -90,7 +90,7 @@ public sealed class TableTests : IDisposable
         TableProfile profile = Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" }).Profile;
 
         Assert.Equal(["Bonn 10000", "Köln 9999", "K\uFFFD\uFFFDln 1"], profile.Columns[0].Categories.Select(category => $"{category.Value} {category.Count}"));
-        Assert.Contains(profile.Notes, note => note.StartsWith("some letters are damaged", StringComparison.Ordinal));
+        Assert.Contains(profile.Notes, note => note.StartsWith("some characters are damaged", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public sealed class TableTests : IDisposable
     {
         TableProfile profile = Table.Open(_directory.Write("a.csv", ",age,sick\n0,30,no\n1,61,yes\n2,33,no\n3,64,yes\n"), new TableOptions { Label = "sick" }).Profile;
         Assert.Equal(["age", "sick"], profile.Columns.Select(column => column.Name));
-        Assert.Contains("passed over as an index of the rows", Assert.Single(profile.Notes), StringComparison.Ordinal);
+        Assert.Contains("skipped as a row index", Assert.Single(profile.Notes), StringComparison.Ordinal);
         Assert.Empty(Table.Open(_directory.Write("b.csv", Plain), new TableOptions { Label = "sick" }).Profile.Notes);
     }
 

@@ -38,7 +38,7 @@ public sealed class WorkbookTests : IDisposable
         TableProfile profile = Table.Open(path, new TableOptions { Label = "Sick" }).Profile;
 
         Assert.Equal(["age", "sick"], profile.Columns.Select(column => column.Name));
-        Assert.Contains("the table is in the sheet \"Data\"; data.csv.sheet names another", profile.Notes);
+        Assert.Contains("the table is in the sheet \"Data\"; set data.csv.sheet to use another", profile.Notes);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class WorkbookTests : IDisposable
     {
         string Refusal(params (string Name, string Text)[] files) => Assert.Throws<MalformedInputException>(() => Table.Open(Archive(files), new TableOptions())).Message;
 
-        Assert.Contains("several tables: \"a.csv\", \"b.csv\". Unpack it, and name one of them", Refusal(("a.csv", "x,y\n1,2\n"), ("b.csv", "x,y\n1,2\n")));
+        Assert.Contains("several tables: \"a.csv\", \"b.csv\". Unpack it, and specify one of them", Refusal(("a.csv", "x,y\n1,2\n"), ("b.csv", "x,y\n1,2\n")));
         Assert.Contains("without a table; it holds \"a.pdf\", \"b.pdf\"", Refusal(("a.pdf", "x"), ("b.pdf", "x")));
         Assert.Contains("without a table.", Refusal());
         Assert.Contains("Save the table as CSV", Refusal(("mimetype", "application/vnd.oasis.opendocument.spreadsheet"), ("content.xml", "x")));

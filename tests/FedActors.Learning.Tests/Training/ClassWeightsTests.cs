@@ -68,7 +68,7 @@ public sealed class ClassWeightsTests
     }
 
     [Theory]
-    [InlineData(new double[] { 1, 2, 3 }, "has 3 weights, and there are 2 classes")]
+    [InlineData(new double[] { 1, 2, 3 }, "has 3 weights, but there are 2 classes")]
     [InlineData(new double[] { 1, -2 }, "each must be from 0 to 1000000")]
     [InlineData(new double[] { 0, 0 }, "at least one must be positive")]
     public void Weights_that_do_not_fit_are_refused_with_the_reason(double[] weights, string reason)

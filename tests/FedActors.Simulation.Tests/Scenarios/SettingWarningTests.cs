@@ -49,7 +49,7 @@ public sealed class SettingWarningTests : IDisposable
         IneffectiveSetting warning = Assert.Single(NodeReader.Read(Load($"{Node}\n{Table}\ntraining.epochs = 1")).Ineffective);
         Assert.Equal(
             $"{Path.Combine(_directory.Path, "own.conf")}:3:19: training.epochs has no effect in a node's file: "
-            + "it belongs in the run's file, which a seed, fedactors start, run or simulate reads.",
+            + "it belongs in the run file, which a seed node, fedactors start, run or simulate reads.",
             $"{warning}");
     }
 
@@ -66,13 +66,13 @@ public sealed class SettingWarningTests : IDisposable
         Load("name = study\ndata { source = declared, csv { file = b.csv, ignored = [x], label = y, test-share = 0.3, missing-values = drop } }", "run.conf");
         IReadOnlyList<IneffectiveSetting> warnings = SeedReader.Read(Load("include \"run.conf\"\nseed-node.kit = \".\"")).Ineffective;
         Assert.Equal(["data.csv.file", "data.csv.missing-values"], warnings.Select(warning => warning.Path));
-        Assert.EndsWith("a run picks a site's table with data.set.", warnings[0].Problem);
+        Assert.EndsWith("A run selects a site's table with data.set.", warnings[0].Problem);
     }
 
     [Theory]
     [InlineData("data.source = declared, model { kind = python, script = other.py }", "model.script", "each site trains with the script")]
     [InlineData("privacy.epsilon = 1", "privacy.epsilon", "only with privacy.mechanism")]
-    [InlineData("export.tensorboard = here", "export.tensorboard", "a seed's file")]
+    [InlineData("export.tensorboard = here", "export.tensorboard", "a seed node's file")]
     [InlineData("faults.vanish.probability = 0.5", "faults", "fedactors simulate")]
     [InlineData("model.settings.gamma = 2", "model.settings", "model.kind = python")]
     public void A_started_run_is_warned(string file, string setting, string advice)
@@ -84,10 +84,10 @@ public sealed class SettingWarningTests : IDisposable
     }
 
     [Theory]
-    [InlineData($"{Table}, data.set = heart", "data.set", "a seed's file")]
+    [InlineData($"{Table}, data.set = heart", "data.set", "a seed node's file")]
     [InlineData($"{Table}, data.sql.connection = x", "data.sql.connection", "data.source = sql")]
     [InlineData("node.data-sets.heart { source = csv, csv.file = a.csv, pictures.grey = true }", "node.data-sets.heart.pictures.grey", "data.source = pictures")]
-    [InlineData($"{Table}, seed-node.listen = \"0.0.0.0:1\"", "seed-node", "a seed's file")]
+    [InlineData($"{Table}, seed-node.listen = \"0.0.0.0:1\"", "seed-node", "a seed node's file")]
     public void A_setting_that_no_earlier_release_accepted_is_refused(string file, string setting, string advice)
     {
         HoconException refusal = Assert.Throws<HoconException>(() => NodeReader.Read(Load($"{Node}\n{file}")));
