@@ -146,7 +146,7 @@ public sealed class ProvisionCommandTests : IDisposable
         Mistake("issue --ca ca --role seed --name a --host x --store postgres://u:secret@h/d --to kits/a", ExitCode.Usage, "no secret");
         Mistake("issue --ca ca --role seed --name a --host x --listen localhost --to kits/a", ExitCode.Usage, "0.0.0.0:7443");
         Mistake("issue --ca ca --role seed --name a --host x --advertise https://y:1 --to kits/a", ExitCode.Usage, "Add --host y");
-        Mistake("renew --ca ca --name b --to kits/b", ExitCode.Usage, "nobody here");
+        Mistake("renew --ca ca --name b --to kits/b", ExitCode.Usage, "no certificate has the name");
         Assert.Equal(index, File.ReadAllText(_directory["ca/index.json"]));
         Assert.False(Directory.Exists(_directory["kits"]));
         Assert.False(Directory.Exists(_directory["other"]));

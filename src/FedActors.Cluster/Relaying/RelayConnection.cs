@@ -1,6 +1,6 @@
 namespace FedActors.Cluster.Relaying;
 
-/// <summary>One member's connection to a seed's relay.</summary>
+/// <summary>One member's connection to a seed node's relay.</summary>
 internal sealed class RelayConnection : IChannelEnd
 {
     /// <summary>

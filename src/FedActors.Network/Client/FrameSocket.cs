@@ -184,7 +184,7 @@ internal sealed class FrameSocket : IDisposable
     }
 
     /// <summary>
-    /// Returns the ping interval that the peer requests. A seed node with ten thousand nodes could not answer each every
+    /// Returns the ping interval that the peer requests. A seed node with ten thousand nodes could not answer each node every
     /// second, and late answers would make them all reconnect.
     /// </summary>
     private static TimeSpan PingAsked(HttpResponseMessage response) =>

@@ -4,7 +4,7 @@ namespace FedActors.Network.Server;
 
 /// <summary>
 /// Finds the lane that a node's request is for. <c>?run=NAME</c> names a concurrent run, and <c>?run=</c> the queue. A request
-/// without the query comes from a node that takes part in one run at a time. Safe for many threads.
+/// without the query comes from a node that takes part in one run at a time. Thread-safe.
 /// </summary>
 internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 {

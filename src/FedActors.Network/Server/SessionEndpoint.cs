@@ -260,7 +260,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
     private async Task TakeOffer(
         NodeSession session, SessionHub hub, LeaderTerms terms, AggregatorMessage.UpdateReady offer, EnclosedBody? enclosed)
     {
-        // Skip the signature check for updates that were not requested or are already answered.
+        // Skip the signature check for updates that were not requested or have already been answered.
         if (terms.Receipts is { } receipts
             && hub.Tasks.Judge(session.Client, offer.Key, offer.Note.Body, out UploadReceipt? decided) is null && decided is null)
         {

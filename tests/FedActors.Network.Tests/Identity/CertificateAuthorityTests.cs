@@ -172,7 +172,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     }
 
     [Fact]
-    public void Unknown_names_are_not_renewed() => Refused(() => Authority.Renew(new RenewOrder { Name = "hospital-a" }), "nobody here");
+    public void Unknown_names_are_not_renewed() => Refused(() => Authority.Renew(new RenewOrder { Name = "hospital-a" }), "no certificate has the name");
 
     [Fact]
     public void Roll_overs_follow_one_another()
