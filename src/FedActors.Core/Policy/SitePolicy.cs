@@ -136,7 +136,7 @@ public sealed record SitePolicy
         PrivacyUnit unit = privacy is { NoiseMultiplier: > 0 } ? privacy.Unit : own is { NoiseMultiplier: > 0 } ? PrivacyUnit.Example : PrivacyUnit.None;
         if (unit < PrivacyRequired)
         {
-            return Refusal("privacy-required", terms, $"it hides {Word(unit)}", $"what hides {Word(PrivacyRequired)}");
+            return Refusal("privacy-required", terms, $"it has {Word(unit)} privacy", $"only {Word(PrivacyRequired)} privacy or stronger");
         }
 
         if (privacy?.Mechanism == PrivacyMechanism.Distributed && !asksForNoise)
@@ -214,9 +214,9 @@ public sealed record SitePolicy
 
     private static string Word(PrivacyUnit unit) => unit switch
     {
-        PrivacyUnit.Client => "a centre",
-        PrivacyUnit.Example => "an example",
-        _ => "nobody",
+        PrivacyUnit.Client => "site-level",
+        PrivacyUnit.Example => "example-level",
+        _ => "no",
     };
 }
 

@@ -250,10 +250,10 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
 
     private void RequireVersions(VersionOptions versions)
     {
-        Require(!TaskSizing.Enabled, "task-sizing", "enabled", "none without rounds: sites have no deadline to size their "
+        Require(!TaskSizing.Enabled, "task-sizing", "enabled", "none in an asynchronous run: sites have no deadline to size their "
             + "tasks for");
         Require(Privacy is null, "privacy.mechanism", Privacy?.Mechanism,
-            "none without rounds: the order of arrival decides which updates count, and a site may count twice in a sum");
+            "none in an asynchronous run: the order of arrival decides which updates count, and a site may count twice");
         Require(Rule is null || !versions.Mixes, "aggregation.rule", Rule?.Name,
             "mean if every update produces a version: there are no other updates to compare it with");
         Require(Encryption is null || !versions.Mixes, "aggregation.encryption", Encryption?.Kind,

@@ -211,7 +211,7 @@ public record RoundOptions
                 + "used");
             Require(Late == LateUpdatePolicy.Refuse, "late", Late,
                 "refuse without rounds: no update is late, and staleness determines its weight");
-            Require(!AdaptiveDeadline.Enabled, "adaptive-deadline", "enabled", "none without rounds: sites have no deadline");
+            Require(!AdaptiveDeadline.Enabled, "adaptive-deadline", "enabled", "none in an asynchronous run: sites have no deadline");
         }
 
         return this;

@@ -62,7 +62,7 @@ internal static class SimulatedQueries
     {
         int rounds = run.Journal.LastRound;
         string cause = run.DesiredState == RunWish.Pause ? "it is still paused"
-            : missing.Count == 0 ? "sites keep vanishing before all have answered"
+            : missing.Count == 0 ? "sites keep dropping out before all have answered"
             : $"it waits for {string.Join(", ", missing.Select(site => run.Options.Queries!.NameOf(site.Value)))}";
         return isInterrupted
             ? new RunEnd(RunEndReason.Stopped, rounds, default, $"stopped on request after {rounds} committed rounds")
