@@ -57,7 +57,6 @@ internal static class SitePageAssets
         td:first-child { color: var(--soft); font-size: 14px; line-height: 24px; }
         tr.release td:nth-child(2) { font-weight: 600; }
         tr.damaged td { color: var(--bad); }
-        .wide { overflow-x: auto; }
         .wide table { display: table; table-layout: auto; } .wide thead { display: table-header-group; }
         .wide tbody { display: table-row-group; } .wide tr { display: table-row; }
         .wide tr > :is(th, td) { width: auto; padding: 6px 8px; border-bottom: 1px solid var(--rule); white-space: nowrap; }
@@ -71,7 +70,7 @@ internal static class SitePageAssets
           td { border: 0; padding: 0; }
           td:last-child { flex-basis: 100%; }
         }
-        """;
+        """ + SharedStyle.Css;
 
     /// <summary>Shows a notice when the requests have changed. The page also works without scripts.</summary>
     public const string Script = """

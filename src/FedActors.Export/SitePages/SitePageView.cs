@@ -46,7 +46,7 @@ internal sealed record SitePageView(
             <body data-version="{Version}">
             <main>
             <header>
-              <div class="top"><h1>Site {Name}</h1><a href="./">The run's progress</a></div>
+              <div class="top"><h1>Site {Name}</h1><a href="./">Dashboard</a></div>
               <p class="soft">Federation {Federation}. From this site's own records,
                 as of {SiteText.Time(DateTimeOffset.UtcNow)}.</p>
             </header>
@@ -83,7 +83,7 @@ internal sealed record SitePageView(
             .Select(part => before.TryGetValue(part.Heading, out string? text)
             ? Of($"""<dt class="changed">{part.Heading} (changed)</dt><dd>{Items(part)}{Before(text)}</dd>""")
             : Of($"<dt>{part.Heading}</dt><dd>{Items(part)}</dd>"));
-        return $"""<dl>{parts}<dt>Digest</dt><dd><code title="{status.Digest}">{status.ShortDigest}</code></dd></dl>""";
+        return $"""<dl>{parts}<dt>Digest</dt><dd>{Trusted(SharedStyle.Code(status.Digest))}</dd></dl>""";
     }
 
     private static Html Row(SiteLogEntry entry)

@@ -28,7 +28,7 @@ internal static class SiteResultsView
         Of($"<dt>{figure.Key}</dt><dd>{figure.Value.ToString("G6", CultureInfo.InvariantCulture)}</dd>")) ?? [];
 
     private static Html Table(ResultTable table) => $"""
-        <div class="wide"><table aria-label="{table.Title}">
+        <div class="wide scroll"><table aria-label="{table.Title}">
         <thead><tr>{table.Header.Select(name => Of($"""<th scope="col">{name}</th>"""))}</tr></thead>
         <tbody>{table.Rows.Select(row => Of($"<tr>{row.Select(cell => Of($"<td>{cell}</td>"))}</tr>"))}</tbody>
         </table></div>

@@ -1,7 +1,7 @@
 namespace FedActors.Reports.Charts;
 
 /// <summary>A line chart of one metric by round or by time.</summary>
-internal sealed class LineChart
+internal sealed record LineChart
 {
     private const double Width = 560, Height = 260, Left = 58, Right = 22, Top = 14, Bottom = 40;
 
@@ -21,6 +21,9 @@ internal sealed class LineChart
     /// <summary>Whether values are proportions. The axis then shows percentages and stays within 0 to 100 %.</summary>
     public bool IsShare { get; init; }
 
+    /// <summary>Whether the best possible value is 1, as for an AUC. Implied by <see cref="IsShare"/>.</summary>
+    public bool IsScore { get; init; }
+
     /// <summary>Returns the SVG, or null if no point is finite.</summary>
     public string? Draw(IReadOnlyList<(double Along, double Value)> all)
     {
@@ -32,7 +35,10 @@ internal sealed class LineChart
 
         (double low, double high) = (points.Min(p => p.Value), points.Max(p => p.Value));
         var along = new Axis(Left, Width - Right, points[0].Along, points[^1].Along, 6, IsAlongWhole, isTight: true);
-        var across = new Axis(Height - Bottom, Top, low, high, 5);
+
+        // An axis fitted to the data would make one misclassified row look like a collapse.
+        (double min, double max) = IsShare || IsScore ? (Math.Min(low, 0.5), 1) : (Math.Min(low, 0), Math.Max(high, 0));
+        var across = new Axis(Height - Bottom, Top, min, max > min ? max : 1, 5);
         var svg = new SvgCanvas(Width, Height, Title,
             $"From {Format(points[0].Value)} to {Format(points[^1].Value)}, between {Format(low)} and {Format(high)}, by {AlongLabel}");
         DrawAxes(svg, along, across);

@@ -9,7 +9,7 @@ internal static class RocChart
 {
     private const double Width = 560, Height = 420, Left = 64, Right = 22, Top = 14, Bottom = 44;
 
-    private static readonly string[] Styles = ["dropped-out", "straggler", "counted", "carried"];
+    private static readonly string[] Styles = ["series-0", "series-1", "series-2", "series-3"];
 
     /// <summary>Returns the SVG with its legend.</summary>
     /// <param name="title">The first text that a screen reader announces.</param>

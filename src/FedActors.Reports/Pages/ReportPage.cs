@@ -27,7 +27,7 @@ internal sealed class ReportPage(ReportContents contents)
         if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by))
         {
             DrawCurves(MetricText.Title(by), row => row.Measure, value => MetricText.Score(value), isShare: false,
-                "This metric was not measured by round.");
+                "This metric was not measured by round.", isScore: by is "auc" or "f1" or "r2" or "precision" or "recall");
         }
 
         DrawCurves("Accuracy", row => row.Accuracy, value => Figures.Percent(value), isShare: true,
@@ -138,11 +138,15 @@ internal sealed class ReportPage(ReportContents contents)
         }
     }
 
-    private void DrawCurves(string name, Func<ReportedRound, double?> value, Func<double, string> format, bool isShare, string absent)
+    private void DrawCurves(
+        string name, Func<ReportedRound, double?> value, Func<double, string> format, bool isShare, string absent, bool isScore = false)
     {
         ReportedRound[] rows = [.. contents.Rows.Where(row => value(row) is not null)];
-        var byRound = new LineChart { Title = $"{name} by round", AlongLabel = "round", IsAlongWhole = true, Format = format, IsShare = isShare };
-        var byTime = new LineChart { Title = $"{name} by time", AlongLabel = TimeName, IsAlongWhole = false, Format = format, IsShare = isShare };
+        var byRound = new LineChart
+        {
+            Title = $"{name} by round", AlongLabel = "round", IsAlongWhole = true, Format = format, IsShare = isShare, IsScore = isScore,
+        };
+        LineChart byTime = byRound with { Title = $"{name} by time", AlongLabel = TimeName, IsAlongWhole = false };
         string? left = byRound.Draw([.. rows.Select(row => ((double)row.Round, value(row)!.Value))]);
         string? right = byTime.Draw([.. rows.Select(row => (row.ClosedSeconds / TimeUnit.Seconds, value(row)!.Value))]);
         if (left is null || right is null)
@@ -256,7 +260,7 @@ internal sealed class ReportPage(ReportContents contents)
     private void DrawFoot()
     {
         _html.Append($"<section><h2>Run it again</h2>\n<p><code>{Text(contents.Command)}</code></p>\n");
-        _html.Append($"<p class=\"soft\">Model <code>{Text(Summary.ModelDigest)}</code> (SHA-256 of its safetensors file). ");
+        _html.Append($"<p class=\"soft\">Model {SharedStyle.Code(Summary.ModelDigest)} (SHA-256 of its safetensors file). ");
         _html.Append("Data files in this folder: rounds.csv, rounds.jsonl, timeline.csv, centres.csv, "
             + "summary.json.</p></section>\n");
     }

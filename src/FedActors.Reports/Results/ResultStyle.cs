@@ -12,7 +12,7 @@ internal static class ResultStyle
         .results figure { margin: 22px 0; min-width: 0; }
         .results figcaption { margin: 8px 0; font-size: 14px; overflow-wrap: anywhere; }
         .results .note { margin: 6px 0; font-size: 13px; color: var(--soft); }
-        .results .scroll { overflow-x: auto; } .results .scroll + .scroll { margin-top: 16px; }
+        .results .scroll + .scroll { margin-top: 16px; }
         .results table { width: auto; min-width: min(100%, 620px); border-collapse: collapse; font-size: 14px; font-variant-numeric: tabular-nums;
           border-block: 1.5px solid var(--ink); }
         .results th, .results td { padding: 3px 8px; border: 0; color: inherit; text-align: right; white-space: nowrap; }

@@ -48,7 +48,7 @@ internal static class StudyPage
         page.Definitions("entries", StudyProse.Protections(result.Study, facts).Select(entry => (entry.Name, Text(entry.Text))));
         page.Heading(2, "Run details");
         page.Definitions("entries", StudyProse.Run(result, facts)
-            .Select(entry => (entry.Name, entry.IsCode ? $"<code>{Text(entry.Text)}</code>" : Text(entry.Text))));
+            .Select(entry => (entry.Name, entry.IsCode ? SharedStyle.Code(entry.Text) : Text(entry.Text))));
         page.Append("</main>\n</body>\n</html>\n");
         return page;
     }

@@ -35,5 +35,5 @@ internal static class StudyStyle
         @media screen and (max-width: 700px) { h1 { font-size: 23px; } .entries div { display: block; } }
         @media print { @page { margin: 18mm; } body { font-size: 12.5px; } main { max-width: none; padding: 0; } }
 
-        """ + ResultStyle.Css;
+        """ + ResultStyle.Css + SharedStyle.Css;
 }

@@ -126,7 +126,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         {
             string value = ValueOf(result.Trial, setting);
             double at = range is null ? Array.IndexOf(names, value) : Place(double.Parse(value[..^range.Unit.Length], CultureInfo.InvariantCulture));
-            svg.Dot(along[at], up[result.Value!.Value], DotMin + (result.Trial.Rounds is null ? Array.IndexOf(turns, result.Rounds) : 0) + (result == best ? 1 : 0), result == best ? "dropped-out" : "point",
+            svg.Dot(along[at], up[result.Value!.Value], DotMin + (result.Trial.Rounds is null ? Array.IndexOf(turns, result.Rounds) : 0) + (result == best ? 1 : 0), result == best ? "best" : "point",
                 $"{value}: {Show(result.Value)} after {result.Rounds} rounds, trial {result.Trial.Number}");
         }
 

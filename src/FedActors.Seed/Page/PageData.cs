@@ -25,8 +25,14 @@ internal sealed record PageData
     /// <summary>The run that is shown, if there is one.</summary>
     public RunStatus? Run { get; init; }
 
-    /// <summary>The active runs: the queue's run, then the concurrent ones.</summary>
+    /// <summary>Whether <see cref="Run"/> is queued, or finished and no longer in a lane.</summary>
+    public bool IsInactive { get; init; }
+
+    /// <summary>The runs that the reader may select. A site sees only the active ones.</summary>
     public IReadOnlyList<PageRun> Runs { get; init; } = [];
+
+    /// <summary>The number of stored runs that are not in <see cref="Runs"/>. Operators only.</summary>
+    public int MoreRuns { get; init; }
 
     /// <summary>The queued runs, next one first. Operators only.</summary>
     public IReadOnlyList<string> Queued { get; init; } = [];

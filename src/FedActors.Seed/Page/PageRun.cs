@@ -1,11 +1,16 @@
 namespace FedActors.Seed.Page;
 
 /// <summary>One entry in the dashboard's list of runs.</summary>
-/// <param name="Detail">What the run is waiting for or how it ended, as far as the reader may know.</param>
-internal sealed record PageRun(string RunId, string Phase, int Committed, int RoundsMax, string? Detail, bool IsFailing,
-    bool IsConcurrent)
+/// <param name="Phase">The phase of <see cref="RunStatus"/>, or <c>queued</c>.</param>
+internal sealed record PageRun(
+    string RunId, string Wish, string Phase, int Committed, int RoundsMax, bool IsFailing, bool IsConcurrent)
 {
-    public static PageRun Of(RunStatus run, bool isOperator) =>
-        new(run.RunId, run.Phase, run.Committed, run.RoundsMax, isOperator
-            ? run.Detail : run.DetailForSites, run.IsFailing, run.IsConcurrent);
+    /// <summary>Whether this is the queue's current run, which the dashboard shows by default.</summary>
+    public bool IsCurrent { get; init; }
+
+    /// <summary>The time at which the run was stored. Operators only.</summary>
+    public DateTimeOffset? CreatedAt { get; init; }
+
+    public static PageRun Of(RunStatus run) =>
+        new(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, run.IsFailing, run.IsConcurrent);
 }

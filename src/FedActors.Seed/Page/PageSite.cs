@@ -13,6 +13,10 @@ internal sealed record PageSite(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRegion { get; init; }
 
+    /// <summary>The number of test rows in the site's latest evaluation, or null if it has not disclosed it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? TestRows { get; init; }
+
     /// <inheritdoc cref="MemberRow.SilentSince"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? SilentSince { get; init; }

@@ -7,6 +7,7 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
 {
     private readonly PageFile _file = PageFile.Load();
     private readonly PageBeat _beat = new();
+    private readonly InactiveRuns _inactive = new(view.Catalog, time);
     private readonly ConditionalWeakTable<RunProgress, RunPage> _pages = [];
 
     public ReadOnlyMemory<byte> Html => _file.Html;
@@ -20,9 +21,28 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
 
     public async Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation)
     {
-        RunProgress shown = (query.Show is null ? null : view.State.Find(query.Show)) ?? view.State.Queue;
-        byte[] answer = await _pages.GetValue(shown, run => new RunPage(view, run, kit, time))
-            .ReadAsync(who, query, cancellation);
-        return _beat.AddTo(answer, time.GetUtcNow());
+        RunPage page = await PageOfAsync(query.Show, isOperator: who.Role != PeerRole.Node, cancellation);
+        return _beat.AddTo(await page.ReadAsync(who, query, cancellation), time.GetUtcNow());
     }
+
+    /// <summary>Finds the requested run, or falls back to the queue's. Only operators may see inactive runs.</summary>
+    private async Task<RunPage> PageOfAsync(string? name, bool isOperator, CancellationToken cancellation)
+    {
+        RunPage queue = PageOf(view.State.Queue, isInactive: false);
+        if (name is not null && view.State.Find(name) is { } active)
+        {
+            return PageOf(active, isInactive: false);
+        }
+
+        if (name is null || !isOperator)
+        {
+            return queue;
+        }
+
+        await queue.RefreshAsync(cancellation);
+        return _inactive.Find(name) is { } stored ? PageOf(stored, isInactive: true) : queue;
+    }
+
+    private RunPage PageOf(RunProgress run, bool isInactive) =>
+        _pages.GetValue(run, shown => new RunPage(view, shown, _inactive, kit, time) { IsInactive = isInactive });
 }

@@ -1,10 +1,10 @@
 namespace FedActors.Seed.Page;
 
 /// <summary>
-/// Builds the dashboard's data for one lane's run. The store is read at most once a second regardless of the number of open
+/// Builds the dashboard's data for one run. The store is read at most once a second regardless of the number of open
 /// dashboards, and not at all if none is open. Thread-safe.
 /// </summary>
-internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, TimeProvider time)
+internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns inactive, SiteKit kit, TimeProvider time)
 {
     private const int AnswersMax = 256, SitesMax = 500;
 
@@ -16,6 +16,12 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
     private Task<Look>? _look;
     private long? _lookedAt, _measuredAt;
     private Look? _last;
+
+    /// <summary>Whether the run is one of the <see cref="InactiveRuns"/>.</summary>
+    public bool IsInactive { get; init; }
+
+    /// <summary>Takes a new snapshot if the last one is stale, which also refreshes the <see cref="InactiveRuns"/>.</summary>
+    public Task RefreshAsync(CancellationToken cancellation) => PresentAsync(cancellation);
 
     /// <inheritdoc cref="IPageSource.ReadAsync"/>
     public async Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation) =>
@@ -62,24 +68,29 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         }
         catch (TimeoutException)
         {
-            return new Look(Status(), _last?.Members ?? [], _last?.Result);
+            return Stale();
         }
     }
 
+    private Look Stale() =>
+        new(Status(), _last?.Members ?? [], _last?.Result) { Inactive = _last?.Inactive ?? InactiveRuns.Snapshot.Empty };
+
     /// <summary>Returns the seed node's status, with the shown run instead of the queue's.</summary>
-    private SeedStatus Status() => shown.IsConcurrent ? view.Status() with { Run = shown.Status() } : view.Status();
+    private SeedStatus Status() => IsInactive ? view.Status() with { Run = InactiveRuns.StatusOf(shown) }
+        : shown.IsConcurrent ? view.Status() with { Run = shown.Status() } : view.Status();
 
     private Look LookNow()
     {
         SeedStatus status = Status();
         if (!status.Store.IsReachable)
         {
-            return new Look(status, _last?.Members ?? [], _last?.Result);
+            return Stale();
         }
 
         try
         {
             IReadOnlyList<MemberRow> members = view.Members(shown.RunId) ?? [];
+            members = IsInactive ? [.. members.Where(member => shown.HasEnded && member.Asked != 0)] : members;
             if (status.Run is { } run)
             {
                 CatchUp(run.RunId);
@@ -88,12 +99,16 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
                 status = Status() is { Run: { } later } now && later.RunId == run.RunId ? now : status;
             }
 
-            return _last = new Look(status, members, ResultOf(status)) { Heard = _sites.Heard, Queued = status.Run is null ? [] : view.Catalog.Queued() };
+            IReadOnlyList<string> queued = status.Run is null ? [] : view.Catalog.Queued();
+            return _last = new Look(status, members, ResultOf(status))
+            {
+                Heard = _sites.Heard, Queued = queued, Inactive = inactive.Refresh(status, queued),
+            };
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             // The leadership machine detects the store failure and raises an alarm.
-            return new Look(Status(), _last?.Members ?? [], _last?.Result);
+            return Stale();
         }
     }
 
@@ -148,12 +163,15 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         {
             MayWish = true,
             Run = look.Status.Run,
+            IsInactive = IsInactive,
+            Runs = look.Inactive.ListWith(ActiveRuns(look)),
+            MoreRuns = look.Inactive.Omitted,
             Queued = look.Queued,
             RegionOf = look.Status.RegionOf,
             Alarms = [.. view.Alarms().Select(PageAlarm.Of), .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[]],
             MetricsProblem = look.Status.Run?.Measured?.Problem,
             Result = PageResult.Of(look.Result, measure),
-            News = view.News?.Lines() ?? [],
+            News = IsInactive ? [] : view.News?.Lines() ?? [],
             Judged = measure is { } drawn ? Together(look, run, drawn, after) : [],
             JudgedBy = look.Status.Run?.Measured?.TestedSites ?? (SummedOf(look) is null ? _sites.Pooled(run) : 0),
             Spent = shown.Spending?.Most(look.Members),
@@ -225,6 +243,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
             Run = look.Status.Run is not { } run ? null
                 : new RunStatus(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, null, run.MeasuredOn == "test" ? run.Loss : null, run.MeasuredOn == "test" ? run.Accuracy : null,
                     run.Epsilon, run.EpsilonMax, run.Delta, run.DetailForSites, MeasuredOn: run.MeasuredOn == "test" ? "test" : null) { IsFailing = run.IsFailing, IsStudy = run.IsStudy },
+            Runs = ActiveRuns(look),
             Spent = shown.Spending?.Most(look.Members.Where(member => member.Client == who.Client?.Value)),
             Sites = [.. look.Members.Where(member => member.Client == who.Client?.Value).Select(member => SiteOf(look, member, measure, after))],
         };
@@ -243,7 +262,6 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
                 Now = time.GetUtcNow(),
                 Standing = look.Status.Standing,
                 LeaderAddress = look.Status.Standing == "following" ? look.Status.LeaderAddress : null,
-                Runs = [.. (look.Status.Runs ?? []).Select(run => PageRun.Of(run, isOperator))],
                 Measures = measures,
                 Measure = measure,
                 IsPooled = isOperator && measure is not null && _rounds.Tested(look.Status.Run?.RunId, int.MaxValue, measure) is not null,
@@ -256,6 +274,9 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         }
     }
 
+    private static PageRun[] ActiveRuns(Look look) =>
+        [.. (look.Status.Runs ?? []).Select(run => PageRun.Of(run) with { IsCurrent = !run.IsConcurrent })];
+
     private PageSite SiteOf(Look look, MemberRow member, string? measure, (int Round, long Heard) after)
     {
         (IReadOnlyList<SiteTask> tasks, IReadOnlyList<double[]> judged) = _sites.Of(look.Status.Run?.RunId ?? "", new ClientId(member.Client), measure ?? "", after.Heard, look.Heard);
@@ -264,6 +285,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
             [.. tasks.Select(task => new[] { task.Round, Math.Round(task.Seconds, 2), CodeOf(task.Outcome) })], shown.SitesHidden is null ? judged : [])
         {
             IsRegion = member.Centres is not null, SilentSince = member.SilentSince, Objection = member.Objection,
+            TestRows = shown.SitesHidden is null ? _sites.TestRowsOf(shown.RunId, new ClientId(member.Client)) : null,
         };
     }
 
@@ -287,6 +309,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         public long Heard { get; init; }
 
         public IReadOnlyList<string> Queued { get; init; } = [];
+
+        public InactiveRuns.Snapshot Inactive { get; init; } = InactiveRuns.Snapshot.Empty;
 
         public ConcurrentDictionary<(string Reader, int Round, long Heard, string? Measure), byte[]> Answers { get; } = new();
     }

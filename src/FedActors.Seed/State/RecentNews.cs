@@ -24,7 +24,8 @@ internal sealed class RecentNews(TimeProvider time)
                 _lines.Dequeue();
             }
 
-            _lines.Enqueue(new PageNews(time.GetUtcNow(), entry.Text, entry.Level > LogLevel.Information));
+            _lines.Enqueue(
+                new PageNews(time.GetUtcNow(), entry.Text, entry.Level >= LogLevel.Warning, entry.Level >= LogLevel.Error));
         }
     }
 

@@ -90,6 +90,7 @@ internal sealed class SiteHistory
 
             (string, double?)[] whole = [("accuracy", report.Accuracy ?? report.PersonalAccuracy), ("loss", report.Loss ?? report.PersonalLoss)];
             Site site = SiteOf(client);
+            site.TestRows = report.Rows;
 
             // Bound the number of metric names, so that a site that keeps sending new ones cannot exhaust memory.
             IEnumerable<(string, double?)> named = report.Metrics.Tested()
@@ -114,6 +115,9 @@ internal sealed class SiteHistory
                 : ([], []);
         }
     }
+
+    public long? TestRowsOf(string run, ClientId client) =>
+        _gate.Read(() => run == _run ? _sites.GetValueOrDefault(client)?.TestRows : null);
 
     /// <summary>Returns the site that delays the rounds, or null.</summary>
     public PageDelay? Delay(string run)
@@ -156,6 +160,8 @@ internal sealed class SiteHistory
         public List<SiteTask> Tasks { get; } = [];
 
         public Judgements Judged { get; } = new();
+
+        public long? TestRows { get; set; }
 
         public void Add(SiteTask task)
         {

@@ -210,8 +210,31 @@ public sealed class SeveralRunsTests : IDisposable
         JsonNode ofQueue = await Read("seed-1", null), chosen = await Read("seed-1", "a"), ofSite = await Read("anna", "a");
 
         Assert.Equal(["trial", "a", "a"], new[] { ofQueue, chosen, ofSite }.Select(data => $"{data["run"]!["runId"]}"));
-        Assert.Contains("ben says", $"{ofQueue["runs"]![1]!["detail"]}", StringComparison.Ordinal);
+        Assert.Contains("ben says", $"{chosen["run"]!["detail"]}", StringComparison.Ordinal);
         Assert.DoesNotContain("ben says", $"{ofSite}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Operators_can_open_queued_and_finished_runs_and_a_site_sees_only_the_active_ones()
+    {
+        Assert.Null(Start("old"));
+        Assert.Equal(CommitOutcome.Committed, _store.Store.OpenJournal(_self).Append(Records.Make(1, _epoch, null, run: "old")));
+        Assert.True(_store.Store.ConcurrentRuns.End("old", Done with { CommittedRounds = 1 }, _self, _epoch));
+        Assert.Null(Start("later", now: false));
+        Lead("beside");
+        _federation.Node("anna", 1);
+        var page = new PageSource(_view, _federation.Load("seed-1"), TimeProvider.System);
+        async Task<JsonNode> Read(string reader, string show) => JsonNode.Parse(await page.ReadAsync(
+            _federation.Load(reader).Identity, new PageQuery(show, null, 0, 0, null), TestContext.Current.CancellationToken))!;
+        static IEnumerable<string> Listed(JsonNode data) => data["runs"]!.AsArray().Select(run => $"{run!["runId"]} {run["phase"]}");
+
+        JsonNode old = await Read("seed-1", "old"), later = await Read("seed-1", "later"), ofSite = await Read("anna", "old");
+
+        Assert.Equal(["trial waiting", "beside waiting", "later queued", "old ended"], Listed(old));
+        Assert.Equal(("old", true, "[1]"), ($"{old["run"]!["runId"]}", (bool)old["isInactive"]!, old["rounds"]!["numbers"]!.ToJsonString()));
+        Assert.Equal(("later", "queued"), ($"{later["run"]!["runId"]}", $"{later["run"]!["phase"]}"));
+        Assert.Equal("trial", $"{ofSite["run"]!["runId"]}");
+        Assert.Equal(["trial waiting", "beside waiting"], Listed(ofSite));
     }
 
     [Fact]

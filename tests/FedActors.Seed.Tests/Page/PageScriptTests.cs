@@ -6,7 +6,7 @@ using FedActors.Seed.Page;
 
 namespace FedActors.Seed.Tests.Page;
 
-/// <summary>The page in Chromium, 390 px wide and in virtual time, with the made-up answers of <c>scenes.js</c> in the place of a seed.</summary>
+/// <summary>The page in Chromium, 390 px wide and in virtual time, with the responses in <c>scenes.js</c> instead of a seed node.</summary>
 public sealed class PageScriptTests
 {
     private static readonly string? Browser = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)

@@ -1,4 +1,4 @@
-// PageScriptTests runs each scene on a fresh page, whose source is `html`. A scene changes the seed's answer, lets the page look, and checks it.
+// PageScriptTests runs each scene on a fresh page, whose source is `html`. A scene changes the seed node's response, waits for a poll, and checks the page.
 const numbers = Array.from({ length: 12 }, (_, i) => i + 1), each = value => numbers.map(() => value);
 const site = (client, name, examples, seconds) => ({ client, name, examples, state: 'idle', asked: 12, counted: 12, tasks: numbers.map(round => [round, seconds, 0]), judged: [[4, 0.5]] });
 const usual = () => ({
@@ -20,7 +20,7 @@ window.answer = async (path, { body }) => {
   if (body) posted = `${path} ${body}`;
   const query = new URLSearchParams(path.split('?')[1]), run = seed.runs?.find(each => each.runId === query.get('show')) ?? seed.run, isKnown = query.get('run') === run.runId;
   if (path.startsWith('v1/page/report')) return { ok: !!seed.files, status: seed.files ? 200 : 503, json: async () => ({ files: seed.files }) };
-  const told = path.endsWith('next-run') ? { settings: `name = ${seed.run.runId}-2\n` } : { ...seed, run, ...(isKnown && { rounds: { numbers: [] } }) };
+  const told = path.endsWith('next-run') ? { settings: `name = ${seed.run.runId}-2\n` } : { ...seed, run, isInactive: !!run.isInactive, ...(isKnown && { rounds: { numbers: [] } }) };
   return { ok: true, json: async () => structuredClone(told) };
 };
 
@@ -35,21 +35,21 @@ async function look() {
 const scenes = {
   async 'rows explain the slowest site, and its table fits a phone'() {
     await look();
-    says('#slowest', 'ben holds the others up: it came last in 11 of the last 12 rounds');
-    says('#slowest', 'more rows to train on: 869 in 580 ms, where carla has 223 in 280 ms.');
+    says('#slowest', 'ben finished last in 11 of the last 12 rounds');
+    says('#slowest', 'more training rows: 869 in 580 ms, against 223 in 280 ms at carla.');
     says('#sites', 'others waited 3.6 s');
     equal(find('#sites .scroll').clientWidth, find('#sites .scroll').scrollWidth);
     seed.sites[1].examples = 230;
     await look();
-    says('#slowest', 'Look at its machine');
+    says('#slowest', 'Check its machine');
   },
   async 'a study says for whom it waits, has no training charts, and ends with its report'() {
     Object.assign(seed, { measures: [], measure: null, judged: [], sitesHidden: 'masked', delay: null });
-    Object.assign(seed.run, { isStudy: true, roundsMax: 0, round: { round: 13, counted: 2, wanted: 3, secondsLeft: 20 } });
+    Object.assign(seed.run, { isStudy: true, roundsMax: 0, purpose: 'glm: iteration 3', round: { round: 13, counted: 2, wanted: 3, secondsLeft: 20 } });
     seed.sites[1].state = 'working';
     await look();
-    says('#state', 'computes');
-    says('#detail', '2 of 3 answers are in; it waits for ben');
+    says('#state', 'Running');
+    says('#detail', 'Round 13 (glm: iteration 3): 2 of 3 sites have responded. Waiting for ben');
     lacks('#facts', 'of 0');
     equal('true,true,true,true', ['#curve', '#pace', '#rounds', '#report'].map(id => find(id).hidden).join());
     Object.assign(seed.run, { phase: 'ended', round: null });
@@ -72,42 +72,42 @@ const scenes = {
     Object.assign(seed, { delay: null, run: { ...seed.run, isFailing: true } });
     seed.sites[2].tasks.push([13, 0.1, 3]);
     await look();
-    says('#slowest', 'carla holds the others up: round 13 fails without its update.');
-    says('#state', 'fails');
+    says('#slowest', 'Round 13 cannot complete without carla.');
+    says('#state', 'Failing');
     equal(getComputedStyle(find('#pace')).backgroundColor, getComputedStyle(find('.state')).color);
-    lacks('#facts', 'more');
+    lacks('#facts', 'left');
     seed.run.phase = 'ended';
     await look();
-    says('#state', 'has failed');
+    says('#state', 'Failed');
     equal('⚠ 12/62 trial', frame.contentDocument.title);
   },
   async 'some sites are not called all, and example privacy has its figure'() {
     Object.assign(seed, { judgedBy: 1, spent: { site: 'anna', updates: 12, epsilon: 2.885, delta: 1e-5 } });
     await look();
-    says('#lines', 'on the test rows of 1 of 3 sites 50.0 %');
-    lacks('#lines', 'all together, on the sites');
-    says('#facts', 'for 12 counted updates of anna, which spends most');
+    says('#lines', 'On the test rows of 1 of 3 sites 50.0 %');
+    lacks('#lines', 'All sites, test rows');
+    says('#facts', 'for 12 updates from anna, the highest of all sites');
   },
   async 'figures are those of the last round'() {
     await look();
-    says('#facts', '75.0 % round 12, on the seed\'s test rows');
+    says('#facts', '75.0 % round 12, on the seed node\'s test rows');
     says('#rounds', '12 2.0 s 3 of 3 75.0 %');
     lacks('#rounds', '–');
   },
   async 'an ended run has the figure of its exported model'() {
     Object.assign(seed, { best: { by: 'accuracy', round: 4, value: 0.5 }, run: { ...seed.run, phase: 'ended' } });
     await look();
-    says('#facts', '75.0 % round 4, on the seed\'s test rows');
+    says('#facts', '75.0 % round 4, on the seed node\'s test rows');
     Object.assign(seed, { result: { value: 0.625, basis: 'the model of round 4, on 90 test rows of 3 sites' }, run: { ...seed.run, measuredOn: null } });
     await look();
     says('#facts', '62.5 % the model of round 4, on 90 test rows of 3 sites');
   },
   async 'the next run is offered, queued and cancelled'() {
     await look();
-    await press('summary');
+    await press('#next-run summary');
     find('#settings').value += 'seed = 2';
-    await press('summary');
-    await press('summary');
+    await press('#next-run summary');
+    await press('#next-run summary');
     seed.queued = ['<b>a/b</b>'];
     await press('#next button');
     equal('v1/runs {"settings":"name = trial-2\\nseed = 2"}', posted);
@@ -117,10 +117,9 @@ const scenes = {
   },
   async 'each run has a card, and wishes go to the one that is shown'() {
     await look();
-    equal(true, find('#runs').hidden);
-    seed.runs = [seed.run, { runId: `quick-${'x'.repeat(80)}`, wish: 'run', phase: 'waiting', committed: 3, roundsMax: 20, detail: 'it waits for nodes', isConcurrent: true }];
-    await look();
-    says('#runs', 'waits 3 of 20 rounds. It waits for nodes.');
+    seed.runs = [seed.run, { runId: `quick-${'x'.repeat(80)}`, wish: 'run', phase: 'waiting', committed: 3, roundsMax: 20, isConcurrent: true }];
+    await press('#run-count');
+    says('#runs', 'Waiting 3 of 20 rounds, concurrent');
     equal(frame.contentDocument.documentElement.clientWidth, frame.contentDocument.documentElement.scrollWidth);
     await press('#runs button:last-child');
     equal(seed.runs[1].runId, textOf('#title'));
@@ -129,11 +128,65 @@ const scenes = {
     equal(`v1/runs/${seed.runs[1].runId}/wish {"wish":"pause"}`, posted);
     seed.runs.pop();
     await look();
-    says('#detail', 'is not led now, so this is run trial');
+    says('#detail', 'is not available, so this page shows run trial');
+  },
+  async 'finished and queued runs are listed, and a finished one has no controls and no live states'() {
+    const past = { wish: 'run', phase: 'ended', committed: 12, roundsMax: 12, isInactive: true };
+    seed.runs = [{ ...seed.run, isCurrent: true }, { ...past, runId: 'next', phase: 'queued', committed: 0 }, { ...past, runId: 'old' }, { ...past, runId: 'halted', wish: 'stop' }];
+    seed.moreRuns = 3;
+    Object.assign(seed.sites[0], { state: 'away', since: '2026-01-01T11:00:00Z' });
+    await look();
+    await press('#run-count');
+    says('nav', 'Runs (7) trial Running 12 of 62 rounds next Queued old Finished 12 of 12 rounds halted Stopped');
+    says('#sites', 'disconnected for 60 min');
+    await press('[data-run=old]');
+    equal('old,true,true', [textOf('#title'), find('#pause').hidden, find('#stop').hidden].join());
+    lacks('#sites', 'disconnected');
+    await press('[data-run=trial]');
+    seed.run = { ...seed.run, runId: 'next' };
+    await look();
+    equal('next', textOf('#title'));
+  },
+  async 'one row of thirty is a small step, unless the reader zooms'() {
+    seed.rounds.values = numbers.map(round => round === 6 ? 0.9 : 0.933);
+    Object.assign(seed, { judged: [], sites: [{ ...seed.sites[0], judged: [[4, 0.933]], testRows: 30 }] });
+    const drop = () => find('#chart .whole').getBBox().height / 260;
+    await look();
+    equal('0.07', drop().toFixed(2));
+    says('#sites', '93.3 % on 30 rows');
+    await press('#zoom');
+    equal('1.00', drop().toFixed(2));
+  },
+  async 'the axis of a loss starts at zero'() {
+    Object.assign(seed, { measures: ['loss'], measure: 'loss' });
+    await look();
+    equal(0, +find('#chart .level').textContent);
+  },
+  async 'sites are named at their lines, whose colour means nothing else'() {
+    seed.sites[0].tasks = [0, 1, 2, 3, 4].map(code => [8 + code, 1, code]);
+    await look();
+    const all = (selector, of) => [...frame.contentDocument.querySelectorAll(selector)].map(of);
+    equal('anna,ben,carla', all('#chart text.site', label => label.textContent).join());
+    equal(3, new Set(all('#chart text.site', label => label.getAttribute('y'))).size);
+    const lines = new Set(all('#chart path.site', line => getComputedStyle(line).stroke));
+    equal('1,4,false', [lines.size, new Set(all('.strip path', bar => getComputedStyle(bar).fill)).size, all('.strip path, #times rect', bar => lines.has(getComputedStyle(bar).fill)).includes(true)].join());
+    await press('[data-site="1"]');
+    says('#lines', 'ben, test rows 50.0 %');
+  },
+  async 'a digest is short until it is clicked, and a warning is not coloured as an error'() {
+    const digest = '0123456789abcdef'.repeat(4), at = '2026-01-01T12:00:00Z';
+    seed.news = [{ at, text: 'slow', isBad: true }, { at, text: `the run has ended; model ${digest}`, isBad: true, isError: true }];
+    await look();
+    says('#news', 'model 0123456789ab…');
+    equal('slow', textOf('#news .warn'));
+    find('.digest').click();
+    seed.news.push({ at: '2026-01-01T12:00:05Z', text: 'later' });
+    await look();
+    says('#news .bad', digest);
   },
   async 'a run is started beside the others'() {
     await look();
-    await press('summary');
+    await press('#next-run summary');
     await press('#next button[value=now]');
     equal('v1/concurrent-runs {"settings":"name = trial-2\\n"}', posted);
   },
@@ -141,9 +194,9 @@ const scenes = {
     await look();
     seed.run.wish = 'pause';
     await press('#pause');
-    equal('Go on', frame.contentDocument.activeElement.textContent);
+    equal('Resume', frame.contentDocument.activeElement.textContent);
     await press('#stop');
-    says('#answer', 'The run stops.');
+    says('#answer', 'The run is stopping.');
     seed.run.runId = 'second';
     await look();
     equal('', textOf('#answer'));
@@ -151,32 +204,34 @@ const scenes = {
   async 'a silent site has its last sign of life, and a silent seed a warning'() {
     Object.assign(seed.sites[0], { state: 'suspected', silentSince: '2026-01-01T11:59:48Z' });
     await look();
-    says('#silent', 'anna (silent for 12 s, still connected). Rounds go on without it.');
+    says('#silent', 'anna (not responding for 12 s). Rounds continue without it.');
     seed.run.phase = 'waiting';
     await look();
-    lacks('#silent', 'Rounds go on');
+    lacks('#silent', 'Rounds continue');
     seed = null;
     await look();
     await look();
     equal('⚠ 12/62 trial', frame.contentDocument.title);
   },
-  async 'a site hears nothing of the updates of others'() {
+  async 'the page of a site names it, and shows nothing about the updates of others'() {
     Object.assign(seed, { reader: 'anna', mayWish: false, delay: null, sites: [seed.sites[0]], rounds: { numbers, seconds: each(2) } });
     await look();
-    says('#pace', 'How long rounds take');
-    lacks('#pace', 'updates came');
+    says('#bar', 'Site anna');
+    equal('12/62 trial – site anna', frame.contentDocument.title);
+    says('#sites', 'This site');
+    lacks('#pace', 'responded');
   },
   async 'rounds without the region count for no time'() {
     Object.assign(seed.rounds, { skipped: numbers.map(round => round < 10), seconds: numbers.map(round => round < 10 ? 0 : 2) });
     await look();
-    says('#facts', 'about 100 s more');
-    says('#facts', 'A round takes 2.0 s');
+    says('#facts', 'about 100 s left');
+    says('#facts', 'Time per round 2.0 s');
     says('#rounds', '9 without this region');
   },
   async 'a region is no node, and is done when the run is'() {
     Object.assign(seed.sites[0], { name: 'north', isRegion: true, state: 'away', judged: [] });
     await look();
-    says('#hidden-sites', 'No line for north: a region\'s sites report to their own seed');
+    says('#hidden-sites', 'No line for north: a region\'s sites are shown on the region\'s own dashboard');
     says('#silent', 'fedactors seed --kit');
     seed.run.phase = 'ended';
     await look();

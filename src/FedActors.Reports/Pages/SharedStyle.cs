@@ -1,0 +1,29 @@
+namespace FedActors.Reports.Pages;
+
+/// <summary>Markup and style rules that the reports and the site's page share. They need no script.</summary>
+internal static class SharedStyle
+{
+    private const int DigestShown = 12;
+
+    /// <summary>
+    /// Shades each edge of a <c>scroll</c> element that hides content, because phones show no scroll bar. The shadows are fixed,
+    /// and covers that move with the content hide them at the ends. The page must define the CSS variables card and soft.
+    /// </summary>
+    public const string Css = """
+
+        .scroll { overflow-x: auto; background: linear-gradient(to right, var(--card) 60%, transparent) left / 48px 100% local,
+          linear-gradient(to left, var(--card) 60%, transparent) right / 48px 100% local,
+          linear-gradient(to right, color-mix(in srgb, var(--soft) 55%, transparent), transparent) left / 22px 100%,
+          linear-gradient(to left, color-mix(in srgb, var(--soft) 55%, transparent), transparent) right / 22px 100%;
+          background-repeat: no-repeat; }
+        .digest { cursor: pointer; overflow-wrap: anywhere; }
+        @media screen { .digest:not(:focus) span { display: none; } .digest:not(:focus)::after { content: "…"; } }
+        @media print { .scroll { background: none; } }
+
+        """;
+
+    /// <summary>Returns text as a code element. A SHA-256 digest is shortened on screen until it is clicked or focused.</summary>
+    public static string Code(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigit)
+        ? $"<code class=\"digest\" tabindex=\"0\" title=\"{text}\">{text[..DigestShown]}<span>{text[DigestShown..]}</span></code>"
+        : $"<code>{ShownText.Escape(text)}</code>";
+}

@@ -1,0 +1,113 @@
+// The table of sites.
+const siteRowsMax = 200, searchFrom = 16;
+const taskColours = ['main', 'warn-fill', 'bad', 'faint', 'bad'];
+let sort = null;
+
+function stateText(site) {
+  if (site.objection) return 'refuses the run\'s model';
+  if (isDone(site)) return 'done';
+  if (isSilent(site)) return absence(site);
+  const last = site.state === 'idle' ? site.tasks.at(-1)?.[2] : null;
+  return last === outcome.declined ? 'declined its last task'
+    : last === outcome.refused ? 'its last update was refused' : site.state;
+}
+
+function nameCell(site) {
+  const attributes = { type: 'button', 'data-site': site.client, 'aria-pressed': picked.includes(site.client) };
+  return !site.judged.length ? element('td', site.name)
+    : holding(element('td'), element('button', site.name, { ...attributes, title: 'Highlight this site in the chart' }));
+}
+
+function timeCell(site) {
+  const seconds = paceOf(site).typical, cell = element('td', isNumber(seconds) ? duration(seconds) : '–');
+  return site.client !== data.delay?.client ? cell
+    : holding(cell, element('small', `others waited ${duration(data.delay.seconds)}`, { class: 'warn' }));
+}
+
+// The number of test rows shows how much one row changes a score.
+const metricCell = site => holding(element('td', metricText(site.judged.at(-1)?.[1])),
+  site.testRows && site.judged.length ? element('small', ` on ${counted(site.testRows, 'row')}`, { class: 'soft' }) : '');
+
+function tasksCell(site, longest) {
+  const label = `${site.tasks.filter(task => task[2] === outcome.counted).length} of the last ${site.tasks.length} tasks counted`;
+  const strip = shape('svg', { class: 'strip', viewBox: '0 0 320 32', role: 'img', 'aria-label': label });
+  taskColours.forEach((colour, code) => {
+    const heightOf = task => code === outcome.counted ? Math.max(3, 32 * task[1] / longest).toFixed(1) : 32;
+    const bars = site.tasks.map((task, i) => task[2] === code ? `M${i * 8} 32v-${heightOf(task)}h7V32` : '').join('');
+    if (bars) strip.append(shape('path', { fill: `var(--${colour})`, d: bars }));
+  });
+  return holding(element('td', null, { class: 'text' }), strip);
+}
+
+// Returns the columns that have data. `key` sorts a column, and `isText` aligns it left.
+function siteColumns() {
+  const all = allSites(), hasTasks = all.some(site => site.tasks.length);
+  const longest = Math.max(0.001, ...all.flatMap(site => site.tasks.map(task => task[1])));
+  return [
+    { id: 'name', title: 'Site', isText: true, key: () => 0, cell: nameCell },
+    !data.isInactive && {
+      id: 'state', title: 'State', isText: true, key: stateText,
+      cell: site => element('td', stateText(site), { class: isSilent(site) || site.objection ? 'text bad' : 'text' }),
+    },
+    // Sites join a run of analyses with weight 1; their row counts are in the report.
+    !data.run?.isStudy && {
+      id: 'examples', title: 'Training rows', key: site => -(site.examples ?? 0),
+      cell: site => element('td', grouped(site.examples)),
+    },
+    all.some(site => isNumber(site.asked)) && {
+      id: 'counted', title: 'Rounds counted', key: site => -(site.counted ?? 0),
+      cell: site => element('td', `${grouped(site.counted)} of ${grouped(site.asked)}`),
+    },
+    all.some(site => site.judged.length) && {
+      id: 'value', title: titleOf(measure), key: site => -(site.judged.at(-1)?.[1] ?? -Infinity), cell: metricCell,
+    },
+    hasTasks && { id: 'time', title: 'Task time', key: site => -(paceOf(site).typical || 0), cell: timeCell },
+    hasTasks && { id: 'tasks', title: 'Recent tasks', isText: true, cell: site => tasksCell(site, longest) },
+  ].filter(Boolean);
+}
+
+function headCell(column) {
+  const cell = element('th', null, { scope: 'col', class: column.isText ? 'text' : '' });
+  if (column.id === sort?.by) cell.setAttribute('aria-sort', sort.isReversed ? 'ascending' : 'descending');
+  return holding(cell, column.key ? element('button', column.title, { type: 'button', 'data-sort': column.id }) : column.title);
+}
+
+function sortedSites(columns) {
+  // By default, sites that need attention come first.
+  const urgency = site =>
+    isSilent(site) ? 0 : site.state.startsWith('not selected') ? 1 : site.client === data.delay?.client ? 2 : 3;
+  const key = columns.find(column => column.id === sort?.by)?.key ?? urgency, sought = $('find').value.toLowerCase();
+  const compare = (a, b) => key(a) < key(b) ? -1 : key(a) > key(b) ? 1 : a.name.localeCompare(b.name, 'en', { numeric: true });
+  const found = allSites().filter(site => site.name.toLowerCase().includes(sought)).toSorted(compare);
+  return sort?.isReversed ? found.reverse() : found;
+}
+
+function drawSites() {
+  const columns = siteColumns(), found = sortedSites(columns), body = $('sites').querySelector('tbody');
+  const focused = document.activeElement?.dataset ?? {};
+  $('sites').hidden = !sites.size;
+  $('sites-title').textContent = data.reader ? 'This site' : 'Sites';
+  $('find').hidden = sites.size < searchFrom;
+  $('sites').querySelector('thead tr').replaceChildren(...columns.map(headCell));
+  body.replaceChildren(...found.slice(0, siteRowsMax).map(site => holding(element('tr'),
+    ...columns.map(column => filled(column.cell(site), null, column.isText ? {} : { 'data-label': column.title })))));
+  const more = $('find').value ? 0 : Math.max(data.siteCount, found.length) - Math.min(found.length, siteRowsMax);
+  if (more > 0) {
+    const text = richText(`${grouped(more)} more; \`fedactors members\` lists all sites.`);
+    body.append(holding(element('tr'), holding(element('td', null, { colspan: columns.length }), ...text)));
+  }
+  $('task-legend').hidden = columns.at(-1).id !== 'tasks';
+  if (focused.site) body.querySelector(`[data-site="${focused.site}"]`)?.focus();
+  if (focused.sort) $('sites').querySelector(`[data-sort="${focused.sort}"]`)?.focus();
+}
+
+$('task-legend').append(element('li', 'Recent tasks:'), legendEntry('main', 'counted (taller is slower)'),
+  legendEntry('warn-fill', 'late'), legendEntry('bad', 'dropped out or refused'), legendEntry('faint', 'declined'));
+$('find').addEventListener('input', drawSites);
+$('sites').addEventListener('click', event => {
+  const { site, sort: by } = event.target.closest('button')?.dataset ?? {};
+  if (by) sort = sort?.by !== by ? { by, isReversed: false } : sort.isReversed ? null : { by, isReversed: true };
+  else if (site) picked = picked.includes(+site) ? picked.filter(each => each !== +site) : [...picked, +site].slice(-labelsMax);
+  else return;
+  draw();
+});

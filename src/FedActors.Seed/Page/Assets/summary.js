@@ -1,0 +1,168 @@
+// The list of runs, the heading, the alarms and the headline numbers.
+const phases = {
+  waiting: ['Waiting', 'warn'], collecting: ['Running', 'main'], closing: ['Running', 'main'], paused: ['Paused', ''],
+  queued: ['Queued', ''], ended: ['Finished', ''],
+};
+
+// Returns a run's label and colour.
+function statusOf(each) {
+  if (each.isFailing) return [each.phase === 'ended' ? 'Failed' : 'Failing', 'bad'];
+  return each.phase === 'ended' && each.wish === 'stop' ? ['Stopped', ''] : phases[each.phase] ?? [each.phase, ''];
+}
+
+// A run of analyses has no fixed number of rounds.
+const roundsOf = each => `${grouped(each.committed)}${each.roundsMax ? ` of ${grouped(each.roundsMax)}` : ''}`;
+
+function runCard(each) {
+  const [label, colour] = statusOf(each), isActive = !['ended', 'queued'].includes(each.phase);
+  const facts = [
+    each.phase !== 'queued' && (each.roundsMax ? `${roundsOf(each)} rounds` : counted(each.committed, 'round')),
+    each.isConcurrent && isActive && 'concurrent', each.createdAt && `added ${timeOf(new Date(each.createdAt))}`,
+  ];
+  const badge = element('span', label, { class: `state ${colour}` });
+  return holding(
+    element('button', null, { type: 'button', 'data-run': each.runId, 'aria-current': each.runId === run }),
+    holding(element('span', null, { class: 'top' }), element('strong', each.runId), badge),
+    isActive && each.roundsMax ? element('progress', null, { value: each.committed / each.roundsMax, 'aria-hidden': true }) : '',
+    element('small', facts.filter(Boolean).join(', ')));
+}
+
+function drawRuns() {
+  const all = data.runs ?? [], focused = document.activeElement?.dataset?.run;
+  // A site sees only the active runs, so it needs no list if there is just one.
+  document.querySelector('nav').hidden = all.length < (data.reader ? 2 : 1);
+  $('run-count').textContent = `Runs (${grouped(all.length + (data.moreRuns ?? 0))})`;
+  $('runs').replaceChildren(...all.map(runCard));
+  $('more-runs').replaceChildren(...(data.moreRuns ? richText(`\`fedactors runs\` lists ${grouped(data.moreRuns)} more.`) : []));
+  if (focused) [...$('runs').children].find(card => card.dataset.run === focused)?.focus();
+}
+
+function drawBar() {
+  const region = data.regionOf ? `, a region of ${data.regionOf}` : '';
+  $('where').textContent = `federation ${data.federation}, seed node ${data.seed}${region}`;
+  $('viewer').textContent = data.reader ? `Site ${data.reader}` : 'Operator view';
+  const isTroubled = data.alarms.length || (data.run?.isFailing && !data.isInactive)
+    || data.runs?.some(each => each.isFailing && each.phase !== 'ended') || (data.standing === 'no-leader' && data.mayWish);
+  const progress = data.run?.roundsMax ? `${data.run.committed}/${data.run.roundsMax} ` : '';
+  const site = data.reader ? ` – site ${data.reader}` : '';
+  document.title = `${isTroubled ? '⚠ ' : ''}${progress}${run ?? data.federation}${site}`;
+}
+
+function openRoundText() {
+  const open = data.run?.round;
+  if (!open) return '';
+  const working = allSites().filter(site => site.state === 'working').map(site => site.name);
+  const waiting = open.counted >= open.wanted ? ''
+    : ` Waiting${working.length ? ` for ${listed(working)}` : ''}; the deadline is in ${duration(open.secondsLeft)}.`;
+  const purpose = data.run.purpose ? ` (${data.run.purpose})` : '';
+  return `Round ${grouped(open.round)}${purpose}: ${open.counted} of ${open.wanted} sites have responded.${waiting}`;
+}
+
+function detailText() {
+  const objection = data.reader && data.sites[0]?.objection;
+  return [
+    chosen && run && chosen !== run ? `Run ${chosen} is not available, so this page shows run ${run}.` : '',
+    data.run?.phase === 'queued' ? 'The run begins when the runs ahead of it have ended.' : sentence(data.run?.detail),
+    objection ? sentence(`This site refuses the run: ${objection}`) : '',
+    openRoundText(),
+    data.run?.isStudy && hasEnded() && !data.run.isFailing && data.reader ? 'Only operators can see the report.' : '',
+  ].filter(Boolean).join(' ');
+}
+
+function drawHead() {
+  const shown = data.run;
+  const [label, colour] = shown ? statusOf(shown) : data.standing === 'following' ? ['Standby', '']
+    : data.standing === 'leading' ? ['Starting', 'warn'] : ['No leader', 'bad'];
+  $('title').textContent = run ?? data.federation;
+  filled($('state'), label, { class: `state ${colour}` }).hidden = false;
+  $('as-of').textContent = `Updated ${new Date().toLocaleTimeString()}`;
+  $('progress').hidden = !shown || data.isInactive || hasEnded() || (!shown.roundsMax && label !== 'Running');
+  if (shown?.roundsMax) $('progress').value = shown.committed / shown.roundsMax; else $('progress').removeAttribute('value');
+  $('detail').replaceChildren(...(data.leaderAddress
+    ? ['This seed node is a standby. The leader is at ', element('a', data.leaderAddress, { href: data.leaderAddress }), '.']
+    : richText(detailText()).filter(Boolean)));
+  const advice = shown?.next ? `${hasEnded() && !shown.isFailing ? 'Next' : 'What to do'}: ${shown.next}.`
+    : label !== 'No leader' ? ''
+    : 'A standby takes over within seconds. If there is none, start one: `fedactors seed --kit DIR`.';
+  $('next-step').replaceChildren(...richText(advice).filter(Boolean));
+}
+
+function drawAlarms() {
+  $('alarms').hidden = !data.alarms.length;
+  $('alarms').querySelector('ul').replaceChildren(...data.alarms.map(alarm => holding(
+    element('li'), holding(element('strong'), ...richText(sentence(alarm.cause))),
+    element('span', sentence(alarm.concerns), { class: 'soft' }),
+    holding(element('span'), ...richText(`What to do: ${alarm.next}.`)))));
+}
+
+// Each fact is a name, a value, a note and optionally a fraction for a bar.
+function* roundFacts() {
+  const seconds = rounds.seconds.filter((_, i) => !rounds.skipped[i]).slice(-100), recent = seconds.slice(-20);
+  const mean = seconds.reduce((sum, each) => sum + each, 0) / seconds.length, left = data.run.roundsMax - data.run.committed;
+  const hasEstimate = recent.length && left > 0 && !hasEnded() && !data.run.isFailing;
+  yield ['Rounds', roundsOf(data.run), hasEstimate ? `about ${duration(mean * left)} left` : ''];
+  if (!recent.length) return;
+  yield ['Time per round', duration(median(recent)), `longest of the last ${recent.length}: ${duration(Math.max(...recent))}`];
+}
+
+function* modelFacts(lines) {
+  // Prefer the seed node's series: it evaluates every model, and the sites only some.
+  const line = lines.find(each => each.on === 'seed') ?? lines[0], about = data.isApproximate ? '≈ ' : '';
+  if (data.result && line?.on !== 'seed') {
+    yield [titleOf(measure), about + metricText(data.result.value), data.result.basis];
+  } else if (line) {
+    // After the run, show the exported model, which may not be the last one.
+    const [round, value] = (hasEnded() && line.points.find(each => each[0] === data.best?.round)) || line.points.at(-1);
+    const isMixed = line.on === 'sites' && !data.isPooled;
+    const note = `${isMixed ? 'up to ' : ''}round ${grouped(round)}, ${sourceOf(line)}`;
+    yield [titleOf(measure), (isMixed ? about : '') + metricText(value), note];
+  }
+  if (!data.best) return;
+  const { by, round, value } = data.best;
+  const source = data.run.measuredOn === 'test' ? 'seed' : data.sitesHidden || !metricTitles.has(by) ? 'sites' : 'best';
+  yield ['Best model', `round ${grouped(round)}`, `${titleOf(by)} ${metricText(value, by)}, ${sources[source]}`];
+}
+
+function* privacyFacts() {
+  const { epsilon, epsilonMax, delta } = data.run, spent = data.spent;
+  if (isNumber(epsilon)) {
+    const share = epsilon / epsilonMax;
+    yield ['Privacy budget used', `${Math.round(100 * share)} %`, `ε ${epsilon.toFixed(2)} of ${epsilonMax}, δ ${delta}`, share];
+  }
+  if (spent) {
+    const whose = `${counted(spent.updates, 'update')} from ${spent.site}${data.reader ? '' : ', the highest of all sites'}`;
+    yield ['Example-level privacy', `ε ${spent.epsilon.toFixed(2)}`, `δ ${spent.delta}, for ${whose}`];
+  }
+}
+
+function* siteFacts() {
+  if (!data.siteCount) return;
+  const refusing = allSites().filter(site => site.objection).length;
+  yield hasEnded() ? ['Sites', grouped(data.siteCount)] : [
+    'Sites connected', `${grouped(data.siteCount - data.silentCount)} of ${grouped(data.siteCount)}`,
+    refusing ? `${refusing} ${refusing > 1 ? 'refuse' : 'refuses'} the run's model` : ''];
+}
+
+function drawFacts(lines) {
+  const facts = [...(data.run ? [...modelFacts(lines), ...roundFacts(), ...privacyFacts()] : []), ...siteFacts()];
+  $('facts').replaceChildren(...facts.map(([name, value, note, share]) => {
+    const body = element('dd', value);
+    if (share !== undefined) body.append(element('progress', null, { value: Math.min(1, share), 'aria-label': name }));
+    if (note) body.append(element('small', note));
+    return holding(element('div', null, { class: 'fact' }), element('dt', name), body);
+  }));
+}
+
+// The list is a sidebar on wide screens, and starts collapsed on narrow ones.
+const isWide = matchMedia('(min-width: 1000px)');
+$('run-list').open = isWide.matches;
+isWide.addEventListener('change', () => { $('run-list').open = isWide.matches; });
+
+$('runs').addEventListener('click', event => {
+  const clicked = data.runs.find(each => each.runId === event.target.closest('button')?.dataset.run);
+  if (!clicked) return;
+  chosen = clicked.isCurrent ? null : clicked.runId;
+  const query = chosen ? `?${new URLSearchParams({ run: chosen })}` : '';
+  history.replaceState(null, '', `${location.pathname}${query}${location.hash}`);
+  poll();
+});
