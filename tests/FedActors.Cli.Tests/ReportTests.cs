@@ -2,6 +2,7 @@ using System.Xml.Linq;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Core.Runs;
+using FedActors.Reports.Charts;
 using FedActors.Reports.Pages;
 using FedActors.Reports.Summaries;
 
@@ -29,6 +30,30 @@ public sealed class ReportTests : IDisposable
         Assert.DoesNotContain("http", page, StringComparison.Ordinal);
         Assert.InRange(page.Length, 1000, 600_000);
         Assert.Equal(isMeasured, page.Contains("Accuracy by round", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true, "50 %", "100 %")]
+    [InlineData(false, "0.0", "1.0")]
+    public void The_axis_of_a_nearly_constant_metric_is_not_fitted_to_its_noise(bool isShare, string lowest, string highest)
+    {
+        var chart = new LineChart { Title = "Metric", AlongLabel = "round", IsAlongWhole = true, Format = value => $"{value}", IsShare = isShare };
+
+        string[] ticks = [.. XElement.Parse(chart.Draw([(1, 28 / 30.0), (2, 27 / 30.0), (3, 28 / 30.0)])!).Elements("text")
+            .Where(text => text.Attribute("class")!.Value == "tick end").Select(text => text.Value)];
+
+        Assert.Equal((lowest, highest), (ticks[0], ticks[^1]));
+    }
+
+    [Fact]
+    public void A_digest_shows_twelve_digits_and_keeps_the_rest_for_a_click()
+    {
+        string digest = string.Concat(Enumerable.Repeat("0123456789abcdef", 4));
+        ReportContents contents = Contents(2, 3, isMeasured: true);
+        string page = Page(contents with { Summary = contents.Summary with { ModelDigest = digest } });
+
+        Assert.Contains($">0123456789ab<span>{digest[12..]}</span>", page, StringComparison.Ordinal);
+        Assert.Equal("<code>&lt;b&gt;</code>", SharedStyle.Code("<b>"));
     }
 
     [Fact]

@@ -242,7 +242,10 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         {
             Run = look.Status.Run is not { } run ? null
                 : new RunStatus(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, null, run.MeasuredOn == "test" ? run.Loss : null, run.MeasuredOn == "test" ? run.Accuracy : null,
-                    run.Epsilon, run.EpsilonMax, run.Delta, run.DetailForSites, MeasuredOn: run.MeasuredOn == "test" ? "test" : null) { IsFailing = run.IsFailing, IsStudy = run.IsStudy },
+                    run.Epsilon, run.EpsilonMax, run.Delta, run.DetailForSites, MeasuredOn: run.MeasuredOn == "test" ? "test" : null)
+                {
+                    IsFailing = run.IsFailing, IsStudy = run.IsStudy, Purpose = run.Purpose,
+                },
             Runs = ActiveRuns(look),
             Spent = shown.Spending?.Most(look.Members.Where(member => member.Client == who.Client?.Value)),
             Sites = [.. look.Members.Where(member => member.Client == who.Client?.Value).Select(member => SiteOf(look, member, measure, after))],

@@ -19,7 +19,7 @@ public sealed class AttackPageTests
         int start = html.IndexOf("<svg", StringComparison.Ordinal);
         XElement svg = XElement.Parse(html[start..(html.IndexOf("</svg>", StringComparison.Ordinal) + "</svg>".Length)]);
         string[] paths = [.. svg.Elements("polyline").Select(line => line.Attribute("points")!.Value)];
-        Assert.Equal(["axis", "roc dropped-out", "roc straggler"], svg.Elements("polyline").Select(line => line.Attribute("class")!.Value));
+        Assert.Equal(["axis", "roc series-0", "roc series-1"], svg.Elements("polyline").Select(line => line.Attribute("class")!.Value));
 
         // Who guesses runs along the diagonal; a tenth of the members found at 1 % false is halfway up, at the left edge.
         Assert.All(Points(paths[2]), point => Assert.Equal(Height(point.X, Points(paths[0])), point.Y, tolerance: 0.02));

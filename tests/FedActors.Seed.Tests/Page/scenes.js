@@ -63,6 +63,15 @@ const scenes = {
     await look();
     equal(true, find('#report').hidden);
   },
+  async 'a run of trees shows how many are done, also between rounds'() {
+    Object.assign(seed, { measures: [], measure: null, judged: [] });
+    Object.assign(seed.run, { isStudy: true, roundsMax: 0, purpose: 'trees: tree 5 of 20' });
+    await look();
+    seed.run.purpose = null;
+    await look();
+    says('#facts', 'Trees 4 of 20 about 96 s left');
+    equal(0.2, find('#progress').value);
+  },
   async 'the page asks again when the seed says'() {
     seed.askInMillis = 700;
     await look();

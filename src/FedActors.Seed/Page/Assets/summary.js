@@ -76,8 +76,9 @@ function drawHead() {
   $('title').textContent = run ?? data.federation;
   filled($('state'), label, { class: `state ${colour}` }).hidden = false;
   $('as-of').textContent = `Updated ${new Date().toLocaleTimeString()}`;
-  $('progress').hidden = !shown || data.isInactive || hasEnded() || (!shown.roundsMax && label !== 'Running');
-  if (shown?.roundsMax) $('progress').value = shown.committed / shown.roundsMax; else $('progress').removeAttribute('value');
+  $('progress').hidden = !shown || data.isInactive || hasEnded() || (!shown.roundsMax && !stage && label !== 'Running');
+  const share = shown?.roundsMax ? shown.committed / shown.roundsMax : stage && stage.done / stage.total;
+  if (share === null) $('progress').removeAttribute('value'); else $('progress').value = share;
   $('detail').replaceChildren(...(data.leaderAddress
     ? ['This seed node is a standby. The leader is at ', element('a', data.leaderAddress, { href: data.leaderAddress }), '.']
     : richText(detailText()).filter(Boolean)));
@@ -100,6 +101,11 @@ function* roundFacts() {
   const seconds = rounds.seconds.filter((_, i) => !rounds.skipped[i]).slice(-100), recent = seconds.slice(-20);
   const mean = seconds.reduce((sum, each) => sum + each, 0) / seconds.length, left = data.run.roundsMax - data.run.committed;
   const hasEstimate = recent.length && left > 0 && !hasEnded() && !data.run.isFailing;
+  if (stage && !hasEnded()) {
+    const roundsLeft = data.run.committed / stage.done * (stage.total - stage.done);
+    const estimate = stage.done > 2 && recent.length ? `about ${duration(mean * roundsLeft)} left` : '';
+    yield [`${capitalised(stage.noun)}s`, `${grouped(stage.done)} of ${grouped(stage.total)}`, estimate];
+  }
   yield ['Rounds', roundsOf(data.run), hasEstimate ? `about ${duration(mean * left)} left` : ''];
   if (!recent.length) return;
   yield ['Time per round', duration(median(recent)), `longest of the last ${recent.length}: ${duration(Math.max(...recent))}`];
