@@ -16,6 +16,9 @@ public sealed class SumWriter
     {
     }
 
+    internal SumWriter(SumLayout layout, ArrayCache<long> arrays)
+        : this(layout, arrays.Take(layout.Length), [], "") => Array.Clear(_integers);
+
     private SumWriter(SumLayout layout, long[] integers, Dictionary<AnswerField, double[]> values, string prefix) =>
         (_layout, _integers, _values, _prefix) = (layout, integers, values, prefix);
 

@@ -4,6 +4,7 @@ namespace FedActors.Analyses.Studies;
 internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, StudyTable table, StudySite site) : IQueryAnswerer
 {
     private readonly Lock _gate = new();
+    private readonly ArrayCache<long> _answers = new();
     private Prepared? _prepared;
 
     public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
@@ -51,7 +52,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
 
         SumLayout layout = StudyComputations.Layout(plan, i => queries[i] is { } query
             ? Guard(i, () => study.Computations[i].Layout(query)) : null);
-        var sum = new SumWriter(layout);
+        var sum = new SumWriter(layout, _answers);
         foreach ((int i, JsonElement? query) in queries.Index().Where(each => each.Item is not null))
         {
             cancellation.ThrowIfCancellationRequested();

@@ -13,7 +13,7 @@ internal static class InProcessQueries
         RunOptions run, Sha256Digest configuration, IQuerySource source, Func<ClientId, IQueryAnswerer> answererOf, int threads,
         ILocalJournal journal, IModelStore models, Action<Instant, RunEvent>? observe, CancellationToken stop)
     {
-        QueryWork[] work = [.. run.Queries!.Cohort.Select(site => new QueryWork(answererOf(site)))];
+        QueryWork[] work = [.. run.Queries!.Cohort.Select(site => new QueryWork(answererOf(site), run.Queries.IsMasked))];
         using var host =
             new InProcessHost(run, new InProcessSites(work.Length, _ => 1, site => work[site.Value], threads), journal);
         host.RequireConfiguration(configuration);

@@ -3,6 +3,7 @@ namespace FedActors.Core.Queries;
 /// <summary>A site's half of a computation. The same query always gets the same answer.</summary>
 internal interface IQueryAnswerer
 {
+    /// <returns>The answer. The next call may overwrite it.</returns>
     /// <exception cref="QueryRefusedException">The site's rules do not allow the answer.</exception>
     long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation);
 }

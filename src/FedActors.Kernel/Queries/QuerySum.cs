@@ -8,14 +8,14 @@ internal sealed class QuerySum(bool isMasked) : ISumWork, IClosedSum
     private const int PerValue = sizeof(long) / sizeof(float);
 
     private long[] _total = [];
-    private long[] _body = [];
+    private float[] _body = [];
 
-    public ReadOnlyMemory<long> Values => _total;
+    public ReadOnlyMemory<long> Values => _total.AsMemory(0, Dimension);
 
     /// <remarks>A body is read completely before it is added.</remarks>
     public bool IsIntact => true;
 
-    public int Dimension => _total.Length;
+    public int Dimension { get; private set; }
 
     public int Count { get; private set; }
 
@@ -23,24 +23,25 @@ internal sealed class QuerySum(bool isMasked) : ISumWork, IClosedSum
 
     public void Open(RoundEffect.OpenSum attempt, int dimension, IReadOnlyList<TensorShape> buffers)
     {
-        int length = dimension + (isMasked ? 1 : 0);
-        (_total, _body, Count) = (new long[dimension], _body.Length == length ? _body : new long[length], 0);
+        (_total, Dimension, Count) = (_total.Length < dimension ? new long[dimension] : _total, dimension, 0);
+        _total.AsSpan(0, dimension).Clear();
     }
 
     public string? Add(FoldOrder order, IUpdateSource body)
     {
-        if (body.Length != _body.Length * PerValue)
+        int length = Dimension + (isMasked ? 1 : 0);
+        if (body.Length != length * PerValue)
         {
-            return $"the answer has {body.Length / PerValue} values; the query asks for {_body.Length}";
+            return $"the answer has {body.Length / PerValue} values; the query asks for {length}";
         }
 
-        body.Read(0, MemoryMarshal.Cast<long, float>(_body.AsSpan()));
-        if (isMasked && (order.Keys is not { } keys || _body[^1] != QueryTask.TagOf(keys)))
+        ReadOnlySpan<long> values = MemoryMarshal.Cast<float, long>(body is UpdateVector vector ? vector.Values : Read(body));
+        if (isMasked && (order.Keys is not { } keys || values[^1] != QueryTask.TagOf(keys)))
         {
             return "the answer is masked with other keys than this round's";
         }
 
-        TensorPrimitives.Add(_total, _body.AsSpan(0, _total.Length), _total);
+        TensorPrimitives.Add(Values.Span, values[..Dimension], _total);
         Count++;
         return null;
     }
@@ -50,5 +51,12 @@ internal sealed class QuerySum(bool isMasked) : ISumWork, IClosedSum
     public void MeanInto(Span<double> destination, int offset, double divisor) =>
         throw new InvariantBrokenException("The sum of answers has no mean.");
 
-    public Sha256Digest Digest() => Sha256Digest.Of(MemoryMarshal.AsBytes(_total.AsSpan()));
+    public Sha256Digest Digest() => Sha256Digest.Of(MemoryMarshal.AsBytes(Values.Span));
+
+    private ReadOnlySpan<float> Read(IUpdateSource body)
+    {
+        _body = _body.Length < body.Length ? new float[body.Length] : _body;
+        body.Read(0, _body.AsSpan(0, body.Length));
+        return _body.AsSpan(0, body.Length);
+    }
 }

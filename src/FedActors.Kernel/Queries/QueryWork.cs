@@ -1,10 +1,13 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>A site's work in a computation. Each int64 of its answer takes two float32 places of the update.</summary>
-internal sealed class QueryWork(IQueryAnswerer answerer) : ISiteWork
+/// <param name="isMaskedLater">Whether only the masked answer leaves the site, so that the plain one needs no digest.</param>
+internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = false) : ISiteWork
 {
     /// <summary>Begins the reason of a decline that another attempt would not change.</summary>
     public const string Refused = "refused: ";
+
+    private readonly ArrayCache<float> _updates = new();
 
     public LocalUpdate Run(TrainingTask task, ModelVector model, CancellationToken cancellation)
     {
@@ -13,7 +16,13 @@ internal sealed class QueryWork(IQueryAnswerer answerer) : ISiteWork
             // A cancelled answer may still be running when the next begins, and answerers keep caches.
             lock (answerer)
             {
-                return UpdateOf(answerer.Answer(QueryBlob.Unpack(model), cancellation));
+                ReadOnlySpan<float> answer = MemoryMarshal.Cast<long, float>(answerer.Answer(QueryBlob.Unpack(model), cancellation));
+
+                // A cancelled task must not overwrite the update of its successor.
+                cancellation.ThrowIfCancellationRequested();
+                float[] values = _updates.Take(answer.Length);
+                answer.CopyTo(values);
+                return Ready(values, isMaskedLater ? default : Sha256Digest.Of(values));
             }
         }
         catch (QueryRefusedException refusal)
@@ -27,10 +36,10 @@ internal sealed class QueryWork(IQueryAnswerer answerer) : ISiteWork
         // An answer depends on no earlier one.
     }
 
+    public static LocalUpdate.Ready UpdateOf(ReadOnlySpan<long> answer) =>
+        Ready(MemoryMarshal.Cast<long, float>(answer).ToArray(), Sha256Digest.Of(MemoryMarshal.AsBytes(answer)));
+
     /// <remarks>The note claims one example, because a site's row count may leave only within the answer.</remarks>
-    public static LocalUpdate.Ready UpdateOf(ReadOnlySpan<long> answer)
-    {
-        float[] values = MemoryMarshal.Cast<long, float>(answer).ToArray();
-        return new LocalUpdate.Ready(values, new UpdateNote(Sha256Digest.Of(values), Examples: 1, Steps: 0, null, null, null));
-    }
+    private static LocalUpdate.Ready Ready(float[] values, Sha256Digest digest) =>
+        new(values, new UpdateNote(digest, Examples: 1, Steps: 0, null, null, null));
 }

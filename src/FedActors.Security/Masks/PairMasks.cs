@@ -11,12 +11,14 @@ internal sealed class PairMasks : IDisposable
     private readonly AgreementKey _key;
     private readonly ISiteTrust _trust;
     private readonly int _sites;
+    private readonly ArrayCache<float> _bodies = new();
+    private float[] _chunk = [];
     private byte[][]? _secrets;
     private MaskScratch? _scratch;
     private bool _isDisposed;
 
     // The last masked answer. Round numbers only increase and each round masks one answer, so a mask is never reused.
-    private (RoundNumber Round, Sha256Digest Query, Sha256Digest Answer) _last;
+    private (RoundNumber Round, float[] Body)? _last;
 
     /// <summary>Generates a key for the task's attempt.</summary>
     public PairMasks(string runId, TaskKey task, int sites, ISecretRandomness randomness, ISiteTrust trust)
@@ -72,22 +74,26 @@ internal sealed class PairMasks : IDisposable
     {
         lock (_gate)
         {
-            var asked = (round, query, answer.Note.Body);
-            refusal = _isDisposed ? "its keys were replaced"
-                : round.Value <= _last.Round.Value && asked != _last
-                    ? $"its keys were already used to mask another answer in round {_last.Round}"
-                : _secrets is null ? Agree(admit) : null;
+            refusal = _isDisposed ? "its keys were replaced" : _secrets is null ? Agree(admit) : null;
             if (refusal is not null)
             {
                 return null;
             }
 
-            _last = asked;
-            float[] body = GC.AllocateUninitializedArray<float>(answer.Values.Length + RegionBody.PerElement);
-            answer.Values.CopyTo(body, 0);
-            Span<long> values = MemoryMarshal.Cast<float, long>(body.AsSpan());
-            values[^1] = QueryTask.TagOf(Keys!.Value);
-            AddMasks(MemoryMarshal.AsBytes(values[..^1]), [.. CohortContext.Bytes(round.Value), .. query.ToArray()]);
+            int length = answer.Values.Length + RegionBody.PerElement;
+            bool isNew = _last is null || round.Value > _last.Value.Round.Value;
+            float[] body = isNew ? _bodies.Take(length) : new float[length];
+            WriteMasked(answer.Values, [.. CohortContext.Bytes(round.Value), .. query.ToArray()], body);
+            if (isNew)
+            {
+                _last = (round, body);
+            }
+            else if (!MemoryMarshal.AsBytes(body.AsSpan()).SequenceEqual(MemoryMarshal.AsBytes(_last!.Value.Body.AsSpan())))
+            {
+                refusal = $"its keys were already used to mask another answer in round {_last.Value.Round}";
+                return null;
+            }
+
             return body;
         }
     }
@@ -103,23 +109,40 @@ internal sealed class PairMasks : IDisposable
         }
     }
 
-    private void AddMasks(Span<byte> ring, ReadOnlySpan<byte> label)
+    /// <summary>The body never holds an unmasked value, because an upload of an earlier round may still be reading it.</summary>
+    private void WriteMasked(float[] answer, byte[] label, float[] body)
     {
-        if (!(_scratch?.Mask.Length >= MaskStream.BlocksLength(ring.Length)))
+        int chunkValues = Math.Min(answer.Length, MaskStream.ChunkValues);
+        if (_scratch is null || _chunk.Length < chunkValues)
         {
             _scratch?.Dispose();
-            _scratch = new MaskScratch(ring.Length);
+            (_scratch, _chunk) = (new MaskScratch(chunkValues * sizeof(float)), new float[chunkValues]);
         }
 
-        Span<byte> key = stackalloc byte[MaskStream.KeyLength];
-        for (int other = 0; other < _secrets!.Length; other++)
+        MaskStream[] masks = Array.ConvertAll(_secrets!, secret => StreamOf(secret, label));
+        for (int at = 0; at < answer.Length; at += MaskStream.ChunkValues)
         {
-            HMACSHA256.HashData(_secrets[other], label, key);
-            using var mask = new MaskStream(key, _scratch);
-            mask.Apply(ring, firstChunk: 0, ringBits: 64, isSubtracted: other < Task.Slot);
+            Span<float> chunk = _chunk.AsSpan(0, Math.Min(chunkValues, answer.Length - at));
+            answer.AsSpan(at, chunk.Length).CopyTo(chunk);
+            for (int other = 0; other < masks.Length; other++)
+            {
+                masks[other].Apply(MemoryMarshal.AsBytes(chunk), at / MaskStream.ChunkValues, ringBits: 64, other < Task.Slot);
+            }
+
+            chunk.CopyTo(body.AsSpan(at));
         }
 
+        Array.ForEach(masks, mask => mask.Dispose());
+        MemoryMarshal.Cast<float, long>(body.AsSpan())[^1] = QueryTask.TagOf(Keys!.Value);
+    }
+
+    private MaskStream StreamOf(byte[] secret, byte[] label)
+    {
+        Span<byte> key = stackalloc byte[MaskStream.KeyLength];
+        HMACSHA256.HashData(secret, label, key);
+        var mask = new MaskStream(key, _scratch!);
         CryptographicOperations.ZeroMemory(key);
+        return mask;
     }
 
     private string? Agree(Func<ClientId[], string?> admit)

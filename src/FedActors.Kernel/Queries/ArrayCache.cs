@@ -1,0 +1,39 @@
+namespace FedActors.Core.Queries;
+
+/// <summary>
+/// Hands out the same large array again for the same length. Boosted trees answer hundreds of queries with a few lengths, and a
+/// new array for each would cost more in page faults than it takes to fill. Not thread-safe.
+/// </summary>
+internal sealed class ArrayCache<T>
+    where T : unmanaged
+{
+    private const int BytesMin = 1 << 16, TotalBytesMax = 1 << 24;
+
+    private readonly Dictionary<int, T[]> _arrays = [];
+    private long _bytes;
+
+    /// <summary>Returns an array with undefined contents. The caller may use it until the next call.</summary>
+    public T[] Take(int length)
+    {
+        if (_arrays.TryGetValue(length, out T[]? array))
+        {
+            return array;
+        }
+
+        array = GC.AllocateUninitializedArray<T>(length);
+        long bytes = (long)length * Unsafe.SizeOf<T>();
+        if (bytes is >= BytesMin and <= TotalBytesMax)
+        {
+            if (_bytes + bytes > TotalBytesMax)
+            {
+                _arrays.Clear();
+                _bytes = 0;
+            }
+
+            _arrays.Add(length, array);
+            _bytes += bytes;
+        }
+
+        return array;
+    }
+}
