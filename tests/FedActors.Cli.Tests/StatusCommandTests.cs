@@ -17,7 +17,7 @@ public sealed class StatusCommandTests
     [Fact]
     public void A_leader_tells_what_its_run_waits_for_and_who_stands_by() => Assert.Equal(
         [
-            "seed seed-1 leads at https://seed-1:7443, epoch 3; up 5.0 s, fedactors 1",
+            "seed node seed-1 leads at https://seed-1:7443, epoch 3; up 5.0 s, fedactors 1",
             "run trial: waiting, 7 of 10 rounds committed",
             "it waits for nodes: 1 of 2 can take part",
             "1 node connected; the run has 2 members",
