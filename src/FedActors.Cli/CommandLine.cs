@@ -1,5 +1,4 @@
 using System.CommandLine.Help;
-using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 
 namespace FedActors.Cli;
@@ -25,7 +24,7 @@ internal static class CommandLine
         }
 
         ParseResult parsed = root.Parse(arguments);
-        if (parsed.Errors.Count > 0 && parsed.Action is not HelpWithExamples)
+        if (parsed.Errors.Count > 0 && parsed.Action is not GroupedHelp)
         {
             ErrorLine.Print(Mistake(parsed));
             return ExitCode.Usage;
@@ -43,49 +42,42 @@ internal static class CommandLine
 
     internal static RootCommand Build()
     {
-        var root = new RootCommand(Description)
+        CommandGroup[] groups = Groups();
+        var root = new RootCommand(Description);
+        foreach (Command command in groups.SelectMany(group => group.Commands))
         {
-            SimulateCommand.Build(),
-            SweepCommand.Build(),
-            RunCommand.Build(),
-            Checks.CheckCommand.Build(),
-            DemoCommand.Build(),
-            ChaosCommand.Build(),
-            DatasetCommand.Build(),
-            PartitionCommand.Build(),
-            AttackCommands.Build(),
-            ModelCommand.Build(),
-            PredictCommand.Build(),
-            PrivacyCommand.Build(),
-            ProvisionCommand.Build(),
-            SettingsCommand.Build(),
-            VersionCommand.Build(),
-            StatusCommand.Build(),
-            PageCommand.Build(),
-            SiteCommand.Build(),
-            ClusterTables.BuildMembers(),
-            ClusterTables.BuildRuns(),
-            ClusterTables.BuildRounds(),
-            CentresCommand.Build(),
-            StartCommand.Build(),
-            ResultsCommand.Build(),
-            RunControlCommands.BuildPause(),
-            RunControlCommands.BuildResume(),
-            RunControlCommands.BuildStop(),
-            VerifyCommand.Build(),
-            ReceiptCommand.Build(),
-            AbsentCommands.BuildForHost("seed", "Run a seed node, which serves the sites' nodes as leader or standby."),
-            AbsentCommands.BuildForHost("node", "Run a site's node."),
-            AbsentCommands.BuildForLauncher("build-trainer", "Download and build the libtorch trainer in advance."),
+            root.Add(command);
+        }
+
+        HelpOption help = root.Options.OfType<HelpOption>().First();
+        help.Action = new GroupedHelp((HelpAction)help.Action!, groups);
+        return root;
+    }
+
+    private static CommandGroup[] Groups() =>
+    [
+        new("Get started", DemoCommand.Build(), InitCommand.Build(), UpCommand.Build()),
+        new("Prepare data and settings",
+            DatasetCommand.Build(), Checks.CheckCommand.Build(), PartitionCommand.Build(), PrivacyCommand.Build(),
+            SettingsCommand.Build()),
+        new("Experiment without a cluster",
+            RunCommand.Build(), SimulateCommand.Build(), SweepCommand.Build(), ChaosCommand.Build(), AttackCommands.Build()),
+        new("Deploy on several machines", ProvisionCommand.Build(), AbsentCommands.BuildSeed(), AbsentCommands.BuildNode()),
+        new("Control a cluster's runs",
+            StartCommand.Build(), RunControlCommands.BuildPause(), RunControlCommands.BuildResume(), RunControlCommands.BuildStop()),
+        new("Watch a cluster",
+            PageCommand.Build(), StatusCommand.Build(), ClusterTables.BuildRuns(), ClusterTables.BuildRounds(),
+            ClusterTables.BuildMembers(), CentresCommand.Build()),
+        new("Use results", ResultsCommand.Build(), ModelCommand.Build(), PredictCommand.Build()),
+        new("Approve and audit", SiteCommand.Build(), ReceiptCommand.Build(), VerifyCommand.Build()),
+        new("Develop (with ./fedactors in a clone)",
             AbsentCommands.BuildForLauncher("test", "Build everything and run the tests."),
             AbsentCommands.BuildForLauncher("bench", "Run benchmarks against a hardware limit or another tool."),
             AbsentCommands.BuildForLauncher("pack", "Build the NuGet packages and the Python wheel."),
-            AbsentCommands.BuildForLauncher("clean", "Remove the build output."),
-        };
-        HelpOption help = root.Options.OfType<HelpOption>().First();
-        help.Action = new HelpWithExamples((HelpAction)help.Action!);
-        return root;
-    }
+            AbsentCommands.BuildForLauncher("build-trainer", "Download and build the libtorch trainer in advance."),
+            AbsentCommands.BuildForLauncher("clean", "Remove the build output.")),
+        new("Other", CompletionCommand.Build(), VersionCommand.Build()),
+    ];
 
     /// <summary>Describes the first parse error, and suggests a similar name if there is one.</summary>
     private static string Mistake(ParseResult parsed)
@@ -130,32 +122,6 @@ internal static class CommandLine
 
     private static string CommandPath(CommandResult at) =>
         string.Join(' ', Ancestors(at).Reverse().Select(command => command is RootCommand ? "fedactors" : command.Name));
-}
-
-internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLineAction
-{
-    public override int Invoke(ParseResult parseResult)
-    {
-        // System.CommandLine names the program after its assembly, but users know it as "fedactors".
-        TextWriter output = parseResult.InvocationConfiguration.Output;
-        using var text = new StringWriter();
-        parseResult.InvocationConfiguration.Output = text;
-        int code = help.Invoke(parseResult);
-        parseResult.InvocationConfiguration.Output = output;
-        output.Write(text.ToString().Replace(RootCommand.ExecutableName, "fedactors", StringComparison.Ordinal));
-        if (parseResult.CommandResult.Command is DocumentedCommand { Examples.Count: > 0 } command)
-        {
-            output.WriteLine(command.Examples.Count == 1 ? "Example:" : "Examples:");
-            foreach (string example in command.Examples)
-            {
-                output.WriteLine($"  {example}");
-            }
-
-            output.WriteLine();
-        }
-
-        return code;
-    }
 }
 
 /// <summary><c>fedactors version</c>: prints the details that a bug report should include.</summary>

@@ -8,7 +8,8 @@ internal static class Options
 {
     public static readonly Option<bool> Json = Flag("--json", "Print exactly one JSON object on stdout.");
 
-    public static readonly Option<string[]> Set = SettingChanges();
+    public static readonly Option<string[]> Set =
+        SettingChanges("Override a setting of the file, for example --set run.cohort=20. The last value for a setting wins.");
 
     public static readonly Option<string?> Run = Text("--run", "NAME", "The name of the run. Default: the current run of the "
         + "queue.");
@@ -35,6 +36,10 @@ internal static class Options
 
     public static Option<int?> Count(string name, string description) => Checked<int?>(name, "N", description, "a whole number, 1 or more",
         text => int.TryParse(text, out int count) && count >= 1 ? count : null);
+
+    public static Option<int?> Port(string name, string description) =>
+        Checked<int?>(name, "N", description, $"a port from 1 to {ushort.MaxValue}",
+            text => ushort.TryParse(text, out ushort port) && port > 0 ? port : null);
 
     public static Option<double?> Positive(string name, string description) => Checked<double?>(name, "X", description, "a positive number, for example 0.5 or 1e-5",
         text => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && number > 0 && double.IsFinite(number) ? number : null);
@@ -71,10 +76,9 @@ internal static class Options
         }
     }
 
-    private static Option<string[]> SettingChanges()
+    public static Option<string[]> SettingChanges(string description)
     {
-        Option<string[]> option = Several("--set", "path=value", "Override a setting of the file, for example --set "
-            + "run.cohort=20. The last value for a setting wins.");
+        Option<string[]> option = Several("--set", "path=value", description);
         option.Validators.Add(result =>
         {
             foreach (Token token in result.Tokens.Where(token => token.Value.IndexOf('=') < 1))

@@ -3,8 +3,15 @@ namespace FedActors.Cli.Commands;
 /// <summary>Commands that another program implements: the seed node, the node, or the launcher script.</summary>
 internal static class AbsentCommands
 {
-    /// <summary>Lists a long-running program in the help. That program parses its own arguments.</summary>
-    public static Command BuildForHost(string name, string description) => Build(name, description, $"fedactors {name} --help");
+    public static Command BuildSeed() => BuildForHost(
+        "seed",
+        "Run a seed node, which serves the sites' nodes as leader or standby.",
+        Options.Text("--store", "STORE", "The store: sqlite:DIRECTORY or a postgres:// address."),
+        Options.Text("--listen", "ADDRESS", "The address and port to listen on."),
+        Options.Several("--upstream", "URL", "The https address of a seed node of the parent run."),
+        Options.TensorBoard);
+
+    public static Command BuildNode() => BuildForHost("node", "Run a site's node.");
 
     public static int RunHost(string name, string[] arguments)
     {
@@ -24,6 +31,22 @@ internal static class AbsentCommands
     public static Command BuildForLauncher(string name, string description) => Build(name, description, $"./fedactors {name}")
         .Does(int (_) => throw new UsageException($"{name} is a command of the launcher script: run ./fedactors {name} in a "
             + "clone of the repository."));
+
+    /// <summary>Declares a program for the command list and for completion. The program parses its own arguments.</summary>
+    private static DocumentedCommand BuildForHost(string name, string description, params Option[] options)
+    {
+        DocumentedCommand command = Build(name, description, $"fedactors {name} --help");
+        command.Add(
+        [
+            Options.Text("--kit", "DIR", "The kit's directory."),
+            Options.Text("--config", "FILE", "A configuration file to use instead of a kit's."),
+            Options.Several("--seed", "URL", "The https address of a seed node."),
+            Options.Flag("--with-parent", "Stop when standard input is closed."),
+            Options.Set,
+            .. options,
+        ]);
+        return command;
+    }
 
     private static DocumentedCommand Build(string name, string description, string example)
     {

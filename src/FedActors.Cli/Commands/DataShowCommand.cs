@@ -104,7 +104,8 @@ internal static class DataShowCommand
         return FederationReader.ReadAlone(new ConfigSection(root)).Data;
     }
 
-    private static bool IsMeasured(ColumnProfile? label) =>
+    /// <summary>Whether a column holds so many different numbers that it is unlikely to be a set of classes.</summary>
+    public static bool IsMeasured(ColumnProfile? label) =>
         label is not null && (label.Categories.Count == 0 ? label.Present > 0 : label.Categories.Count > 20 && label.Categories.Count * 3L > label.Present)
         && label.HasNumbersOnly;
 }

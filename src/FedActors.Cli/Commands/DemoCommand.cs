@@ -91,7 +91,7 @@ internal static class DemoCommand
                 "Next:",
                 $"  {CommandText.Of("model", "show", model)}   inspect the model",
                 $"  {CommandText.Of("run", "hocon/scenarios/quickstart.conf")}   train with thirty sites in one process",
-                "  README.md, \"Start a real cluster\": the same by hand, on several machines",
+                $"  {CommandText.Of("init", "--help")}   create a federation for your own tables",
             ])
         {
             Console.Out.WriteLine(Screen.Printable(line));

@@ -8,11 +8,12 @@ internal static class KitCommands
     // A signing request has a few hundred bytes. The limit avoids reading a huge file that was named by mistake.
     private const long RequestBytesMax = 1 << 20;
 
-    private static readonly Option<int?> Days = Options.Count("--days", "The certificate's lifetime in days. Default: 30.");
+    public static readonly Option<int?> Days = Options.Count("--days", "The certificate's lifetime in days. Default: 30.");
 
     public static Command BuildIssue()
     {
         Option<string> role = Options.Required("--role", "ROLE", "node, seed or operator.");
+        role.CompletionSources.Add("node", "seed", "operator");
         Option<string> name = Options.Required("--name", "NAME", "The member's name: a-z, 0-9 and hyphen, at most 63 characters.");
         Option<string> to = Options.Required("--to", "DIR", "The kit's directory: a new one, or the one in which the request "
             + "was created.");

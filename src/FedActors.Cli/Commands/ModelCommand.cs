@@ -121,7 +121,7 @@ internal static class ModelFirstCommand
         });
     }
 
-    private static void Write(string configuration, IReadOnlyList<string> settings, string file)
+    public static void Write(string configuration, IReadOnlyList<string> settings, string file)
     {
         ConfigSection root = ConfigurationLoader.Load(configuration, settings);
         FederationOptions options = root.HasValue("node") ? NodeReader.Read(root).Federation : SettingWarnings.Read(SettingPlace.AnyFile, root);

@@ -9,23 +9,18 @@ internal static class PageCommand
     // An unresponsive seed node delays the link by at most this time. The dashboard then shows the problem.
     private static readonly TimeSpan PrepareMax = TimeSpan.FromSeconds(2);
 
+    public static Option<bool> NoBrowser { get; } = Options.Flag("--no-browser", "Print the link without opening a browser.");
+
     public static Command Build()
     {
-        Option<bool> noBrowser = Options.Flag("--no-browser", "Print the link without opening a browser.");
-        Option<int?> port = Options.Count("--port", "The dashboard's port on this machine. Default: any free port.");
+        Option<int?> port = Options.Port("--port", "The dashboard's port on this machine. Default: any free port.");
         return new DocumentedCommand("page", "Open the dashboard of a running cluster. With a node's kit, open the site's page "
             + "with its requests and disclosure log.",
             "fedactors page --kit kits/olga", "fedactors page --kit kits/anna --no-browser")
         {
-            Options.Run, noBrowser, port, ClusterConnection.Chosen, Options.Set,
+            Options.Run, NoBrowser, port, ClusterConnection.Chosen, Options.Set,
         }.Does(parsed =>
         {
-            int wanted = parsed.GetValue(port) ?? 0;
-            if (wanted > ushort.MaxValue)
-            {
-                throw new UsageException($"--port is {wanted}; the highest port is {ushort.MaxValue}.");
-            }
-
             using ClusterConnection connection = ClusterConnection.Open(parsed, isForNodes: true);
             string? run = parsed.GetValue(Options.Run);
             if (run is not null && connection.Site is not null)
@@ -39,7 +34,7 @@ internal static class PageCommand
             Task<string?> prepared = Task.Run(() => page.PrepareAsync(CancellationToken.None));
             SitePage? site = connection.Site is not { } records ? null
                 : new SitePage(records, connection.Identity.Name, connection.Identity.Federation, mayDecide: true);
-            using PageRelay relay = PageRelay.Start(page, site, wanted, run);
+            using PageRelay relay = PageRelay.Start(page, site, parsed.GetValue(port) ?? 0, run);
             if (prepared.Wait(PrepareMax) && prepared.Result is { } trouble)
             {
                 ErrorLine.Warn([$"{trouble} The dashboard shows the run as soon as a seed node answers."]);
@@ -47,19 +42,17 @@ internal static class PageCommand
 
             Console.Out.WriteLine($"{relay.Link} opens the dashboard. The link works once, within "
                 + $"{PageRelay.LinkLife.TotalMinutes:0} minutes. Ctrl-C closes the dashboard.");
-            if (!parsed.GetValue(noBrowser))
-            {
-                Open(relay.Link);
-            }
-
+            Open(relay.Link, parsed);
             stop.Token.WaitHandle.WaitOne();
         });
     }
 
-    /// <summary>Opens the link in a browser. Does nothing on a machine without a display.</summary>
-    private static void Open(string link)
+    /// <summary>Opens the link in a browser. Does nothing with <c>--no-browser</c> or without a display.</summary>
+    public static void Open(string link, ParseResult parsed)
     {
-        if (OperatingSystem.IsLinux() && Environment.GetEnvironmentVariable("DISPLAY") is null && Environment.GetEnvironmentVariable("WAYLAND_DISPLAY") is null)
+        bool isHeadless = OperatingSystem.IsLinux() && string.IsNullOrEmpty(
+            Environment.GetEnvironmentVariable("DISPLAY") + Environment.GetEnvironmentVariable("WAYLAND_DISPLAY"));
+        if (isHeadless || parsed.GetValue(NoBrowser))
         {
             return;
         }

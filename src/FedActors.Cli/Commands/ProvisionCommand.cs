@@ -31,7 +31,7 @@ internal static class ProvisionCommand
     /// The passphrase of the certificate authority's keys. It comes from the environment, because all users of a machine can
     /// see a command line.
     /// </summary>
-    private static string? Passphrase() => Environment.GetEnvironmentVariable(CertificateAuthority.PassphraseVariable);
+    public static string? Passphrase() => Environment.GetEnvironmentVariable(CertificateAuthority.PassphraseVariable);
 
     private static DocumentedCommand BuildInit()
     {

@@ -72,7 +72,7 @@ internal static class StatusCommand
     /// <summary>
     /// Returns the exported model's round if the run has ended, the seed node has test rows, and that round is not the last.
     /// </summary>
-    private static RoundRow? BestOf(ClusterConnection connection, RunStatus? run, CentresSummary? centres) =>
+    internal static RoundRow? BestOf(ClusterConnection connection, RunStatus? run, CentresSummary? centres) =>
         run is { Phase: "ended", MeasuredOn: "test" } && centres?.ExportedRound is { } round && round != run.Committed
             && connection.Ask(client => client.RoundsAsync(run.RunId, round, 1)) is [var found] ? found : null;
 
@@ -102,7 +102,7 @@ internal static class StatusCommand
         }
     }
 
-    private static IEnumerable<string> RunLines(RunStatus run, CentresSummary? centres, RoundRow? best)
+    internal static IEnumerable<string> RunLines(RunStatus run, CentresSummary? centres, RoundRow? best)
     {
         string model = SiteScoreText.Quality(run, centres, best) is { } quality ? $", {quality}" : "";
         string done = !run.IsStudy ? $"{run.Committed} of {run.RoundsMax} rounds committed{model}"

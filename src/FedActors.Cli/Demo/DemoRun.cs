@@ -24,7 +24,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     private static readonly TimeSpan ContinuingMax = TimeSpan.FromSeconds(90);
 
     private readonly DemoFederation _federation = new();
-    private readonly Dictionary<string, DemoProcess> _processes = [];
+    private readonly Dictionary<string, ChildProcess> _processes = [];
     private readonly HashSet<string> _killed = [];
 
     public string ModelPath => Path.Combine(output, ModelFile);
@@ -87,12 +87,12 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 
     public void Dispose()
     {
-        foreach (DemoProcess process in _processes.Values.Where(process => process.IsRunning))
+        foreach (ChildProcess process in _processes.Values.Where(process => process.IsRunning))
         {
             process.AskToStop();
         }
 
-        foreach (DemoProcess process in _processes.Values)
+        foreach (ChildProcess process in _processes.Values)
         {
             process.End(StopMax);
             process.Dispose();
@@ -118,14 +118,14 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     {
         IEnumerable<string> set = settings.Prepend($"{section}.log.format=json")
             .SelectMany(setting => new[] { "--set", setting });
-        if (_processes.Remove(name, out DemoProcess? before))
+        if (_processes.Remove(name, out ChildProcess? before))
         {
             before.Dispose();
             _killed.Remove(name);
         }
 
         _processes[name] =
-            new DemoProcess(name, HostProgram.Start(program, ["--kit", kit, .. set]), RecordOf(name), (process, line) =>
+            new ChildProcess(name, HostProgram.Start(program, ["--kit", kit, .. set]), RecordOf(name), (process, line) =>
         {
             if (section == "node")
             {
@@ -153,7 +153,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
             stop.ThrowIfCancellationRequested();
             if (_processes.Values.FirstOrDefault(process => !_killed.Contains(process.Name) && !process.IsRunning) is { } broken)
             {
-                throw new DemoFailedException(broken.Obituary(RecordOf(broken.Name)));
+                throw new DemoFailedException(broken.DescribeExit(RecordOf(broken.Name)));
             }
         }
     }

@@ -1,20 +1,26 @@
 using System.Diagnostics;
 
-namespace FedActors.Cli.Demo;
+namespace FedActors.Cli.Processes;
 
 /// <summary>A child process that runs a seed node or a node, with its log.</summary>
-internal sealed class DemoProcess : IDisposable
+internal sealed class ChildProcess : IDisposable
 {
     private const int LastLinesMax = 8;
 
     private readonly Queue<string> _lastLines = new();
     private readonly Process _process;
-    private readonly Action<DemoProcess, JsonElement> _heard;
+    private readonly Action<ChildProcess, JsonElement> _heard;
+    private readonly Func<JsonElement, string>? _format;
     private readonly StreamWriter _record;
 
-    public DemoProcess(string name, ProcessStartInfo start, string recordFile, Action<DemoProcess, JsonElement> heard)
+    /// <param name="recordFile">The log file, to which all output is appended.</param>
+    /// <param name="heard">Receives each JSON log entry, on another thread.</param>
+    /// <param name="format">Formats an entry for the log file; null keeps the JSON.</param>
+    public ChildProcess(
+        string name, ProcessStartInfo start, string recordFile, Action<ChildProcess, JsonElement> heard,
+        Func<JsonElement, string>? format = null)
     {
-        (Name, _heard) = (name, heard);
+        (Name, _heard, _format) = (name, heard, format);
         _record = new StreamWriter(recordFile, append: true) { AutoFlush = true };
         _process = Process.Start(start)!;
         _process.ErrorDataReceived += (_, line) => Record(line.Data);
@@ -28,7 +34,7 @@ internal sealed class DemoProcess : IDisposable
     public bool IsRunning => !_process.HasExited;
 
     /// <summary>Describes an unexpected exit, with the last lines of the process's output.</summary>
-    public string Obituary(string recordFile)
+    public string DescribeExit(string recordFile)
     {
         // Wait until the remaining output has been read from the pipes.
         _process.WaitForExit();
@@ -84,20 +90,22 @@ internal sealed class DemoProcess : IDisposable
 
     private void Hear(string? line)
     {
-        Record(line);
         if (line is not ['{', ..])
         {
+            Record(line);
             return;
         }
 
         try
         {
             using JsonDocument parsed = JsonDocument.Parse(line);
+            Record(_format?.Invoke(parsed.RootElement) ?? line);
             _heard(this, parsed.RootElement);
         }
         catch (JsonException)
         {
             // A killed process may leave an incomplete line. The log file keeps it.
+            Record(line);
             Record($"(the line above from {Name} is incomplete)");
         }
     }

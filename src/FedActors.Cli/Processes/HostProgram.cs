@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Diagnostics;
 
-namespace FedActors.Cli.Demo;
+namespace FedActors.Cli.Processes;
 
 /// <summary>
 /// Finds and starts the seed node and node programs, which are next to this program or in sibling build directories.

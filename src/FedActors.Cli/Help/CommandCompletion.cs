@@ -1,0 +1,57 @@
+using System.CommandLine.Completions;
+using System.CommandLine.Help;
+
+namespace FedActors.Cli.Help;
+
+/// <summary>The kind of path that a shell offers for a value.</summary>
+internal enum PathKind
+{
+    None,
+    File,
+    Directory,
+
+    /// <summary>A file after <c>NAME=</c>.</summary>
+    NamedFile,
+}
+
+/// <summary>What a shell offers for the value of an option or argument: fixed words, paths, or nothing.</summary>
+internal sealed record ValueCompletion(IReadOnlyList<string> Words, PathKind Paths)
+{
+    /// <param name="placeholder">The value's name in the help, such as DIR or FILE.conf.</param>
+    public static ValueCompletion Of(Symbol symbol, string? placeholder) => new(
+        [.. symbol.GetCompletions(CompletionContext.Empty).Select(item => item.Label)],
+        placeholder switch
+        {
+            "DIR" => PathKind.Directory,
+            "SITE[=FILE]" => PathKind.NamedFile,
+            not null when placeholder.StartsWith("FILE", StringComparison.Ordinal) || placeholder.Contains('.') => PathKind.File,
+            _ => PathKind.None,
+        });
+}
+
+/// <summary>An option as a shell completes it.</summary>
+/// <param name="Value">Null for a flag.</param>
+internal sealed record OptionCompletion(string Name, string Summary, ValueCompletion? Value, bool IsRepeatable);
+
+/// <summary>A command as a shell completes it.</summary>
+/// <param name="Path">The words that lead to it, starting with "fedactors".</param>
+internal sealed record CommandCompletion(string Path, Command Command)
+{
+    public IReadOnlyList<OptionCompletion> Options =>
+    [
+        .. Command.Options.Where(option => !option.Hidden && option is not HelpOption).Select(option => new OptionCompletion(
+            option.Name,
+            GroupedHelp.Summary(option),
+            option.Arity.MinimumNumberOfValues == 0 ? null : ValueCompletion.Of(option, option.HelpName),
+            option.Arity.MaximumNumberOfValues > 1)),
+        new("--help", "Show help", null, IsRepeatable: false),
+    ];
+
+    /// <summary>The positional argument, or null. No command has more than one.</summary>
+    public ValueCompletion? Argument =>
+        Command.Arguments.SingleOrDefault(argument => !argument.Hidden) is { } only ? ValueCompletion.Of(only, only.Name) : null;
+
+    /// <summary>Returns the command and all commands below it.</summary>
+    public static IEnumerable<CommandCompletion> All(Command command, string path = "fedactors") =>
+        command.Subcommands.SelectMany(inner => All(inner, $"{path} {inner.Name}")).Prepend(new CommandCompletion(path, command));
+}

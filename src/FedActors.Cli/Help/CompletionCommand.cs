@@ -1,0 +1,24 @@
+namespace FedActors.Cli.Help;
+
+/// <summary><c>fedactors completion</c>: prints a shell completion script that is generated from the commands.</summary>
+internal static class CompletionCommand
+{
+    public static Command Build()
+    {
+        var shell = new Argument<string>("SHELL") { Description = "bash or zsh." };
+        shell.AcceptOnlyFromAmong("bash", "zsh");
+        return new DocumentedCommand(
+            "completion",
+            "Print the tab-completion script for bash or zsh. To load it, add eval \"$(fedactors completion bash)\" to ~/.bashrc, "
+            + "or the same with zsh to ~/.zshrc after compinit.",
+            "fedactors completion bash",
+            "fedactors completion zsh")
+        {
+            shell,
+        }.Does(parsed =>
+        {
+            IEnumerable<CommandCompletion> commands = CommandCompletion.All(parsed.RootCommandResult.Command);
+            Console.Out.Write(parsed.GetValue(shell) == "bash" ? BashCompletion.Script(commands) : ZshCompletion.Script(commands));
+        });
+    }
+}

@@ -1,0 +1,58 @@
+using System.CommandLine.Help;
+using System.CommandLine.Invocation;
+
+namespace FedActors.Cli.Help;
+
+/// <summary>Commands that serve one task, listed together in <c>fedactors --help</c>.</summary>
+internal sealed record CommandGroup(string Title, params IReadOnlyList<Command> Commands);
+
+/// <summary>Prints <c>--help</c>: the commands grouped by task, or one command's options and examples.</summary>
+internal sealed class GroupedHelp(HelpAction help, IReadOnlyList<CommandGroup> groups) : SynchronousCommandLineAction
+{
+    private const int PipeColumns = 120, ColumnsMin = 50;
+
+    /// <summary>Returns the first sentence of a description, without its full stop.</summary>
+    public static string Summary(Symbol symbol) => (symbol.Description ?? "").Split(". ")[0].TrimEnd('.');
+
+    public override int Invoke(ParseResult parseResult)
+    {
+        TextWriter output = parseResult.InvocationConfiguration.Output;
+        if (parseResult.CommandResult.Command is RootCommand root)
+        {
+            output.WriteLine(string.Join(Environment.NewLine, Overview(root)));
+            return ExitCode.Done;
+        }
+
+        // System.CommandLine names the program after its assembly, but users know it as "fedactors".
+        using var text = new StringWriter();
+        parseResult.InvocationConfiguration.Output = text;
+        int code = help.Invoke(parseResult);
+        parseResult.InvocationConfiguration.Output = output;
+        output.Write(text.ToString().Replace(RootCommand.ExecutableName, "fedactors", StringComparison.Ordinal));
+        if (parseResult.CommandResult.Command is DocumentedCommand { Examples.Count: > 0 } command)
+        {
+            output.WriteLine(command.Examples.Count == 1 ? "Example:" : "Examples:");
+            command.Examples.ToList().ForEach(example => output.WriteLine($"  {example}"));
+            output.WriteLine();
+        }
+
+        return code;
+    }
+
+    private IEnumerable<string> Overview(RootCommand root)
+    {
+        int columns = Console.IsOutputRedirected ? PipeColumns : Math.Max(ColumnsMin, Console.WindowWidth - 1);
+        int width = root.Subcommands.Max(command => command.Name.Length);
+        IEnumerable<string> Entry(Command command) => SettingFile.Lines(Summary(command), columns - width - 4)
+            .Select((line, index) => $"  {(index == 0 ? command.Name : "").PadRight(width)}  {line}");
+        return
+        [
+            .. SettingFile.Lines(root.Description!, columns),
+            "",
+            "Usage: fedactors COMMAND [options]",
+            .. groups.SelectMany(group => group.Commands.SelectMany(Entry).Prepend($"{group.Title}:").Prepend("")),
+            "",
+            "fedactors COMMAND --help shows a command's options and examples.",
+        ];
+    }
+}

@@ -1,0 +1,22 @@
+using System.Text.Encodings.Web;
+
+namespace FedActors.Cli.Local;
+
+/// <summary>Formats the text of generated configuration files.</summary>
+internal static class HoconText
+{
+    /// <summary>Returns a JSON string, which HOCON reads literally.</summary>
+    public static string Quoted(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
+
+    /// <summary>Returns the quoted path of a file, relative to the directory of the configuration that names it.</summary>
+    public static string PathFrom(string directory, string file) =>
+        Quoted(Path.GetRelativePath(directory, file).Replace(Path.DirectorySeparatorChar, '/'));
+
+    /// <summary>Returns one line for each <c>path=value</c>.</summary>
+    public static string Lines(IEnumerable<string> settings) =>
+        string.Concat(settings.Select(setting => setting.Split('=', 2)).Select(parts => $"{parts[0]} = {parts[1]}\n"));
+
+    /// <summary>Parses a configuration that is not written yet. Its relative paths start at the current directory.</summary>
+    public static ConfigSection Parse(string text, string source, IReadOnlyList<string> settings) => new(HoconDocument.ParseText(
+        text, source, new HoconParseOptions { Overrides = settings, Environment = Environment.GetEnvironmentVariable }));
+}

@@ -1,0 +1,79 @@
+namespace FedActors.Cli.Local;
+
+/// <summary><c>fedactors init</c>: creates a federation for this machine from the names of its sites and their tables.</summary>
+internal static class InitCommand
+{
+    public static Command Build()
+    {
+        var sites = new Argument<string[]>("SITE[=FILE]")
+        {
+            Description = "A site's name (a-z, 0-9 and hyphen) and its table, which is referenced and not copied. Without files, "
+                + "a label or an analysis, the sites use generated data.",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. Its name names the run.");
+        Option<string[]> set = Options.SettingChanges("Add a setting: node.*, trainer.* and data.csv.* to every site's node.conf, "
+            + "and any other to run.conf. Relative paths start at that file.");
+        Option<int?> port = Options.Port("--port", $"The seed node's port on 127.0.0.1. Default: {LocalFederation.DefaultPort}.");
+        return new DocumentedCommand(
+            "init",
+            "Create a federation on this machine: a certificate authority, all kits and a run file.",
+            "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome",
+            "fedactors init --to study north=north.csv south=south.csv east=east.csv --label outcome --model trees",
+            "fedactors init --to study north=north.csv south=south.csv --analysis glm --family binomial --formula 'outcome~age+sex'",
+            "fedactors init --to trial north south east")
+        {
+            sites, to, RunChoice.Chosen, set, port, KitCommands.Days,
+        }.Does(parsed => Session.Interruptible(stop =>
+        {
+            stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the federation was not created.");
+            var federation = new LocalFederation(parsed.GetValue(to)!);
+            RequireEmpty(federation.Root);
+            IReadOnlyList<InitSite> named = InitSite.ParseAll(parsed.GetValue(sites)!);
+            var plan = new InitPlan(
+                federation.Name, named, RunChoice.FileOf(parsed), [.. RunChoice.SettingsOf(parsed), .. parsed.GetValue(set)!]);
+            long?[] rows = [.. named.Select(site => InitTables.Check(plan, site))];
+            TimeSpan lifetime = ProvisionCommand.Days(parsed.GetValue(KitCommands.Days), IssueOrder.DefaultLifetime);
+            new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime).Write(stop.Token);
+            Summary(federation, plan, rows).ToList().ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
+            return ExitCode.Done;
+        }));
+    }
+
+    private static void RequireEmpty(string directory)
+    {
+        OutputPlace.RequireDirectory("--to", directory);
+        if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Order().FirstOrDefault() is { } entry)
+        {
+            throw new UsageException($"--to is {directory}, which contains {Path.GetFileName(entry)}, and init overwrites nothing. "
+                + "Name a new or empty directory.");
+        }
+    }
+
+    private static IEnumerable<string> Summary(LocalFederation federation, InitPlan plan, long?[] rows)
+    {
+        yield return $"Created a federation of {Figures.Count(plan.Sites.Count, "site")} in {federation.Root}.";
+        int width = plan.Sites.Max(site => site.Name.Length);
+        foreach ((int number, InitSite site) in plan.Sites.Index())
+        {
+            string data = rows[number] is { } count ? $"{site.File}, {Figures.Count(count, "row")}"
+                : plan.UsesTables ? $"no table yet: save it as {Path.Combine(federation.KitOf(site.Name), InitPlan.DefaultTable)}"
+                : plan.Run.Model.IsOfScript && !plan.Run.Data.IsOfFiles ? $"part {number + 1} of the script's data"
+                : $"part {number + 1} of the {(plan.Run.Data.IsOfFiles ? "run's" : "generated")} data";
+            yield return $"  {site.Name.PadRight(width)}  {data}";
+        }
+
+        string task = plan.Run.Study is { } study ? $"computes {string.Join(", ", study.Analyses.Select(analysis => analysis.Kind))}"
+            : $"trains a model of kind {SettingType.Kebab(plan.Run.Model.Kind)}"
+                + (plan.Run.Data.Request.Label is { } label ? $" that predicts {label}" : "");
+        yield return $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}.";
+        if (plan.Run.Study is not null && plan.Sites.Count < SecAggSetting.CohortMin)
+        {
+            yield return $"Secure aggregation needs at least {SecAggSetting.CohortMin} sites, so the seed node sees each site's sums.";
+        }
+
+        yield return $"{federation.Authority} and {federation.Kits} contain private keys; do not share or commit them.";
+        yield return "";
+        yield return $"Next: {CommandText.Of("up", federation.Root)}";
+    }
+}

@@ -1,0 +1,135 @@
+namespace FedActors.Cli.Local;
+
+/// <summary>The run and the nodes' settings that <c>fedactors init</c> will write, validated in memory.</summary>
+internal sealed class InitPlan
+{
+    /// <summary>The file in its kit that a site reads if no table is given for it.</summary>
+    public const string DefaultTable = "data.csv";
+
+    private static readonly string[] NodePrefixes = ["node.", "data.csv.", "trainer."];
+    private static readonly string[] Quorum = ["run.cohort", "run.members-min", "run.uploads-min"];
+
+    private readonly string? _runFile;
+    private readonly string[] _defaults, _runSettings;
+
+    /// <param name="name">The run's name, unless the run file or a setting names it.</param>
+    /// <param name="runFile">The user's own run file, or null.</param>
+    /// <param name="settings">The settings of the run and of the nodes, as <c>path=value</c>.</param>
+    public InitPlan(string name, IReadOnlyList<InitSite> sites, string? runFile, IReadOnlyList<string> settings)
+    {
+        (Sites, _runFile) = (sites, runFile);
+        ILookup<bool, string> isOfNode = settings.ToLookup(setting =>
+            NodePrefixes.Any(prefix => setting.StartsWith(prefix, StringComparison.Ordinal)));
+        (NodeSettings, _runSettings) = ([.. isOfNode[true]], [.. isOfNode[false]]);
+        ConfigSection stated = Parse([]);
+        UsesTables = NeedsTables(stated);
+        _defaults = [.. Defaults(stated, name).Where(setting => !stated.HasValue(setting.Split('=')[0]))];
+        ConfigSection root = Parse(_defaults);
+        Run = SettingWarnings.Read(SettingPlace.Start, root);
+        RequireSites();
+    }
+
+    public IReadOnlyList<InitSite> Sites { get; }
+
+    /// <summary>The settings that go into every node.conf.</summary>
+    public IReadOnlyList<string> NodeSettings { get; }
+
+    /// <summary>Whether each site reads its own table. Otherwise the sites divide the data that the run describes.</summary>
+    public bool UsesTables { get; }
+
+    public FederationOptions Run { get; }
+
+    /// <summary>Whether the nodes need the run file, because it describes their data or names their script.</summary>
+    public bool NodesIncludeRun => !UsesTables || Run.Model.IsOfScript;
+
+    /// <summary>Returns the text of run.conf in that directory.</summary>
+    public string RunText(string directory) =>
+        "# The first run of this federation. `fedactors settings` explains every setting.\n"
+        + "# A run that has begun keeps its settings. To try others, also change the name.\n"
+        + HoconText.Lines(_defaults)
+        + (_runFile is null ? "" : $"include required({HoconText.PathFrom(directory, _runFile)})\n")
+        + HoconText.Lines(_runSettings);
+
+    /// <summary>Returns the lines that describe a site's data and policy in the node.conf of that kit.</summary>
+    public string NodeText(InitSite site, string kit) =>
+        (!UsesTables ? "" : "\n# This site's table. `fedactors data show FILE` shows how it is read.\n"
+            + TableText(site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable))
+        + "\n# By default this site takes part in every run, and discloses no figure that is based on fewer than five rows.\n"
+        + "# To approve each run by hand, remove the # from the next line. `fedactors settings node.policy` lists all rules.\n"
+        + "# node.policy.approval = manual\n"
+        + HoconText.Lines(NodeSettings);
+
+    /// <summary>Returns a node's data settings for the table with that quoted path.</summary>
+    public string TableText(string path) =>
+        $"data {{ source = csv, csv.file = {path}{(NodesIncludeRun ? ", centres = 1" : "")} }}\n";
+
+    private ConfigSection Parse(string[] defaults) => HoconText.Parse(
+        HoconText.Lines(defaults) + (_runFile is null ? "" : $"include required({HoconText.Quoted(Path.GetFullPath(_runFile))})\n"),
+        LocalFederation.RunFileName,
+        _runSettings);
+
+    private bool NeedsTables(ConfigSection stated)
+    {
+        string? source = stated.HasValue("data.source") ? stated.Section("data").String("source", "") : null;
+        bool hasFiles = Sites.Any(site => site.File is not null), isStudy = StudySettings.AreIn(stated);
+        bool hasOwnData = source is not (null or "declared") || stated.HasValue("data.csv.file") || stated.HasValue("data.csv.files");
+        if (hasOwnData && (hasFiles || isStudy))
+        {
+            throw new UsageException($"{_runFile ?? "--set"} names the run's data, but in this federation each site has its own "
+                + "table. Remove data.source and data.csv from the run, and give the tables as SITE=FILE.");
+        }
+
+        if (hasFiles && !isStudy && _runFile is null && !stated.HasValue("data.label"))
+        {
+            throw new UsageException("choose what to compute: --label COLUMN trains a model, --analysis KIND computes statistics, "
+                + "and --run FILE.conf uses your own run file. "
+                + $"{CommandText.Of("data", "show", Sites.First(site => site.File is not null).File!)} lists the columns.");
+        }
+
+        return !hasOwnData && (hasFiles || isStudy || source is not null || stated.HasValue("data.label"));
+    }
+
+    /// <summary>Makes the run wait for all sites, so that its result does not depend on which process starts first.</summary>
+    private IEnumerable<string> Defaults(ConfigSection stated, string name)
+    {
+        yield return $"name={HoconText.Quoted(name)}";
+        if (StudySettings.AreIn(stated))
+        {
+            yield return $"run.sites=[{string.Join(", ", Sites.Select(site => HoconText.Quoted(site.Name)))}]";
+            yield break;
+        }
+
+        foreach (string setting in Quorum.Any(stated.HasValue) ? ["run.members-min"] : Quorum)
+        {
+            yield return $"{setting}={Sites.Count}";
+        }
+
+        yield return $"data.centres={Sites.Count}";
+        if (UsesTables || _runFile is null)
+        {
+            yield return UsesTables ? "data.source=declared" : "data.source=synthetic";
+        }
+    }
+
+    /// <summary>Rejects a run that would wait for ever for other sites, or would leave parts of its data unused.</summary>
+    private void RequireSites()
+    {
+        string count = Figures.Count(Sites.Count, "site");
+        if (Run.Run.Sites.Except(Sites.Select(site => site.Name)).FirstOrDefault() is { } absent)
+        {
+            throw new UsageException($"run.sites names {absent}, which is not among the sites. Add the site, or change run.sites.");
+        }
+
+        if (!UsesTables && Run.Data.Centres != Sites.Count)
+        {
+            throw new UsageException($"the run divides its data among {Run.Data.Centres} sites (data.centres), and the federation "
+                + $"has {count}. Name {Run.Data.Centres} sites, or add --set data.centres={Sites.Count}.");
+        }
+
+        if (Math.Max(Run.Run.MembersMin, Run.Run.UploadsMin) is var needed && needed > Sites.Count)
+        {
+            throw new UsageException($"the run needs {needed} sites (run.members-min, run.uploads-min), and the federation has "
+                + $"{count}. Add sites, or lower these settings with --set.");
+        }
+    }
+}

@@ -1,0 +1,46 @@
+namespace FedActors.Cli.Local;
+
+/// <summary>A site as <c>fedactors init</c> is given it.</summary>
+/// <param name="File">The site's table as typed, or null if none is given.</param>
+internal sealed record InitSite(string Name, string? File)
+{
+    /// <summary>Parses arguments of the form <c>NAME</c> or <c>NAME=FILE</c>.</summary>
+    /// <exception cref="UsageException">A name is invalid or repeated, or a file is missing or repeated.</exception>
+    public static IReadOnlyList<InitSite> ParseAll(IEnumerable<string> arguments)
+    {
+        InitSite[] sites = [.. arguments.Select(Parse)];
+        if (sites.GroupBy(site => site.Name).FirstOrDefault(same => same.Count() > 1) is { } repeated)
+        {
+            throw new UsageException($"the site {repeated.Key} is named twice. Give each site a different name.");
+        }
+
+        return sites.Where(site => site.File is not null).GroupBy(site => Path.GetFullPath(site.File!))
+            .FirstOrDefault(same => same.Count() > 1)?.ToArray() is [var first, var second, ..]
+            ? throw new UsageException($"the sites {first.Name} and {second.Name} both have {first.File}, so its rows would be "
+                + "counted twice. Give each site a different file.")
+            : sites;
+    }
+
+    private static InitSite Parse(string argument)
+    {
+        string[] parts = argument.Split('=', 2);
+        var site = new InitSite(parts[0], parts.ElementAtOrDefault(1));
+        if (site.Name.StartsWith("--", StringComparison.Ordinal))
+        {
+            throw new UsageException($"unknown option '{site.Name}'. See fedactors init --help.");
+        }
+
+        if (site.File is null && System.IO.File.Exists(argument) && !SiteNames.IsName(argument))
+        {
+            throw new UsageException($"{argument} is a file, and its site needs a name: write NAME={argument}.");
+        }
+
+        if (SiteNames.Require("a site's name", site.Name) is LocalFederation.SeedName or LocalFederation.OperatorName)
+        {
+            throw new UsageException($"the name {site.Name} is reserved for a kit that init writes. Give the site another name.");
+        }
+
+        return site.File is null || Path.Exists(site.File) ? site
+            : throw new UsageException($"the table of site {site.Name} is '{site.File}', and there is no such file.");
+    }
+}

@@ -1,0 +1,79 @@
+using System.Net;
+using System.Text.RegularExpressions;
+
+namespace FedActors.Cli.Local;
+
+/// <summary>The directory that <c>fedactors init</c> writes and <c>fedactors up</c> runs.</summary>
+internal sealed record LocalFederation(string Root)
+{
+    public const string SeedName = "seed-1", OperatorName = "operator", RunFileName = "run.conf";
+    public const int DefaultPort = 7443;
+
+    public string Name => Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(Root)));
+
+    public string Authority => Path.Combine(Root, "ca");
+
+    public string Kits => Path.Combine(Root, "kits");
+
+    public string Logs => Path.Combine(Root, "logs");
+
+    public string RunFile => Path.Combine(Root, RunFileName);
+
+    public string SeedFile => Path.Combine(KitOf(SeedName), KitDirectory.ConfigurationFile(PeerRole.Seed));
+
+    public string OperatorKit => KitOf(OperatorName);
+
+    /// <summary>The names of all node kits, including any that <c>fedactors provision</c> has added.</summary>
+    public IReadOnlyList<string> Sites =>
+    [
+        .. Directory.EnumerateDirectories(Kits).Select(kit => Path.GetFileName(kit))
+            .Where(name => File.Exists(NodeFileOf(name))).Order(StringComparer.Ordinal),
+    ];
+
+    public static string AddressOf(int port) => $"https://127.0.0.1:{port}";
+
+    public string KitOf(string name) => Path.Combine(Kits, name);
+
+    public string NodeFileOf(string site) => Path.Combine(KitOf(site), KitDirectory.ConfigurationFile(PeerRole.Node));
+
+    public string LogOf(string name) => Path.Combine(Logs, $"{name}.log");
+
+    public string ResultsOf(string run) => Path.Combine(Root, "results", SiteNames.IsName(run) ? run : FileNames.Distinct(run));
+
+    /// <summary>Reads every process's configuration, and checks that none listens beyond this machine.</summary>
+    /// <returns>The seed node's port, and the nodes' options in the order of <see cref="Sites"/>.</returns>
+    public (int Port, IReadOnlyList<NodeOptions> Nodes) Validate()
+    {
+        IPEndPoint listen = Loopback(SeedFile, "seed-node.listen", SeedReader.Read(ConfigurationLoader.Load(SeedFile, [])).Listen);
+        return (listen.Port, [.. Sites.Select(NodeFileOf).Select(ReadNode)]);
+    }
+
+    /// <summary>Replaces the seed node's port in the configuration of every kit.</summary>
+    public void ChangePort(int from, int to)
+    {
+        var address = new Regex($"""(?<=(127\.0\.0\.1|localhost):){from}(?=")""", RegexOptions.None, TimeSpan.FromSeconds(1));
+        string operatorFile = Path.Combine(OperatorKit, KitDirectory.ConfigurationFile(PeerRole.Operator));
+
+        // The seed node's file is last, so that an interrupted change can be repeated.
+        foreach (string file in (string[])[.. Sites.Select(NodeFileOf), operatorFile, SeedFile])
+        {
+            DurableFile.Write(file, address.Replace(File.ReadAllText(file), $"{to}"));
+        }
+    }
+
+    private static NodeOptions ReadNode(string file)
+    {
+        NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(file, []));
+        if (node.Probes is { } probes)
+        {
+            Loopback(file, "node.probes", probes);
+        }
+
+        return node;
+    }
+
+    private static IPEndPoint Loopback(string file, string setting, string address) =>
+        IPEndPoint.TryParse(address, out IPEndPoint? endpoint) && IPAddress.IsLoopback(endpoint.Address) ? endpoint
+        : throw new UsageException($"{file}: {setting} is {address}, but a local federation listens only on 127.0.0.1. To serve "
+            + "other machines, start the processes with fedactors seed and fedactors node.");
+}

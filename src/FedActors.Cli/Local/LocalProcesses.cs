@@ -1,0 +1,50 @@
+namespace FedActors.Cli.Local;
+
+/// <summary>The child processes of <c>fedactors up</c>. Disposal stops all of them.</summary>
+internal sealed class LocalProcesses(LocalFederation federation, UpProgress progress) : IDisposable
+{
+    // A seed node or node ends itself at most 10 s after it is asked to stop.
+    private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(12);
+
+    private readonly List<ChildProcess> _nodes = [], _seeds = [];
+
+    public void Start()
+    {
+        _seeds.Add(Start(LocalFederation.SeedName, "FedActors.Seed", "seed-node"));
+        foreach (string site in federation.Sites)
+        {
+            _nodes.Add(Start(site, "FedActors.Node", "node"));
+        }
+    }
+
+    /// <summary>Describes a process that has exited, or returns null if all are running.</summary>
+    public string? FindExit() => _seeds.Concat(_nodes).FirstOrDefault(process => !process.IsRunning) is { } exited
+        ? exited.DescribeExit(federation.LogOf(exited.Name))
+        : null;
+
+    public void Dispose()
+    {
+        progress.Close();
+
+        // The nodes stop first, so that they can leave the cluster cleanly.
+        Stop(_nodes);
+        Stop(_seeds);
+    }
+
+    private static void Stop(List<ChildProcess> processes)
+    {
+        processes.ForEach(process => process.AskToStop());
+        foreach (ChildProcess process in processes)
+        {
+            process.End(StopMax);
+            process.Dispose();
+        }
+    }
+
+    private ChildProcess Start(string name, string program, string section) => new(
+        name,
+        HostProgram.Start(program, "--kit", federation.KitOf(name), "--set", $"{section}.log.format=json"),
+        federation.LogOf(name),
+        (process, entry) => progress.Show(process.Name, entry),
+        UpProgress.LogLine);
+}

@@ -1,0 +1,94 @@
+namespace FedActors.Cli.Local;
+
+/// <summary>The options of <c>fedactors init</c> that choose what the run computes, and the settings that they stand for.</summary>
+internal static class RunChoice
+{
+    private const string Linear = "linear", Describe = "describe", Glm = "glm";
+
+    private static readonly Option<string?> Label = Options.Text("--label", "COLUMN", "Train a model that predicts this column.");
+
+    private static readonly Option<string?> Model = Options.Text("--model", "KIND", "With --label: softmax (logistic regression), "
+        + "linear (linear regression), mlp (a neural network) or trees (boosted trees). Default: softmax, or linear with "
+        + "--regression.");
+
+    private static readonly Option<bool> Regression = Options.Flag("--regression", "With --label: predict a number, not a class.");
+
+    private static readonly Option<string?> Analysis = Options.Text("--analysis", "KIND", "Compute statistics instead of "
+        + "training: describe (a table of all columns), glm (regression), cox or kaplan-meier (survival).");
+
+    private static readonly Option<string?> Formula = Options.Text("--formula", "FORMULA", "With glm, cox or kaplan-meier: the "
+        + "model in R's notation, such as 'outcome ~ age + sex' or 'Surv(months, died) ~ treatment'.");
+
+    private static readonly Option<string?> Family = Options.Text("--family", "FAMILY",
+        "With glm: binomial (logistic regression), gaussian (linear regression) or poisson (counts).");
+
+    private static readonly Option<string?> RunFile = Options.Text("--run", "FILE.conf",
+        "Use your own run file, for example with several analyses or a Python script.");
+
+    static RunChoice()
+    {
+        Model.AcceptOnlyFromAmong("softmax", Linear, "mlp", "trees");
+        Analysis.AcceptOnlyFromAmong(Describe, Glm, "cox", "kaplan-meier");
+        Family.AcceptOnlyFromAmong("binomial", "gaussian", "poisson");
+    }
+
+    public static IReadOnlyList<Option> Chosen { get; } = [Label, Model, Regression, Analysis, Formula, Family, RunFile];
+
+    /// <summary>Returns the user's own run file, or null.</summary>
+    public static string? FileOf(ParseResult parsed) => parsed.GetValue(RunFile) is { } file ? ConfigurationFile.Require(file) : null;
+
+    /// <summary>Returns the run's settings as <c>path=value</c>; none if the options choose neither a label nor an analysis.</summary>
+    /// <exception cref="UsageException">The options contradict each other or are incomplete.</exception>
+    public static IReadOnlyList<string> SettingsOf(ParseResult parsed)
+    {
+        if (Given(parsed, Label, Analysis, RunFile) is [var first, var second, ..])
+        {
+            throw new UsageException($"{first.Name} and {second.Name} each define the run. Give only one of them.");
+        }
+
+        string? analysis = parsed.GetValue(Analysis);
+        RefuseUnless(parsed, parsed.GetValue(Label) is not null, "--label COLUMN", Model, Regression);
+        RefuseUnless(parsed, analysis is not (null or Describe), "--analysis glm, cox or kaplan-meier", Formula);
+        RefuseUnless(parsed, analysis == Glm, "--analysis glm", Family);
+        return analysis is not null ? OfAnalysis(parsed, analysis) : parsed.GetValue(Label) is { } label ? OfModel(parsed, label) : [];
+    }
+
+    private static string[] OfModel(ParseResult parsed, string label)
+    {
+        bool isRegression = parsed.GetValue(Regression) || parsed.GetValue(Model) == Linear;
+        string model = parsed.GetValue(Model) ?? (isRegression ? Linear : "softmax");
+        return isRegression && model == "softmax"
+            ? throw new UsageException("--model softmax predicts classes, and --regression predicts a number. Remove one of them.")
+            : [$"model.kind={model}", $"data.label={HoconText.Quoted(label)}", .. isRegression ? ["data.regression=true"] : (string[])[]];
+    }
+
+    private static List<string> OfAnalysis(ParseResult parsed, string kind)
+    {
+        List<string> settings = [$"analysis.kind={kind}"];
+        if (kind != Describe)
+        {
+            settings.Add($"analysis.formula={HoconText.Quoted(Require(parsed, Formula, kind))}");
+        }
+
+        if (kind == Glm)
+        {
+            settings.Add($"analysis.family={Require(parsed, Family, kind)}");
+        }
+
+        return settings;
+    }
+
+    private static string Require(ParseResult parsed, Option<string?> option, string kind) => parsed.GetValue(option)
+        ?? throw new UsageException($"--analysis {kind} needs {option.Name}. {option.Description}");
+
+    private static Option[] Given(ParseResult parsed, params Option[] options) =>
+        [.. options.Where(option => parsed.GetResult(option) is { Implicit: false })];
+
+    private static void RefuseUnless(ParseResult parsed, bool applies, string needed, params Option[] options)
+    {
+        if (!applies && Given(parsed, options) is [var idle, ..])
+        {
+            throw new UsageException($"{idle.Name} applies only with {needed}.");
+        }
+    }
+}

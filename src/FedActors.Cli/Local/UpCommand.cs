@@ -1,0 +1,134 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace FedActors.Cli.Local;
+
+/// <summary><c>fedactors up</c>: runs the seed node and the nodes of a local federation until it is stopped.</summary>
+internal static class UpCommand
+{
+    // Longer than LocalProcesses needs to stop the nodes and then the seed node.
+    private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(30);
+
+    private static readonly Option<bool> Exits = Options.Flag("--exit-when-run-ends",
+        "Open no dashboard, and exit when all runs have ended and their results are written. For scripts.");
+
+    private static readonly Option<int?> Port = Options.Port("--port", "Move the seed node to this port, and update the kits.");
+
+    private static readonly Option<int?> DashboardPort = Options.Port("--dashboard-port", "The dashboard's port. Default: any free port.");
+
+    public static Command Build()
+    {
+        var directory = new Argument<string?>("DIR")
+        {
+            Description = "The directory that fedactors init created. Default: the current directory.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        return new DocumentedCommand(
+            "up",
+            "Start the federation that init created, open its dashboard, and save each run's result. Run it again to resume.",
+            "fedactors up study",
+            "fedactors up study --exit-when-run-ends")
+        {
+            directory, Exits, PageCommand.NoBrowser, Port, DashboardPort,
+        }.Does(parsed => Run(new LocalFederation(parsed.GetValue(directory) ?? "."), parsed));
+    }
+
+    private static int Run(LocalFederation federation, ParseResult parsed)
+    {
+        bool exits = parsed.GetValue(Exits);
+        if (exits && parsed.GetValue(DashboardPort) is not null)
+        {
+            throw new UsageException("--exit-when-run-ends opens no dashboard, so --dashboard-port has no effect. Remove one of them.");
+        }
+
+        using FileStream held = Lock(federation);
+        int port = Prepare(federation, parsed.GetValue(Port));
+        using var stop = new StopRequest(StopMax, ExitCode.Interrupted);
+        using ClusterConnection connection = ClusterConnection.Open(federation.OperatorKit);
+        using PageRelay? dashboard = exits ? null : PageRelay.Start(connection.Page(), null, parsed.GetValue(DashboardPort) ?? 0);
+        Console.Out.WriteLine(Screen.Printable($"Starting the seed node at {LocalFederation.AddressOf(port)} and the nodes of "
+            + $"{string.Join(", ", federation.Sites)}. Logs: {federation.Logs}. Ctrl-C stops them."));
+        int code;
+        using (var processes = new LocalProcesses(federation, new UpProgress(Console.Out, TimeProvider.System, stop.Token)))
+        {
+            processes.Start();
+            var monitor = new UpMonitor(federation, connection, processes, stop.Token);
+            code = monitor.Run(exits, onServing: () => Show(dashboard, parsed));
+        }
+
+        if (stop.IsRequested)
+        {
+            Console.Out.WriteLine(Screen.Printable($"Stopped. To resume: {CommandText.Of("up", federation.Root)}"));
+        }
+
+        return code;
+    }
+
+    private static void Show(PageRelay? dashboard, ParseResult parsed)
+    {
+        if (dashboard is not null)
+        {
+            Console.Out.WriteLine($"Dashboard: {dashboard.Link} (the link works once, within {PageRelay.LinkLife.TotalMinutes:0} minutes)");
+            PageCommand.Open(dashboard.Link, parsed);
+        }
+    }
+
+    /// <summary>Keeps a second <c>up</c> from changing the kits or starting duplicate nodes.</summary>
+    private static FileStream Lock(LocalFederation federation)
+    {
+        if (!File.Exists(federation.SeedFile))
+        {
+            throw new UsageException($"there is no federation in {federation.Root}: {federation.SeedFile} is missing. Name the "
+                + "directory that fedactors init created, or create one: fedactors init --help");
+        }
+
+        Directory.CreateDirectory(federation.Logs);
+        try
+        {
+            return new FileStream(Path.Combine(federation.Logs, ".lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        }
+        catch (IOException error) when (!DurableFile.IsUsedUp(error) && !DurableFile.IsReadOnly(error))
+        {
+            throw new UsageException($"the federation in {federation.Root} is already running. Stop the other fedactors up, or "
+                + $"open its dashboard: {CommandText.Of("page", "--kit", federation.OperatorKit)}");
+        }
+    }
+
+    /// <summary>Checks the settings, the tables and the port before any process starts.</summary>
+    /// <returns>The seed node's port.</returns>
+    private static int Prepare(LocalFederation federation, int? newPort)
+    {
+        (int port, IReadOnlyList<NodeOptions> nodes) = federation.Validate();
+        foreach ((string site, NodeOptions node) in federation.Sites.Zip(nodes))
+        {
+            if (node.Federation.Data is { Source: DataSource.Csv, Csv.File: var table } && !Path.Exists(table))
+            {
+                throw new MalformedInputException($"site {site}",
+                    $"its table {table} does not exist. Save it there, or change data.csv.file in {federation.NodeFileOf(site)}.");
+            }
+        }
+
+        RequireFree(federation, newPort ?? port);
+        if (newPort is { } other && other != port)
+        {
+            federation.ChangePort(port, other);
+        }
+
+        return newPort ?? port;
+    }
+
+    private static void RequireFree(LocalFederation federation, int port)
+    {
+        try
+        {
+            using var listener = new TcpListener(IPAddress.Loopback, port);
+            listener.Start();
+        }
+        catch (SocketException error)
+        {
+            string other = $"{(port is < 1024 or ushort.MaxValue ? LocalFederation.DefaultPort : port + 1)}";
+            throw new MalformedInputException($"port {port}", $"the seed node cannot listen on it ({error.Message}). Choose another "
+                + $"port, for example: {CommandText.Of("up", federation.Root, "--port", other)}");
+        }
+    }
+}

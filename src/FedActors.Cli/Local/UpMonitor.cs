@@ -1,0 +1,119 @@
+using System.Diagnostics;
+
+namespace FedActors.Cli.Local;
+
+/// <summary>Polls a local federation: reports why a run waits, saves the results of ended runs, and detects a process's exit.</summary>
+internal sealed class UpMonitor(
+    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, CancellationToken stop)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    // A run normally waits for a few seconds while its nodes start.
+    private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(10);
+
+    private readonly UpResults _results = new(federation, connection, stop);
+    private readonly Dictionary<string, (string Reason, long Since, bool IsShown)> _waits = [];
+    private readonly HashSet<string> _seen = [], _finished = [];
+    private bool _hasFailedRun;
+
+    /// <summary>Polls until a stop is requested, a process exits or, if <paramref name="exits"/>, all runs have ended.</summary>
+    /// <param name="onServing">Called when the seed node first answers.</param>
+    /// <returns>The exit code.</returns>
+    public int Run(bool exits, Action onServing)
+    {
+        bool isServing = false;
+        while (!stop.WaitHandle.WaitOne(Interval))
+        {
+            // After Ctrl-C, a child may exit before this process has handled the same signal.
+            if (processes.FindExit() is { } exit && !stop.WaitHandle.WaitOne(Interval))
+            {
+                ErrorLine.Print($"{exit}\nThe other processes are being stopped. Committed rounds are kept; to resume: "
+                    + CommandText.Of("up", federation.Root));
+                return ExitCode.Failed;
+            }
+
+            try
+            {
+                SeedStatus status = connection.Status();
+                if (!isServing)
+                {
+                    isServing = true;
+                    onServing();
+                }
+
+                if (Poll(status, exits) && exits)
+                {
+                    return _hasFailedRun ? ExitCode.Failed : ExitCode.Done;
+                }
+            }
+            catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
+            {
+                // The seed node is starting, or has exited, which the next poll reports.
+                ShowWait("", $"the seed node does not answer yet: {error.Message}");
+            }
+        }
+
+        return exits ? ExitCode.Interrupted : ExitCode.Done;
+    }
+
+    /// <returns>Whether all runs have ended.</returns>
+    private bool Poll(SeedStatus status, bool exits)
+    {
+        if (status.Run is not { } current)
+        {
+            ShowWait("", string.Join(' ', status.Alarms.DefaultIfEmpty("the seed node has not opened its run yet")));
+            return false;
+        }
+
+        ShowWait("", null);
+        Dictionary<string, RunStatus> led = (status.Runs ?? [current]).DistinctBy(run => run.RunId).ToDictionary(run => run.RunId);
+        IReadOnlyList<RunRow> stored = connection.Ask(client => client.RunsAsync());
+        foreach (RunRow row in stored.Where(row => row.State is "ended" or "failed" && !led.ContainsKey(row.RunId)))
+        {
+            // A short run of the queue can end between two polls. Runs of earlier sessions already have their results.
+            bool isOld = !_seen.Contains(row.RunId) && (row.State == "failed" || Directory.Exists(federation.ResultsOf(row.RunId)));
+            if (!isOld && !_finished.Contains(row.RunId))
+            {
+                Observe(connection.Ask(client => client.StatusOfAsync(row.RunId)), exits);
+            }
+        }
+
+        _seen.UnionWith(stored.Where(row => row.State is not ("ended" or "failed")).Select(row => row.RunId));
+        led.Values.ToList().ForEach(run => Observe(run, exits));
+        return led.Values.All(run => run.Phase == "ended") && stored.All(row => row.State is "ended" or "failed");
+    }
+
+    private void Observe(RunStatus run, bool exits)
+    {
+        bool isStalled = run is { Phase: "waiting" or "paused", Detail: not null };
+        ShowWait(run.RunId, isStalled ? $"run {run.RunId}: {run.Detail}{(run.Next is { } next ? $". What to do: {next}" : "")}" : null);
+        if (run.Phase != "ended")
+        {
+            _finished.Remove(run.RunId);
+        }
+        else if (!_finished.Contains(run.RunId))
+        {
+            _results.Show(run, isStaying: !exits);
+            _finished.Add(run.RunId);
+            _hasFailedRun |= run.IsFailing;
+        }
+    }
+
+    /// <summary>Prints a reason for waiting once, if it lasts. Null means that the run is not waiting.</summary>
+    private void ShowWait(string run, string? reason)
+    {
+        if (reason is null)
+        {
+            _waits.Remove(run);
+        }
+        else if (!_waits.TryGetValue(run, out (string Reason, long Since, bool IsShown) wait) || wait.Reason != reason)
+        {
+            _waits[run] = (reason, Stopwatch.GetTimestamp(), false);
+        }
+        else if (!wait.IsShown && Stopwatch.GetElapsedTime(wait.Since) > QuietWait)
+        {
+            _waits[run] = wait with { IsShown = true };
+            Console.Out.WriteLine(Screen.Printable(reason));
+        }
+    }
+}

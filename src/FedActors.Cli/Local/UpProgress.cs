@@ -1,0 +1,65 @@
+namespace FedActors.Cli.Local;
+
+/// <summary>Prints the seed node's progress and every process's warnings from their JSON log entries. Thread-safe.</summary>
+internal sealed class UpProgress(TextWriter output, TimeProvider time, CancellationToken stop)
+{
+    private static readonly TimeSpan RoundInterval = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, long> _roundShownAt = [];
+    private bool _isClosed;
+
+    /// <summary>Formats an entry for a log file.</summary>
+    public static string LogLine(JsonElement entry) =>
+        (entry.TryGetProperty("time", out JsonElement at) && at.TryGetDateTimeOffset(out DateTimeOffset when)
+            ? $"{when.ToLocalTime():yyyy-MM-dd HH:mm:ss} " : "") + Message(entry);
+
+    public void Show(string process, JsonElement entry)
+    {
+        bool isOfSeed = process == LocalFederation.SeedName;
+        lock (_gate)
+        {
+            // Ctrl-C also reaches the child processes, which then log the loss of each other.
+            if (!_isClosed && !stop.IsCancellationRequested && IsShown(entry, isOfSeed))
+            {
+                output.WriteLine(Screen.Printable($"{time.GetLocalNow():HH:mm:ss} {(isOfSeed ? "" : $"{process}: ")}{Message(entry)}"));
+            }
+        }
+    }
+
+    /// <summary>Ignores further entries, so that the processes' shutdown messages are not shown.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+        }
+    }
+
+    private static string Message(JsonElement entry) =>
+        (IsWarning(entry) ? $"{Field(entry, "level")}: " : "") + Field(entry, "text");
+
+    private static bool IsWarning(JsonElement entry) => Field(entry, "level") is "warning" or "error";
+
+    private static string Field(JsonElement entry, string name) => entry.TryGetProperty(name, out JsonElement value) ? $"{value}" : "";
+
+    private bool IsShown(JsonElement entry, bool isOfSeed) => Field(entry, "event") switch
+    {
+        // A node that starts before the seed node retries by itself.
+        "not-connected" => false,
+        "round" when isOfSeed => IsRoundDue(Field(entry, "run")),
+        "joined" or "left" or "columns" or "resumed" or "next-run" or "validation" when isOfSeed => true,
+        _ => IsWarning(entry),
+    };
+
+    private bool IsRoundDue(string run)
+    {
+        if (_roundShownAt.TryGetValue(run, out long last) && time.GetElapsedTime(last) < RoundInterval)
+        {
+            return false;
+        }
+
+        _roundShownAt[run] = time.GetTimestamp();
+        return true;
+    }
+}

@@ -1,0 +1,69 @@
+using System.Diagnostics;
+
+namespace FedActors.Cli.Local;
+
+/// <summary>Prints how a run of a local federation has ended, and saves its model, result and report.</summary>
+internal sealed class UpResults(LocalFederation federation, ClusterConnection connection, CancellationToken stop)
+{
+    // Sites evaluate the final model after the run has ended. A site's policy may keep its scores back for good.
+    private static readonly TimeSpan ScoresMax = TimeSpan.FromSeconds(5), Interval = TimeSpan.FromMilliseconds(250);
+
+    /// <param name="isStaying">Whether the federation stays up for further runs.</param>
+    public void Show(RunStatus run, bool isStaying)
+    {
+        CentresSummary? scores = run is { IsStudy: false, Committed: > 0 } ? AwaitScores(run) : null;
+        Print(["", .. StatusCommand.RunLines(run with { Next = run.IsFailing ? run.Next : null }, scores,
+            StatusCommand.BestOf(connection, run, scores))]);
+        if (!run.IsFailing)
+        {
+            Save(run);
+        }
+
+        string start = CommandText.Of("start", "NEXT.conf", "--kit", federation.OperatorKit);
+        Print(["", isStaying
+            ? $"The federation stays up until Ctrl-C. To start another run, copy {federation.RunFile}, change its name and "
+                + $"settings, and run: {start}"
+            : $"For the dashboard or further runs: {CommandText.Of("up", federation.Root)}"]);
+    }
+
+    private static void Print(IEnumerable<string> lines) => Console.Out.WriteLine(Screen.Printable(string.Join('\n', lines)));
+
+    private CentresSummary AwaitScores(RunStatus run)
+    {
+        long began = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            CentresSummary scores = connection.Ask(client => client.CentresAsync(run.RunId));
+            bool isComplete = scores.MetricsRound >= (scores.ExportedRound ?? run.Committed) && scores.MetricsCentres >= scores.TookPart;
+            if (isComplete || Stopwatch.GetElapsedTime(began) > ScoresMax || stop.WaitHandle.WaitOne(Interval))
+            {
+                return scores;
+            }
+        }
+    }
+
+    private void Save(RunStatus run)
+    {
+        string directory = federation.ResultsOf(run.RunId);
+        string[] ofRun = ["--kit", federation.OperatorKit, "--run", run.RunId];
+        if (run is { IsStudy: false, Committed: > 0 })
+        {
+            Directory.CreateDirectory(directory);
+            Execute(ModelExportCommand.Build(), [.. ofRun, "--to", Path.Combine(directory, "model.safetensors")]);
+        }
+
+        try
+        {
+            Execute(ResultsCommand.Build(), [.. ofRun, "--to", directory]);
+        }
+        catch (ProblemException error) when (!error.Problem.Retryable && (!run.IsStudy || error.Problem.Reason == Reasons.NoResult))
+        {
+            Print([run.IsStudy ? error.Problem.Detail : "The learning curve and each site's scores are on the dashboard."]);
+        }
+    }
+
+    /// <summary>Runs the command that a user would run, so that the files and messages are the same.</summary>
+    private static void Execute(Command command, string[] arguments) =>
+        command.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null })
+            .Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+}
