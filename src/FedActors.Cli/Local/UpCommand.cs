@@ -87,7 +87,7 @@ internal static class UpCommand
         {
             return new FileStream(Path.Combine(federation.Logs, ".lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         }
-        catch (IOException error) when (!DurableFile.IsUsedUp(error) && !DurableFile.IsReadOnly(error))
+        catch (IOException error) when (!DiskRoom.IsUsedUp(error) && !DiskRoom.IsReadOnly(error))
         {
             throw new UsageException($"the federation in {federation.Root} is already running. Stop the other fedactors up, or "
                 + $"open its dashboard: {CommandText.Of("page", "--kit", federation.OperatorKit)}");

@@ -1,0 +1,97 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace FedActors.Cli.Tests;
+
+public sealed class InitCommandTests : IDisposable
+{
+    private readonly WorkDirectory _directory = new();
+
+    public InitCommandTests()
+    {
+        foreach ((int site, string file) in ((string[])["a.csv", "b.csv", "it's \"c\" ${x}.csv"]).Index())
+        {
+            IEnumerable<string> rows = Enumerable.Range(0, 120).Select(row => (Age: 20 + ((row * 7) + site) % 60, Row: row))
+                .Select(each => $"{each.Age},{each.Row * 37 % 101}.5,{(each.Age + (each.Row % 9) > 54 ? "ill" : "well")}");
+            File.WriteAllLines(_directory[file], rows.Prepend("age,weight,the outcome"));
+        }
+    }
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("North", "allowed:")]
+    [InlineData("a a", "named twice")]
+    [InlineData("operator", "reserved")]
+    [InlineData("a.csv", "write NAME=a.csv")]
+    [InlineData("a=nowhere.csv --label age", "no such file")]
+    [InlineData("a=a.csv b=./a.csv --label age", "counted twice")]
+    [InlineData("a=a.csv", "--label COLUMN trains a model")]
+    [InlineData("a=a.csv --lable age", "unknown option '--lable'")]
+    [InlineData("a=a.csv --label height", "height")]
+    [InlineData("a=a.csv --label weight", "--regression")]
+    [InlineData("a=a.csv --label age --analysis describe", "Give only one")]
+    [InlineData("a=a.csv --model mlp", "--model applies only with --label")]
+    [InlineData("a=a.csv --analysis glm --formula weight~age", "needs --family")]
+    [InlineData("a=a.csv --analysis glm --family gaussian --formula weight~height", "height")]
+    [InlineData("a b --set data.centres=5", "--set data.centres=2")]
+    [InlineData("a b --set node.no-such-setting=1", "no-such-setting")]
+    public void A_mistake_is_named_and_nothing_is_written(string arguments, string expected)
+    {
+        CliOutcome outcome = Run(["init", "--to", "study", .. arguments.Split(' ')]);
+
+        Assert.NotEqual(ExitCode.Done, outcome.Code);
+        Assert.Contains(expected, outcome.Errors, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(_directory["study"]));
+    }
+
+    [Fact]
+    public void A_directory_with_files_is_left_alone()
+    {
+        CliOutcome outcome = Run("init", "--to", ".", "north");
+
+        Assert.Equal(ExitCode.Usage, outcome.Code);
+        Assert.Equal(3, Directory.GetFileSystemEntries(_directory.Path).Length);
+    }
+
+    [Fact]
+    public void A_site_without_a_table_is_told_where_to_put_it_and_up_starts_nothing_until_then()
+    {
+        CliOutcome init = Run("init", "--to", "study", "a=a.csv", "b", "--label", "the outcome", "--set", "node.policy.approval=manual");
+        CliOutcome up = Run("up", "study");
+
+        Assert.Contains("save it as study/kits/b/data.csv", init.Output, StringComparison.Ordinal);
+        Assert.Contains("site b: its table", up.Errors, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(_directory["study/logs"], "*.log"));
+        Assert.All(new LocalFederation(_directory["study"]).Validate().Nodes, node => Assert.Equal(ApprovalMode.Manual, node.Rules.Approval));
+    }
+
+    [Fact]
+    public void Init_and_up_train_a_model_on_the_sites_tables_after_moving_from_a_port_in_use()
+    {
+        using var taken = new TcpListener(IPAddress.Loopback, 0);
+        taken.Start();
+        CliOutcome init = Run(
+            "init", "--to", "my study", "north=a.csv", "null=b.csv", "007=it's \"c\" ${x}.csv", "--label", "the outcome",
+            "--set", "run.rounds=5", "--port", $"{((IPEndPoint)taken.LocalEndpoint).Port}");
+        Assert.True(init.Code == ExitCode.Done, init.Errors);
+        Assert.Contains("fedactors up 'my study' --port", Run("up", "my study").Errors, StringComparison.Ordinal);
+
+        CliOutcome up = Run("up", "my study", "--exit-when-run-ends", "--port", $"{FreePort()}");
+
+        Assert.True(up.Code == ExitCode.Done, up.Output + up.Errors);
+        Assert.Contains("5 of 5 rounds committed", up.Output, StringComparison.Ordinal);
+        Assert.Contains("3 of 3 sites took part", up.Output, StringComparison.Ordinal);
+        string model = Assert.Single(Directory.GetFiles(_directory["my study/results"], "model.safetensors", SearchOption.AllDirectories));
+        Assert.Equal("the outcome", TrainedModel.Open(model).Card.Schema!.Label.Name);
+    }
+
+    private static int FreePort()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return ((IPEndPoint)listener.LocalEndpoint).Port;
+    }
+
+    private CliOutcome Run(params string[] arguments) => CliProcess.Run(_directory.Path, arguments);
+}
