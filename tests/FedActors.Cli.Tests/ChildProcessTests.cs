@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using FedActors.Cli.Processes;
 
 namespace FedActors.Cli.Tests;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using FedActors.Cli.Help;
 
 namespace FedActors.Cli.Tests;
 

@@ -1,5 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
+using FedActors.Cli.Failures;
+using FedActors.Cli.Local;
+using FedActors.Configuration.Options;
+using FedActors.Learning.Predictions;
 
 namespace FedActors.Cli.Tests;
 

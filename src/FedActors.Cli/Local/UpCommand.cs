@@ -101,7 +101,7 @@ internal static class UpCommand
         (int port, IReadOnlyList<NodeOptions> nodes) = federation.Validate();
         foreach ((string site, NodeOptions node) in federation.Sites.Zip(nodes))
         {
-            if (node.Federation.Data is { Source: DataSource.Csv, Csv.File: var table } && !Path.Exists(table))
+            if (node.Federation.Data is { Source: DataSource.Csv, Csv: var csv } && csv.PathIn(null) is var table && !Path.Exists(table))
             {
                 throw new MalformedInputException($"site {site}",
                     $"its table {table} does not exist. Save it there, or change data.csv.file in {federation.NodeFileOf(site)}.");

@@ -6,10 +6,13 @@ namespace FedActors.Cli.Local;
 internal sealed class UpMonitor(
     LocalFederation federation, ClusterConnection connection, LocalProcesses processes, CancellationToken stop)
 {
+    // The key of the seed node's own waits, which no run can have.
+    private const string Seed = "";
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    // A run normally waits for a few seconds while its nodes start.
-    private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(10);
+    // Shorter waits are normal while the processes start.
+    private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(10), QuietStart = TimeSpan.FromSeconds(30);
 
     private readonly UpResults _results = new(federation, connection, stop);
     private readonly Dictionary<string, (string Reason, long Since, bool IsShown)> _waits = [];
@@ -49,7 +52,7 @@ internal sealed class UpMonitor(
             catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
             {
                 // The seed node is starting, or has exited, which the next poll reports.
-                ShowWait("", $"the seed node does not answer yet: {error.Message}");
+                ShowWait(Seed, $"the seed node does not answer yet: {error.Message}");
             }
         }
 
@@ -61,13 +64,15 @@ internal sealed class UpMonitor(
     {
         if (status.Run is not { } current)
         {
-            ShowWait("", string.Join(' ', status.Alarms.DefaultIfEmpty("the seed node has not opened its run yet")));
+            ShowWait(Seed, string.Join(' ', status.Alarms.DefaultIfEmpty("the seed node has not opened its run yet")));
             return false;
         }
 
-        ShowWait("", null);
+        ShowWait(Seed, null);
         Dictionary<string, RunStatus> led = (status.Runs ?? [current]).DistinctBy(run => run.RunId).ToDictionary(run => run.RunId);
-        IReadOnlyList<RunRow> stored = connection.Ask(client => client.RunsAsync());
+
+        // The leader gives no state for the internal runs that compute column sums and folds.
+        RunRow[] stored = [.. connection.Ask(client => client.RunsAsync()).Where(row => row.State is not null)];
         foreach (RunRow row in stored.Where(row => row.State is "ended" or "failed" && !led.ContainsKey(row.RunId)))
         {
             // A short run of the queue can end between two polls. Runs of earlier sessions already have their results.
@@ -110,7 +115,7 @@ internal sealed class UpMonitor(
         {
             _waits[run] = (reason, Stopwatch.GetTimestamp(), false);
         }
-        else if (!wait.IsShown && Stopwatch.GetElapsedTime(wait.Since) > QuietWait)
+        else if (!wait.IsShown && Stopwatch.GetElapsedTime(wait.Since) > (run == Seed ? QuietStart : QuietWait))
         {
             _waits[run] = wait with { IsShown = true };
             Console.Out.WriteLine(Screen.Printable(reason));

@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace FedActors.Cli.Local;
 
 /// <summary>Prints the seed node's progress and every process's warnings from their JSON log entries. Thread-safe.</summary>
-internal sealed class UpProgress(TextWriter output, TimeProvider time, CancellationToken stop)
+internal sealed partial class UpProgress(TextWriter output, TimeProvider time, CancellationToken stop)
 {
     private static readonly TimeSpan RoundInterval = TimeSpan.FromSeconds(1);
 
@@ -22,7 +24,8 @@ internal sealed class UpProgress(TextWriter output, TimeProvider time, Cancellat
             // Ctrl-C also reaches the child processes, which then log the loss of each other.
             if (!_isClosed && !stop.IsCancellationRequested && IsShown(entry, isOfSeed))
             {
-                output.WriteLine(Screen.Printable($"{time.GetLocalNow():HH:mm:ss} {(isOfSeed ? "" : $"{process}: ")}{Message(entry)}"));
+                string text = SkippedRounds().Replace(Message(entry), "");
+                output.WriteLine(Screen.Printable($"{time.GetLocalNow():HH:mm:ss} {(isOfSeed ? "" : $"{process}: ")}{text}"));
             }
         }
     }
@@ -43,10 +46,17 @@ internal sealed class UpProgress(TextWriter output, TimeProvider time, Cancellat
 
     private static string Field(JsonElement entry, string name) => entry.TryGetProperty(name, out JsonElement value) ? $"{value}" : "";
 
+    // The seed node's count of skipped round lines would be wrong here, because this class skips more.
+    [GeneratedRegex(@"  \(\d+ rounds? before it not shown\)$")]
+    private static partial Regex SkippedRounds();
+
     private bool IsShown(JsonElement entry, bool isOfSeed) => Field(entry, "event") switch
     {
         // A node that starts before the seed node retries by itself.
         "not-connected" => false,
+
+        // The operator's own commands already report the requests that the seed node refuses.
+        "network" when Field(entry, "text").Contains($" {LocalFederation.OperatorName} ", StringComparison.Ordinal) => false,
         "round" when isOfSeed => IsRoundDue(Field(entry, "run")),
         "joined" or "left" or "columns" or "resumed" or "next-run" or "validation" when isOfSeed => true,
         _ => IsWarning(entry),

@@ -12,8 +12,8 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
     public void Show(RunStatus run, bool isStaying)
     {
         CentresSummary? scores = run is { IsStudy: false, Committed: > 0 } ? AwaitScores(run) : null;
-        Print(["", .. StatusCommand.RunLines(run with { Next = run.IsFailing ? run.Next : null }, scores,
-            StatusCommand.BestOf(connection, run, scores))]);
+        RunStatus shown = run.IsFailing ? run : run with { Next = null };
+        Print(["", .. StatusCommand.RunLines(shown, scores, StatusCommand.BestOf(connection, run, scores))]);
         if (!run.IsFailing)
         {
             Save(run);
