@@ -14,7 +14,7 @@ public sealed class CommandLineTests
     [InlineData("simulate x.conf --seed four", "--seed is 'four'")]
     [InlineData("simulate x.conf --rounds 0", "1 or more")]
     [InlineData("simulate x.conf --set cohort", "expected path=value")]
-    [InlineData("simulate", "wants SCENARIO.conf")]
+    [InlineData("simulate", "needs SCENARIO.conf")]
     [InlineData("simulate nowhere/x.conf", "there is no directory nowhere")]
     [InlineData("simulate nope.conf", "late-joiners.conf")]
     [InlineData("simulate stragglrs.conf", "stragglers.conf?")]

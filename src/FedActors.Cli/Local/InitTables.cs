@@ -22,11 +22,23 @@ internal static class InitTables
             return StudyTable.Read(analysed, study, needs).AllRows;
         }
 
-        using SiteRows rows = SiteRows.Open(data, request);
+        using SiteRows rows = Open(data, request);
         TableOptions options = rows.Table.Options;
         return request.Regression is null && !options.IsRegression && DataShowCommand.IsMeasured(rows.Table.Profile.Find(options.Label!))
             ? throw new UsageException($"{file}: the label {options.Label} has a different number in many rows. Add --regression to "
                 + "predict a number, or --set data.regression=false to treat each value as a class.")
             : rows.Table.Lines.Length;
+    }
+
+    private static SiteRows Open(DataOptions data, DataRequest request)
+    {
+        try
+        {
+            return SiteRows.Open(data, request);
+        }
+        catch (DataRequestException error) when (error.Message.Contains("data.regression = true", StringComparison.Ordinal))
+        {
+            throw new UsageException($"{error.Message} The option --regression does that.");
+        }
     }
 }
