@@ -40,6 +40,7 @@ internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = fa
         Ready(MemoryMarshal.Cast<long, float>(answer).ToArray(), Sha256Digest.Of(MemoryMarshal.AsBytes(answer)));
 
     /// <remarks>The note claims one example, because a site's row count may leave only within the answer.</remarks>
-    private static LocalUpdate.Ready Ready(float[] values, Sha256Digest digest) =>
-        new(values, new UpdateNote(digest, Examples: 1, Steps: 0, null, null, null));
+    public static UpdateNote NoteOf(Sha256Digest answer) => new(answer, Examples: 1, Steps: 0, null, null, null);
+
+    private static LocalUpdate.Ready Ready(float[] values, Sha256Digest digest) => new(values, NoteOf(digest));
 }

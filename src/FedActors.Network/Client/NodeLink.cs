@@ -395,8 +395,19 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         string body = update.Note.Body.ToString();
         var send = new UpdateSend(
             _transport, _options.Transfers, key, update.Note.Body, file, session.Terms,
-            isBegun: Interlocked.Exchange(ref _lastUpload, body) == body);
-        await send.RunAsync(() => (_session ?? session).Seed, cancellation);
+            isBegun: Interlocked.Exchange(ref _lastUpload, body) == body)
+        {
+            IsOffer = _answersQueries && update.Note == QueryWork.NoteOf(update.Note.Body),
+        };
+
+        // The next task can overtake the response to an upload that was an offer. Cancelling then would close the connection.
+        using var patient = new CancellationTokenSource();
+        using (cancellation.Register(() => patient.CancelAfter(TimeSpan.FromMilliseconds(250))))
+        {
+            await send.RunAsync(() => (_session ?? session).Seed, send.IsOffer ? patient.Token : cancellation);
+        }
+
+        cancellation.ThrowIfCancellationRequested();
         return new ClientInput.Uploaded(key, send.BytesPerSecond);
     }
 

@@ -30,6 +30,9 @@ internal sealed class UpdateSend
         _path = LaneQuery.Add(WirePaths.Update(key, body), options.Lane);
     }
 
+    /// <summary>Whether the seed node may count the update as soon as it is complete, without waiting for the offer.</summary>
+    public bool IsOffer { get; init; }
+
     /// <summary>The upload speed of the delivered chunks; null if they were too small to measure.</summary>
     public double? BytesPerSecond => LinkSpeed.Of(_bytes, _took);
 
@@ -110,7 +113,12 @@ internal sealed class UpdateSend
             Version = HttpVersion.Version11,
             Content = new UpdateContent(_file, _offset, length, clock.Wind),
         };
-        request.Headers.ExpectContinue = _offset == 0 && length >= AskFirstBytes ? true : null;
+        request.Headers.ExpectContinue = _offset == 0 && length >= AskFirstBytes && !IsOffer ? true : null;
+        if (IsOffer)
+        {
+            request.Headers.Add(WirePaths.UploadOffers, "answer");
+        }
+
         long began = Stopwatch.GetTimestamp();
         using HttpResponseMessage response = await _transport.Bulk.SendAsync(request, clock.Token);
         if (response.IsSuccessStatusCode)

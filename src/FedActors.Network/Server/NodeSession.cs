@@ -23,10 +23,18 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     private readonly SessionReceipts _receipts = new();
     private (WebSocketCloseStatus Status, string Text)? _closing;
     private ConnectionChannel? _channel;
+    private AggregatorMessage.UpdateReady? _offered;
     private bool _isWriting;
     private bool _isOver;
 
     public Peer Peer => peer;
+
+    /// <summary>Records an offer that an upload has made, so that the node's own copy of it is not reported as late.</summary>
+    public void NoteOffered(AggregatorMessage.UpdateReady offer) => Volatile.Write(ref _offered, offer);
+
+    /// <summary>Whether an upload has already made this offer. It returns true only once, so a retry gets through.</summary>
+    public bool WasOffered(AggregatorMessage.UpdateReady offer) =>
+        Volatile.Read(ref _offered) is { } made && made == offer && Interlocked.CompareExchange(ref _offered, null, made) == made;
 
     public PeerIdentity Identity => peer.Identity;
 

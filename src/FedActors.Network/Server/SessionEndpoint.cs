@@ -240,6 +240,11 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             await session.Pace(cancellation);
             if (node.Message is AggregatorMessage.UpdateReady offer)
             {
+                if (session.WasOffered(offer))
+                {
+                    continue;
+                }
+
                 await TakeOffer(session, hub, terms, offer, node.Enclosed);
             }
 

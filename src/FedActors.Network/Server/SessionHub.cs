@@ -226,6 +226,16 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
+    /// <summary>Offers an uploaded answer on the node's behalf. If that is not possible, the node's own offer follows anyway.</summary>
+    internal void OfferAnswer(ClientId client, AggregatorMessage.UpdateReady offer)
+    {
+        if (_admission.Terms is { } terms && _sessions.TryGetValue(client, out NodeSession? session)
+            && terms.Aggregator.Tell(new RunInput.FromClient(client, session.Incarnation, offer)) == TellResult.Accepted)
+        {
+            session.NoteOffered(offer);
+        }
+    }
+
     /// <summary>Whether the node has a session here that did not name a lane.</summary>
     internal bool IsOnlyLaneOf(ClientId node) => _sessions.TryGetValue(node, out NodeSession? session) && session.Run is null;
 

@@ -176,6 +176,11 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
 
         UploadReceipt receipt = body.ReceiptFor(address.Key);
         lane.Tasks.Receive(peer.Client, receipt);
+        if (form.AnswerLength is not null && context.Request.Headers.ContainsKey(WirePaths.UploadOffers))
+        {
+            lane.OfferAnswer(peer.Client, new AggregatorMessage.UpdateReady(address.Key, QueryWork.NoteOf(address.Body)));
+        }
+
         return await Acknowledge(context, receipt);
     }
 

@@ -32,6 +32,9 @@ internal static class WirePaths
     /// <summary>The header with an update's total length in bytes.</summary>
     public const string UploadLength = "Upload-Length";
 
+    /// <summary>The header with which the upload of a query's answer also offers it, which saves a round trip.</summary>
+    public const string UploadOffers = "Upload-Offers";
+
     /// <summary>The header with which a node accepts a delta from the model that it already has (RFC 3229).</summary>
     public const string AcceptStep = "A-IM";
 

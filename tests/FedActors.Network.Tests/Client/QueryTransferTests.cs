@@ -50,6 +50,26 @@ public sealed class QueryTransferTests : IAsyncDisposable
         }
     }
 
+    [Fact]
+    public async Task An_uploaded_answer_reaches_the_aggregator_once_and_without_a_further_message()
+    {
+        await using SeedFixture seed = await StartAsync();
+        NodeLink link = _bench.LinkOf(new SiteCredentials(seed.Federation.Load("hospital-a")), seed.Address.AbsoluteUri);
+        await _bench.Inbox.NextAsync<ClientInput.Connected>();
+        (TaskKey key, _) = Ask(seed, 1, [1], answerLength: 40_000);
+        await _bench.Inbox.NextAsync<ClientInput.FromAggregator>();
+        LocalUpdate.Ready update = QueryWork.UpdateOf(new long[40_000]);
+        var offer = new AggregatorMessage.UpdateReady(key, update.Note);
+
+        link.Upload(key, update, _bench.Inbox);
+        await _bench.Inbox.NextAsync<ClientInput.Uploaded>();
+        Assert.Equal(offer, (await seed.Aggregator.Next<RunInput.FromClient>()).Message);
+
+        link.Send(offer);
+        link.Send(offer with { Key = key with { Attempt = 9 } });
+        Assert.Equal(offer with { Key = key with { Attempt = 9 } }, (await seed.Aggregator.Next<RunInput.FromClient>()).Message);
+    }
+
     [Theory]
     [InlineData(3, Reasons.BadTensors)]
     [InlineData(5, Reasons.BadTensors)]
