@@ -2,7 +2,7 @@ using FedActors.Bench.Cluster;
 using FedActors.Bench.Harness;
 using FedActors.Bench.Learning;
 
-// A node in a process of its own, which a benchmark has started to kill it.
+// A benchmark starts this program as a child process to get a node that it can kill.
 if (args is [LoadChild.Word, var kit, var seed, var milliseconds])
 {
     return LoadChild.Run(kit, seed, milliseconds);

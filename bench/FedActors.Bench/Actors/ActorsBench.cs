@@ -7,13 +7,13 @@ using FedActors.Core.Execution;
 
 namespace FedActors.Bench.Actors;
 
-/// <summary>Messages per second between pairs of actors, as executors are hosted, beside the same without actors.</summary>
+/// <summary>Measures the message rate between pairs of hosted actors, compared with the same exchange without actors.</summary>
 internal static class ActorsBench
 {
     private const int Pairs = 8, Window = 100;
     private const string Unit = "messages/s";
 
-    /// <summary>Messages per second, ours and the peers' in turns; the best of several each.</summary>
+    /// <summary>Measures each implementation in alternation and reports its best message rate.</summary>
     public static void Throughput(BenchReport report)
     {
         long messages = report.IsQuick ? 2_000_000 : 10_000_000;
@@ -26,11 +26,13 @@ internal static class ActorsBench
         }
 
         report.Ours($"ping-pong, {Pairs} pairs, window {Window}, {Environment.ProcessorCount} cores", ours, Unit);
-        report.Limit("the same told to Akka's actors directly", plain, Unit, "no bound on the mailbox");
-        report.Peer("the same pairs as unbounded channels and loops", channels, Unit);
+        report.Limit("ping-pong with plain Akka.NET actors", plain, Unit, "unbounded mailbox");
+        report.Peer("ping-pong with unbounded channels", channels, Unit);
     }
 
-    /// <summary>Pairs exchange a window of messages until each side has had its share; every receive counts as one message.</summary>
+    /// <summary>
+    /// Each pair keeps a window of messages in flight until both sides have received their quota. Each receive counts once.
+    /// </summary>
     private static double ActorPingPong(long messages, bool isHosted)
     {
         using var work = new WorkPool(1);
@@ -67,7 +69,7 @@ internal static class ActorsBench
         }
     }
 
-    /// <summary>The same exchange where each side is an unbounded channel and a loop.</summary>
+    /// <summary>Runs the ping-pong with an unbounded channel and a loop on each side.</summary>
     private static double ChannelPingPong(long messages)
     {
         var loops = new List<Task>();

@@ -2,7 +2,7 @@ using FedActors.Core.Edges;
 
 namespace FedActors.Bench.Aggregation;
 
-/// <summary>Cheap pseudo-random values in [-1, 1), the same for the same place.</summary>
+/// <summary>Cheap pseudo-random values in [-1, 1) that depend only on the slot and the index.</summary>
 internal sealed class GeneratedUpdate(int length, int slot) : IUpdateSource
 {
     public int Length => length;

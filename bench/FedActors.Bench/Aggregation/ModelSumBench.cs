@@ -10,7 +10,7 @@ using FedActors.Core.Vectors;
 namespace FedActors.Bench.Aggregation;
 
 /// <summary>
-/// Folding a round of updates into the integer ring, beside the memory limit (a copy-add loop with the same traffic) and beside
+/// Measures how fast updates are added to the integer ring. The baselines are a copy-add loop with the same memory traffic and
 /// the plain float32 loop that other runtimes use.
 /// </summary>
 internal static class ModelSumBench
@@ -21,7 +21,7 @@ internal static class ModelSumBench
 
     private const string Unit = "GB/s of updates";
 
-    /// <summary>Fold rate on 1 and 2 threads against the copy-add loop and the float32 loop of the same run; the best of several each.</summary>
+    /// <summary>Reports the best rate of the fold, the copy-add loop and the float32 loop, on 1 and 2 threads.</summary>
     public static void Throughput(BenchReport report)
     {
         float[][] updates = [.. Enumerable.Range(0, Updates).Select(slot => new GeneratedUpdate(Dimension, slot).Filled())];
@@ -37,7 +37,7 @@ internal static class ModelSumBench
                 double foldSeconds = 0, limitSeconds = 0, peerSeconds = 0;
                 foreach (float[] update in updates)
                 {
-                    // In turns, so that whatever else the machine does strikes all three.
+                    // Interleave the three loops so that background load affects them equally.
                     foldSeconds += Seconds(() => sum.Fold(update, Weight, runner));
                     limitSeconds += Seconds(() => copy.Add(update, runner));
                     peerSeconds += Seconds(() => plain.Add(update, Weight, runner));
@@ -45,7 +45,7 @@ internal static class ModelSumBench
 
                 if (repeat > 0)
                 {
-                    // The first repeat touches all memory and warms the compiler.
+                    // Discard the first repetition, which pages in the memory and warms up the JIT compiler.
                     fold = Math.Min(fold, foldSeconds);
                     limit = Math.Min(limit, limitSeconds);
                     peer = Math.Min(peer, peerSeconds);
@@ -54,16 +54,17 @@ internal static class ModelSumBench
 
             string threads = runner.Width == 1 ? "1 thread" : $"{runner.Width} threads";
             report.Ours($"ModelSum.Fold, {threads}", Rate(fold), Unit);
-            report.Limit($"copy-add of the same memory traffic, {threads}", Rate(limit), Unit);
-            report.Ours($"share of copy-add, {threads}", limit / fold, "", atLeast: 0.9);
-            report.Peer($"float32 loop acc += w * x, {threads}", Rate(peer), Unit, "vectorised; inexact, and 12 bytes of traffic where the ring has 20");
+            report.Limit($"copy-add with the same memory traffic, {threads}", Rate(limit), Unit);
+            report.Ours($"speed relative to copy-add, {threads}", limit / fold, "", atLeast: 0.9);
+            report.Peer($"float32 loop acc += w * x, {threads}", Rate(peer), Unit, "vectorised but inexact; 12 bytes of memory "
+                + "traffic per value, against 20 for the ring");
             report.Ours($"allocated per fold, {threads}", AllocatedPerFold(sum, updates, runner), "bytes", atMost: 0);
         }
     }
 
     /// <summary>
-    /// A round of 64 updates of 25 million elements, generated chunk by chunk, folded and closed into the model in place; the peak is
-    /// that of the whole process.
+    /// Measures the peak memory of the process in a round of 64 updates of 25 million elements. The updates are generated in
+    /// chunks, summed and applied to the model in place.
     /// </summary>
     public static void RoundMemory(BenchReport report)
     {
@@ -81,10 +82,11 @@ internal static class ModelSumBench
         report.Limit("the model alone", Dimension * sizeof(float) / 1e6, "MB");
         report.Ours(
             $"peak resident memory, {updates} updates x 25 M", Machine.PeakResidentMegabytes(), "MB", atMost: 400,
-            note: $"in {Stopwatch.GetElapsedTime(begin).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)} s, generating included");
+            note: $"in {Stopwatch.GetElapsedTime(begin).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)} s, "
+                + "including data generation");
     }
 
-    /// <summary>The float32 loop in numpy, where numpy is installed.</summary>
+    /// <summary>Measures the float32 loop in numpy, if numpy is installed.</summary>
     public static void NumpyPeer(BenchReport report)
     {
         string program = string.Join('\n',
@@ -141,10 +143,12 @@ internal static class ModelSumBench
         }
     }
 
-    /// <summary>The memory limit: reads float32, reads and writes int64, and computes next to nothing.</summary>
+    /// <summary>
+    /// The memory-bandwidth limit: reads float32 values, reads and writes int64 values, and does almost no arithmetic.
+    /// </summary>
     private sealed class CopyAdd(int dimension)
     {
-        // Aligned like the ring of the sum, so that both make the same accesses.
+        // Aligned like the ring in ModelSum, so that both have the same memory access pattern.
         private readonly Memory<long> _cells = ModelSum.AlignedRing(dimension);
 
         public void Add(float[] update, IRangeRunner runner) => runner.Run(runner.Width, part =>
@@ -162,7 +166,7 @@ internal static class ModelSumBench
         });
     }
 
-    /// <summary>What frameworks without a ring do: float32 in place, rounded at every step.</summary>
+    /// <summary>The summation that other frameworks use: float32 in place, rounded at every step.</summary>
     private sealed class PlainFloatSum(int dimension)
     {
         private readonly float[] _cells = new float[dimension];

@@ -10,7 +10,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Bench.Aggregation;
 
-/// <summary>What robust rules make of the updates of a round, beside copying these updates, and beside numpy.</summary>
+/// <summary>Measures the robust aggregation rules, compared with copying the updates and with numpy.</summary>
 internal static class RobustBench
 {
     private const int Small = 1_000_000, SmallUpdates = 16, Repeats = 7;
@@ -20,7 +20,9 @@ internal static class RobustBench
     private static readonly IRobustRule[] Rules =
         [new Median(), new TrimmedMean(0.2), new Krum(3), new MultiKrum(3), new Bulyan(3), new GeometricMedian(100, 1e-6), new CenteredClipping(null, 1), new NormClipping(null, 0)];
 
-    /// <summary>16 updates of a million floats in memory on two threads; the best of several, in turns with a copy.</summary>
+    /// <summary>
+    /// Aggregates 16 in-memory updates of a million floats on two threads, alternating with a copy, and reports the best time.
+    /// </summary>
     public static void Memory(BenchReport report)
     {
         UpdateVector[] updates = [.. Enumerable.Range(0, SmallUpdates).Select(slot => new UpdateVector(new GeneratedUpdate(Small, slot).Filled()))];
@@ -53,7 +55,7 @@ internal static class RobustBench
         }
     }
 
-    /// <summary>The same with numpy, as Flower does it, where numpy is installed.</summary>
+    /// <summary>Measures Flower's numpy implementation of the rules, if numpy is installed.</summary>
     public static void Numpy(BenchReport report)
     {
         string program = string.Join('\n',
@@ -76,7 +78,10 @@ internal static class RobustBench
         }
     }
 
-    /// <summary>64 updates of 25 million floats, most of them in a file: as quickly as the file can be read, in bounded memory.</summary>
+    /// <summary>
+    /// Aggregates 64 updates of 25 million floats, most of which are spilled to a file. The goal is the file's read speed with
+    /// bounded memory.
+    /// </summary>
     public static void Disk(BenchReport report)
     {
         int updates = report.IsQuick ? 8 : LargeUpdates;
@@ -90,8 +95,9 @@ internal static class RobustBench
         {
             double keeping = Seconds(() => Fold(stack, sources, runner)), combining = Seconds(() => stack.Combine(rule, 1, new RoundNumber(1), runner));
             string what = $"{rule.Name}, {updates} x 25 M floats, 2 threads";
-            report.Ours(what, bytes / combining / 1e9, Unit, note: $"after {keeping.ToString("0.0", CultureInfo.InvariantCulture)} s of generating, checking and writing them");
-            report.Ours($"share of reading, {what}", bytes / combining / 1e9 / limit, "");
+            report.Ours(what, bytes / combining / 1e9, Unit, note: "after "
+                + $"{keeping.ToString("0.0", CultureInfo.InvariantCulture)} s to generate, validate and write the updates");
+            report.Ours($"speed relative to reading the file, {what}", bytes / combining / 1e9 / limit, "");
         }
 
         report.Ours($"peak resident memory, {updates} x 25 M floats", Machine.PeakResidentMegabytes(), "MB", atMost: 1000);
@@ -106,7 +112,7 @@ internal static class RobustBench
         }
     }
 
-    /// <summary>Every byte once, in the order and the pieces in which rules read them.</summary>
+    /// <summary>Reads every byte once, in the order and block size that the rules use.</summary>
     private static double ReadingSeconds(IUpdateSource[] updates, IRangeRunner runner)
     {
         using var file = new StackFile(Path.GetTempPath(), Large, updates.Length);

@@ -11,9 +11,7 @@ using FedActors.Core.Randomness;
 
 namespace FedActors.Bench.Analyses;
 
-/// <summary>
-/// A logistic regression on rows in memory, beside statsmodels on the same rows. Both are timed by processor time.
-/// </summary>
+/// <summary>Compares the processor time of an in-memory logistic regression with that of statsmodels on the same rows.</summary>
 internal static class GlmBench
 {
     private const int Terms = 50, Sites = 4;
@@ -41,19 +39,19 @@ internal static class GlmBench
         (double least, _) = Best(5, small);
         report.Ours($"logistic regression, {rows:#,0} rows, {Terms} terms", seconds, "s",
             note: $"{fit.Statistics!["iterations"]} iterations");
-        report.Ours("ten times the rows cost so many times the time", seconds / least, "times", atMost: 11);
+        report.Ours("time ratio for ten times the rows", seconds / least, "times", atMost: 11);
         if (RunPeer(large) is not [var peerSeconds, .. var estimates])
         {
             report.Peer("statsmodels' GLM", null, "s",
-                $"{ScriptFederation.Python} cannot run it; set FEDACTORS_PYTHON to one that has it");
+                $"{ScriptFederation.Python} cannot run statsmodels; set FEDACTORS_PYTHON to a Python that has it");
             return;
         }
 
         double distance =
             fit.Terms!.Zip(estimates, (term, peer) => Math.Abs(term.Estimate!.Value - peer) / term.StandardError!.Value).Max();
         report.Peer("statsmodels' GLM", peerSeconds, "s");
-        report.Ours("share of statsmodels' processor time", seconds / peerSeconds, "", atMost: 0.2);
-        report.Ours("largest distance from statsmodels' estimates", distance * 1e6, "millionths of a standard error", atMost: 1);
+        report.Ours("processor time relative to statsmodels", seconds / peerSeconds, "", atMost: 0.2);
+        report.Ours("largest difference from statsmodels' estimates", distance * 1e6, "millionths of a standard error", atMost: 1);
     }
 
     private static SiteData[] Draw(int rows) => [.. Enumerable.Range(0, Sites).Select(site =>
@@ -82,7 +80,7 @@ internal static class GlmBench
 
     private static (double Seconds, AnalysisResult Fit) Fit(SiteData[] sites)
     {
-        // Copies, so that no try finds what an earlier one has cached.
+        // Copy the data so that a repetition cannot use values cached by an earlier one.
         ISiteData[] fresh = [.. sites.Select(site => site.Subset([.. Enumerable.Range(0, site.Rows)]))];
         var study = new Study([.. Names.Select(name => new StudyColumn(name))], [.. sites.Select(site => $"{site.Site}")]);
         var settings = new AnalysisSettings(

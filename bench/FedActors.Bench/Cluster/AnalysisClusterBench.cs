@@ -4,7 +4,9 @@ using FedActors.Data.Published;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>A logistic regression on the heart data between a seed's and nodes' processes, started by the command line.</summary>
+/// <summary>
+/// Runs a logistic regression on the heart data from the command line, with the seed node and each node in a separate process.
+/// </summary>
 internal static class AnalysisClusterBench
 {
     private const string Analysis = """
@@ -16,15 +18,15 @@ internal static class AnalysisClusterBench
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    /// <summary>The four hospitals. The clock runs from the launch of <c>fedactors start --wait</c> to its end.</summary>
+    /// <summary>Times <c>fedactors start --wait</c> from launch to exit, with four hospitals.</summary>
     public static void StartToResult(BenchReport report) => With(report, rows => rows.GroupBy(row => row.Split(',')[0]), sites =>
     {
         Timing[] runs = [.. Enumerable.Range(0, report.IsQuick ? 2 : 6).Select(_ => sites.Run("secagg-plus"))];
         report.Ours("from start to result, 4 nodes, masked: first run", runs[0].Seconds, "s", atMost: 2, note: Note(runs[..1]));
-        report.Ours("the same, later runs", Median(runs[1..].Select(run => run.Seconds)), "s", atMost: 2, note: Note(runs[1..]));
+        report.Ours("from start to result, 4 nodes, masked: later runs", Median(runs[1..].Select(run => run.Seconds)), "s", atMost: 2, note: Note(runs[1..]));
     });
 
-    /// <summary>The same rows dealt to ten sites. Plain and masked runs take turns, after one of each that compiles the code.</summary>
+    /// <summary>Divides the rows among ten sites. Plain and masked runs alternate, after one warm-up run of each.</summary>
     public static void MaskedRound(BenchReport report) => With(report, rows => rows.Index().GroupBy(row => row.Index % 10, row => row.Item), sites =>
     {
         (Timing Plain, Timing Masked)[] turns =
@@ -32,15 +34,16 @@ internal static class AnalysisClusterBench
         double plain = Median(turns.SelectMany(turn => turn.Plain.Rounds));
         double masked = Median(turns.SelectMany(turn => turn.Masked.Rounds));
         report.Limit("a plain round of 10 nodes", plain * 1000, "ms", Note([.. turns.Select(turn => turn.Plain)]));
-        report.Ours("a masked round over a plain one", masked / plain, "times", atMost: 1.5, note: Note([.. turns.Select(turn => turn.Masked)]));
-        report.Ours("the first masked round, which agrees on keys", Median(turns.Select(turn => turn.Masked.Rounds[0])) * 1000, "ms");
+        report.Ours("time of a masked round relative to a plain round", masked / plain, "times", atMost: 1.5, note: Note([.. turns.Select(turn => turn.Masked)]));
+        report.Ours("first masked round, including key agreement", Median(turns.Select(turn => turn.Masked.Rounds[0])) * 1000, "ms");
     });
 
     private static void With(BenchReport report, Func<IEnumerable<string>, IEnumerable<IEnumerable<string>>> divide, Action<Sites> measure)
     {
         if (DatasetLocation.Find("analyses") is not { } folder)
         {
-            report.Ours("analyses on a cluster", null, "s", note: "heart.csv is absent from the folder analyses under FEDACTORS_DATA");
+            report.Ours("analyses on a cluster", null, "s", note: "heart.csv is missing from the folder analyses under "
+                + "FEDACTORS_DATA");
             return;
         }
 
@@ -52,13 +55,13 @@ internal static class AnalysisClusterBench
     private static double Median(IEnumerable<double> values) => values.Order().ToArray() is var sorted ? sorted[sorted.Length / 2] : 0;
 
     private static string Note(Timing[] runs) =>
-        $"seed and nodes use {Median(runs.Select(run => run.ProcessorSeconds)):0.00} s of processor time a run";
+        $"the seed node and the nodes use {Median(runs.Select(run => run.ProcessorSeconds)):0.00} s of processor time per run";
 
     /// <param name="Seconds">How long the command took.</param>
-    /// <param name="Rounds">The seconds of each round.</param>
+    /// <param name="Rounds">The duration of each round, in seconds.</param>
     private sealed record Timing(double Seconds, double ProcessorSeconds, double[] Rounds);
 
-    /// <summary>A seed whose own run only waits, and a node for each table.</summary>
+    /// <summary>A seed node whose configured run stays idle, and one node per table.</summary>
     private sealed class Sites : IDisposable
     {
         private readonly BenchCluster _cluster = new();

@@ -7,7 +7,9 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>A seed's part in the cluster, without rounds: it follows the leading seed, and asks actors in data centres.</summary>
+/// <summary>
+/// A seed node without rounds. It joins the cluster, follows the leader and sends requests to actors at the sites.
+/// </summary>
 internal sealed class AskingSeed : IAsyncDisposable
 {
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(30);
@@ -15,7 +17,7 @@ internal sealed class AskingSeed : IAsyncDisposable
     private readonly PeerTransport _transport;
     private readonly SeedMembership _membership;
 
-    /// <summary>Connects with the leader; its actor system starts with the first data centre that is a member.</summary>
+    /// <summary>Connects to the leader. The actor system starts when the first site becomes a cluster member.</summary>
     public AskingSeed(string kitDirectory, SeedProcess leader)
     {
         var kit = SiteKit.Load(kitDirectory);
@@ -31,7 +33,7 @@ internal sealed class AskingSeed : IAsyncDisposable
     public IActorRef[] Find(IEnumerable<ClusterMember> centres, string name) => Task.WhenAll(centres.Select(centre =>
         Member.System!.ActorSelection($"{AddressOf(centre)}/user/{name}").ResolveOne(AnswerMax))).GetAwaiter().GetResult();
 
-    /// <summary>Asks all of them at once; how long the last answer took.</summary>
+    /// <summary>Sends a request to all actors at once and returns the time until the last reply.</summary>
     public static TimeSpan Ask(IReadOnlyList<IActorRef> actors)
     {
         long began = Stopwatch.GetTimestamp();

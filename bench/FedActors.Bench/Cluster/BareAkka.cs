@@ -5,10 +5,13 @@ using Akka.Configuration;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>A cluster of Akka.NET with one member that does nothing, over Akka.Remote's own TCP and without TLS, in a process of its own: this program once more.</summary>
+/// <summary>
+/// An idle single-member Akka.NET cluster that uses Akka.Remote's TCP transport without TLS. It runs in a child process of this
+/// program.
+/// </summary>
 internal sealed class BareAkka : IDisposable
 {
-    /// <summary>The first word of the command line that makes this program that member.</summary>
+    /// <summary>The first command-line argument that starts this program as the cluster member.</summary>
     public const string Word = "bare-akka";
 
     private const string Settings = "akka { loglevel = WARNING, actor.provider = cluster, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }";
@@ -19,7 +22,7 @@ internal sealed class BareAkka : IDisposable
 
     public int Id => _process.Id;
 
-    /// <summary>The child's side: a member until the standard input ends.</summary>
+    /// <summary>The child process's entry point. Runs the cluster member until standard input is closed.</summary>
     public static int Run()
     {
         using var system = ActorSystem.Create("bare", ConfigurationFactory.ParseString(Settings));

@@ -2,27 +2,29 @@ using Shared;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>A certificate authority, kits and the seeds' directories in a temporary place; nothing of it stays.</summary>
+/// <summary>
+/// A certificate authority, kits and seed node directories in a temporary directory that is deleted on disposal.
+/// </summary>
 internal sealed class BenchCluster : IDisposable
 {
     private readonly TestFederation _federation = new("bench");
     private int _directories;
     private int _isDisposed;
 
-    /// <summary>An authority, and no seed yet.</summary>
+    /// <summary>Creates the certificate authority. No seed node is created.</summary>
     public BenchCluster() => AppDomain.CurrentDomain.ProcessExit += OnExit;
 
     public string Path => _federation.Path;
 
     public IReadOnlyList<string> Kits(int count, string prefix = "node") => _federation.Nodes(count, prefix);
 
-    /// <summary>The kit of a seed, made on the first call.</summary>
+    /// <summary>Returns a seed node's kit, creating it on the first call.</summary>
     public string SeedKit(string name) => Directory.Exists(System.IO.Path.Combine(Path, "kits", name)) ? _federation.KitOf(name) : _federation.Seed(name);
 
-    /// <summary>An operator's kit.</summary>
+    /// <summary>Creates an operator's kit.</summary>
     public string Operator() => _federation.Operator();
 
-    /// <summary>A seed's configuration in a directory of its own.</summary>
+    /// <summary>Writes a seed node's configuration to a new directory.</summary>
     public string Configure(SeedPlan plan, string name = "seed-1") =>
         plan.Write(SeedKit(name), System.IO.Path.Combine(Path, $"{name}-{Interlocked.Increment(ref _directories)}"));
 
@@ -36,7 +38,9 @@ internal sealed class BenchCluster : IDisposable
         }
     }
 
-    /// <summary>Ctrl-C and SIGTERM end the process without unwinding: neither seeds nor files may stay.</summary>
+    /// <summary>
+    /// Kills the seed nodes and deletes the files. Ctrl-C and SIGTERM end the process without running finally blocks.
+    /// </summary>
     private void OnExit(object? sender, EventArgs happened)
     {
         SeedProcess.KillAll();

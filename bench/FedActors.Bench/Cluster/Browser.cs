@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>A Chromium without a window, driven by its DevTools protocol.</summary>
+/// <summary>A headless Chromium, controlled through the DevTools protocol.</summary>
 internal sealed class Browser : IDisposable
 {
     private const string Listens = "DevTools listening on ";
@@ -31,7 +31,8 @@ internal sealed class Browser : IDisposable
         string? line;
         do
         {
-            line = _process.StandardError.ReadLine() ?? throw new InvalidOperationException($"{program} has ended with code {_process.ExitCode}.");
+            line = _process.StandardError.ReadLine() ?? throw new InvalidOperationException(
+                $"{program} exited with code {_process.ExitCode}.");
         }
         while (!line.StartsWith(Listens, StringComparison.Ordinal));
 
@@ -44,14 +45,14 @@ internal sealed class Browser : IDisposable
         Say("Page.enable", []);
     }
 
-    /// <summary>Starts the browser of this machine; null where there is none.</summary>
+    /// <summary>Starts the installed browser, or returns null if none is installed.</summary>
     public static Browser? Start() => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
         .SelectMany(place => Names, Path.Combine).FirstOrDefault(File.Exists) is { } program ? new Browser(program) : null;
 
-    /// <summary>Opens an address.</summary>
-    /// <param name="address">Where.</param>
-    /// <param name="picture">What has to be there, as CSS selects it.</param>
-    /// <returns>How many seconds later it is on the screen.</returns>
+    /// <summary>Opens a URL and waits for an element to be rendered.</summary>
+    /// <param name="address">The URL to open.</param>
+    /// <param name="picture">The CSS selector of the element to wait for.</param>
+    /// <returns>The number of seconds until the element is rendered.</returns>
     public double SecondsTo(string address, string picture)
     {
         Say("Page.navigate", new JsonObject { ["url"] = address });
@@ -85,7 +86,7 @@ internal sealed class Browser : IDisposable
         return id;
     }
 
-    /// <summary>The next message of that kind; those before it are of no interest.</summary>
+    /// <summary>Returns the next message that matches the predicate, discarding earlier messages.</summary>
     private JsonNode Hear(Func<JsonNode, bool> isWanted)
     {
         while (true)

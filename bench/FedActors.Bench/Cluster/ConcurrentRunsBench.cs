@@ -5,14 +5,14 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>Several runs on one cluster: their total rate, a quick run beside a long one, and a killed leader.</summary>
+/// <summary>Measures concurrent runs on one cluster: their total rate, a short run during a long one, and failover.</summary>
 internal static class ConcurrentRunsBench
 {
     private const int Runs = 8, Nodes = 10;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    /// <summary>One run alone, and then that run with seven more.</summary>
+    /// <summary>Measures one run alone, then together with seven others.</summary>
     public static void Rate(BenchReport report)
     {
         using var cluster = new BenchCluster();
@@ -22,10 +22,10 @@ internal static class ConcurrentRunsBench
         double alone = RoundsPerSecond(report, fleets);
         fleets.StartOthers();
         report.Limit($"no-op rounds of one run on {Nodes} nodes", alone, "rounds/s");
-        report.Ours($"no-op rounds of {Runs} runs at once on {Nodes} nodes, in total", RoundsPerSecond(report, fleets), "rounds/s", atLeast: alone);
+        report.Ours($"no-op rounds of {Runs} concurrent runs on {Nodes} nodes, in total", RoundsPerSecond(report, fleets), "rounds/s", atLeast: alone);
     }
 
-    /// <summary>Real node processes, whose first slot is busy with a training that takes about a minute.</summary>
+    /// <summary>Uses real node processes whose first training slot is occupied by a task of about a minute.</summary>
     public static void QuickBesideLong(BenchReport report)
     {
         const int sites = 2;
@@ -52,8 +52,9 @@ internal static class ConcurrentRunsBench
             person.StartNow("quick", $"run {{ rounds = 20, cohort = {sites}, members-min = {sites}, uploads-min = {sites} }}\n{Data}");
             SeedLine ended = seed.Await("run-ended", Patience, line => line.Word("run") == "quick");
             bool isValid = ended.Word("reason") == "RoundsDone" && seed.Lines("round").All(line => line.Word("run") == "quick");
-            report.Ours("a run of 20 rounds beside a long training, from the start command", isValid ? Stopwatch.GetElapsedTime(began, ended.At).TotalSeconds : null,
-                "s", atMost: 5, note: $"{sites} node processes with two training slots; the long training keeps {sites} cores busy");
+            report.Ours("a run of 20 rounds during a long training task, from the start "
+                + "command", isValid ? Stopwatch.GetElapsedTime(began, ended.At).TotalSeconds : null,
+                "s", atMost: 5, note: $"{sites} node processes with two training slots; the long task keeps {sites} cores busy");
         }
         finally
         {
@@ -86,11 +87,14 @@ internal static class ConcurrentRunsBench
         }
 
         string note = string.Create(CultureInfo.InvariantCulture, $"{gaps.Count} times, worst {gaps.Percentile(1):0} ms; load average {Machine.LoadNow():0.0}");
-        report.Ours($"leader of {Runs} runs killed, until each has counted an update, median", gaps.Percentile(0.5) / 1000, "s", atMost: 1, note: note);
-        report.Ours("committed rounds that a run did again", lost, "rounds", atMost: 0);
+        report.Ours($"leader of {Runs} runs killed, until each run has counted an update, "
+            + "median", gaps.Percentile(0.5) / 1000, "s", atMost: 1, note: note);
+        report.Ours("committed rounds that were repeated", lost, "rounds", atMost: 0);
     }
 
-    /// <returns>By how many rounds the runs have gone back. A round with a counted update shows that the one before was committed.</returns>
+    /// <returns>
+    /// The number of committed rounds that the runs repeated. A counted update implies that the previous round was committed.
+    /// </returns>
     private static int Kill(SeedTrio trio, List<LoadFleet> fleets, Delays gaps)
     {
         (int leader, long epoch) = trio.Leader;
@@ -131,7 +135,7 @@ internal static class ConcurrentRunsBench
         return (fleets.All.Sum(fleet => fleet.Rounds.Latest) - before) / Stopwatch.GetElapsedTime(began).TotalSeconds;
     }
 
-    /// <summary>The same sites in each run: one fleet per run, beginning with the seed's own.</summary>
+    /// <summary>One fleet per run, all with the same sites. The first fleet belongs to the seed node's configured run.</summary>
     private sealed class Fleets : IDisposable
     {
         private readonly Operator _operator;

@@ -5,7 +5,10 @@ using System.Threading.Channels;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>A long fat link to a port of loopback: every byte arrives later by the same time, and any number of bytes are on their way at once.</summary>
+/// <summary>
+/// A loopback proxy that simulates a high-latency link. It delays every byte by a fixed time and does not limit the bytes in
+/// flight.
+/// </summary>
 internal sealed class DelayLine : IAsyncDisposable
 {
     private const int PieceBytes = 1 << 16;
@@ -16,8 +19,8 @@ internal sealed class DelayLine : IAsyncDisposable
     private readonly int _target;
     private readonly Task _accepting;
 
-    /// <summary>A line that is open for any number of connections.</summary>
-    /// <param name="delay">How long a byte travels, in either direction.</param>
+    /// <summary>Starts the proxy, which accepts any number of connections.</summary>
+    /// <param name="delay">The one-way delay, applied in both directions.</param>
     public DelayLine(int target, TimeSpan delay)
     {
         (_target, _delay) = (target, delay);
@@ -66,7 +69,7 @@ internal sealed class DelayLine : IAsyncDisposable
             }
             catch (Exception error) when (error is OperationCanceledException or SocketException)
             {
-                // One side has hung up, or the line is closed: the other side's socket is closed with it.
+                // One side disconnected or the proxy was disposed. The other side's socket is closed too.
                 return;
             }
         }

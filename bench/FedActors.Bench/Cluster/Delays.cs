@@ -28,7 +28,7 @@ internal sealed class Delays
         }
     }
 
-    /// <summary>What that share of them does not exceed, in milliseconds.</summary>
+    /// <summary>Returns a percentile of the delays, in milliseconds.</summary>
     public double Percentile(double share)
     {
         double[] sorted = Sorted();

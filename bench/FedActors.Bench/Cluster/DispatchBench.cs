@@ -6,9 +6,9 @@ using FedActors.Bench.Harness;
 namespace FedActors.Bench.Cluster;
 
 /// <summary>
-/// How soon nodes have their tasks once the aggregator has decided. The decision itself cannot be seen from outside; what starts it can: the
-/// last training of a round ends. From there until a node begins on the next round pass the last update's upload, its admission, the commit,
-/// the decision, the task and the model on their way, so that the way of the task alone takes less.
+/// Measures an upper bound of the task dispatch latency. The aggregator's decision is not observable, so the clock runs from
+/// the end of a round's last training task until a node starts the next round. This also includes the upload, admission, commit
+/// and model download.
 /// </summary>
 internal static class DispatchBench
 {
@@ -16,7 +16,7 @@ internal static class DispatchBench
 
     private static readonly TimeSpan ConnectMax = TimeSpan.FromMinutes(1), RoundMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>Ten nodes that train for a moment and rest between rounds for as long as the slowest takes.</summary>
+    /// <summary>Uses ten nodes that train briefly and then wait for the slowest node.</summary>
     public static void Run(BenchReport report)
     {
         const int Nodes = 10;
@@ -48,7 +48,8 @@ internal static class DispatchBench
             delays.Add(ended[round - 1], at);
         }
 
-        report.Ours("last training of a round ended, until a node begins on the next: 99th percentile", delays.Percentile(0.99), "ms", atMost: 50, note: string.Create(
+        report.Ours("end of a round's training until a node starts the next round, 99th "
+            + "percentile", delays.Percentile(0.99), "ms", atMost: 50, note: string.Create(
             CultureInfo.InvariantCulture, $"{delays.Count} tasks, median {delays.Percentile(0.5):0.0} ms, longest {delays.Percentile(1):0.0} ms; load average {Machine.LoadNow():0.0}"));
         using var peer = new RawPeer(cluster);
         report.Peer("a WebSocket echo over TLS, one connection", 1000 / peer.Echoes(1, TimeSpan.FromSeconds(2)), "ms");

@@ -3,7 +3,10 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>A model of 100 MB to a node far away and its update back, beside the same node nearby: what windows cost that are shorter than the way.</summary>
+/// <summary>
+/// Measures the cost of flow-control windows on a high-latency link: a node downloads a 100 MB model and uploads its update,
+/// with and without the delay.
+/// </summary>
 internal static class DistanceBench
 {
     private const int Parameters = 25_000_000, WarmRounds = 2;
@@ -14,8 +17,9 @@ internal static class DistanceBench
     {
         double near = Seconds(report, TimeSpan.Zero);
         double far = Seconds(report, OneWay);
-        report.Ours("100 MB down and up, one node, 50 ms round trip", far, "s", atMost: 1.5 * near, note: "the mark is half as much again as without the delay");
-        report.Limit("the same through the same line without delay", near, "s");
+        report.Ours("100 MB down and up, one node, 50 ms round trip", far, "s", atMost: 1.5 * near, note:
+            "the target is 1.5 times the duration without delay");
+        report.Limit("100 MB down and up through the same proxy without delay", near, "s");
     }
 
     private static double Seconds(BenchReport report, TimeSpan delay)

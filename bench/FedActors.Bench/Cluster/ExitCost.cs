@@ -4,7 +4,10 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>What the nodes' exit and site log add to a round. Short slices with and without alternate, so that changing load affects both alike.</summary>
+/// <summary>
+/// Measures the time that the nodes' exit and site log add to a round. Short intervals with and without them alternate, so that
+/// changing load affects both equally.
+/// </summary>
 internal static class ExitCost
 {
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(100), RoundMax = TimeSpan.FromMinutes(1);
@@ -22,7 +25,7 @@ internal static class ExitCost
         fleet.UsesExit = true;
         Array.Sort(percent);
 
-        // The ranks that enclose a median with a probability of 95 %.
+        // The ranks that bound a 95 % confidence interval for the median.
         int middle = percent.Length / 2, spread = (int)Math.Sqrt(percent.Length);
         report.Ours($"time that the exit and the site log add to a round, receipts {receipts}", percent[middle], "%", atMost: 3, note: string.Create(
             CultureInfo.InvariantCulture, $"median of {percent.Length} pairs, 95 % interval {percent[middle - spread]:0.0} to {percent[middle + spread]:0.0}"));

@@ -5,7 +5,10 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>How long a federation is without a leader that takes updates: three seeds on PostgreSQL, six nodes, rounds all the time.</summary>
+/// <summary>
+/// Measures how long no leader accepts updates during a failover, with three seed nodes on PostgreSQL and six nodes in
+/// continuous rounds.
+/// </summary>
 internal static class FailoverBench
 {
     public const int Nodes = 6;
@@ -15,26 +18,28 @@ internal static class FailoverBench
     public static void Killed(BenchReport report)
     {
         Gaps gaps = Measure(report, report.IsQuick ? 5 : 50, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Kill));
-        report.Ours("leader killed, until the next one has counted an update, median", gaps.Counted.Percentile(0.5) / 1000, "s", atMost: 1, note: Note(gaps));
-        report.Ours("leader killed, until the next one has counted an update, worst", gaps.Counted.Percentile(1) / 1000, "s", atMost: 2);
+        report.Ours("leader killed, until the new leader counts an update, median", gaps.Counted.Percentile(0.5) / 1000, "s", atMost: 1, note: Note(gaps));
+        report.Ours("leader killed, until the new leader counts an update, worst", gaps.Counted.Percentile(1) / 1000, "s", atMost: 2);
     }
 
-    /// <summary>The leader is stopped by SIGSTOP, so that its connections stay and nobody answers.</summary>
+    /// <summary>Suspends the leader with SIGSTOP, so that its connections stay open but it does not respond.</summary>
     public static void Stopped(BenchReport report)
     {
         Gaps gaps = Measure(report, report.IsQuick ? 2 : 10, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Stop));
-        report.Ours("leader hangs, until the next one has counted an update, worst", gaps.Counted.Percentile(1) / 1000, "s", atMost: 4, note: Note(gaps));
+        report.Ours("leader hangs, until the new leader counts an update, worst", gaps.Counted.Percentile(1) / 1000, "s", atMost: 4, note: Note(gaps));
     }
 
-    /// <summary>The leader is asked to stop, as in an upgrade.</summary>
+    /// <summary>Stops the leader gracefully, as in an upgrade.</summary>
     public static void Resigned(BenchReport report)
     {
         Gaps gaps = Measure(report, report.IsQuick ? 3 : 20, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Terminate));
-        report.Ours("leader hands over, until the next one has counted an update, median", gaps.Counted.Percentile(0.5), "ms", atMost: 300, note: Note(gaps));
-        report.Ours("leader hands over, until the next one has counted an update, worst", gaps.Counted.Percentile(1), "ms");
+        report.Ours("leader hands over, until the new leader counts an update, median", gaps.Counted.Percentile(0.5), "ms", atMost: 300, note: Note(gaps));
+        report.Ours("leader hands over, until the new leader counts an update, worst", gaps.Counted.Percentile(1), "ms");
     }
 
-    /// <summary>All three with data centres that are members of the Akka.NET cluster, one of which is away all the while.</summary>
+    /// <summary>
+    /// Measures all three kinds of failover with nodes that are cluster members. One member is unreachable throughout.
+    /// </summary>
     public static void Members(BenchReport report)
     {
         (string Harm, int Signal, int Times, double SecondsMax)[] harms =
@@ -44,12 +49,13 @@ internal static class FailoverBench
             foreach ((string harm, int signal, int times, double secondsMax) in harms)
             {
                 Gaps gaps = Repeat(trio, fleet, report.IsQuick ? 1 : times, (trio, leader) => trio.Seeds[leader].Signal(signal));
-                report.Ours($"leader {harm}, a member away, until an update counts", gaps.Counted.Percentile(0.5) / 1000, "s", atMost: secondsMax, note: Note(gaps));
+                report.Ours($"leader {harm}, one member unreachable, until an update is "
+                    + "counted", gaps.Counted.Percentile(0.5) / 1000, "s", atMost: secondsMax, note: Note(gaps));
             }
         });
     }
 
-    /// <summary>Hand-overs in the middle of trainings that last: none may be begun a second time.</summary>
+    /// <summary>Checks that no training task restarts if leadership is handed over while the task runs.</summary>
     public static void Trainings(BenchReport report)
     {
         if (PostgresServer.Missing is { } missing)
@@ -76,7 +82,7 @@ internal static class FailoverBench
                 fleet.AwaitPast(fleet.Rounds.Latest + 1, RoundMax);
                 trio.AwaitRoles();
 
-                // At every stage of a round in turn: trainings begin soon after a round has passed.
+                // Vary the delay so that handovers occur at every stage of a round. Training starts soon after a round ends.
                 Thread.Sleep(600 * i / times);
                 int leader = trio.Leader.Index;
                 trio.Seeds[leader].Signal(ProcessFacts.Terminate);
@@ -84,8 +90,9 @@ internal static class FailoverBench
                 trio.Restart(leader);
             }
 
-            report.Ours("trainings begun a second time over hand-overs", begun.Values.Sum(count => count - 1), "trainings", atMost: 0, note: string.Create(
-                CultureInfo.InvariantCulture, $"{times} hand-overs, {begun.Count} trainings of 400 ms in {fleet.Rounds.Latest} rounds"));
+            report.Ours("training tasks restarted by handovers", begun.Values.Sum(count => count - 1), "trainings", atMost: 0, note: string.Create(
+                CultureInfo.InvariantCulture, $"{times} handovers, {begun.Count} training tasks of 400 ms in "
+                    + $"{fleet.Rounds.Latest} rounds"));
         }
         finally
         {
@@ -97,7 +104,10 @@ internal static class FailoverBench
 
     private static string Note(Gaps gaps) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{gaps.Counted.Count} times; median and worst until another leads {gaps.Led.Percentile(0.5):0} and {gaps.Led.Percentile(1):0} ms, a node is connected {gaps.Connected.Percentile(0.5):0} and {gaps.Connected.Percentile(1):0} ms, an update is counted {gaps.Counted.Percentile(0.5):0} and {gaps.Counted.Percentile(1):0} ms; load average {Machine.LoadNow():0.0}");
+        $"{gaps.Counted.Count} times; median and worst: new leader {gaps.Led.Percentile(0.5):0} and {gaps.Led.Percentile(1):0} "
+        + $"ms, first node connected {gaps.Connected.Percentile(0.5):0} and {gaps.Connected.Percentile(1):0} ms, first update "
+        + $"counted {gaps.Counted.Percentile(0.5):0} and {gaps.Counted.Percentile(1):0} ms; load average "
+        + $"{Machine.LoadNow():0.0}");
 
     private static Gaps Measure(BenchReport report, int times, Action<SeedTrio, int> harm)
     {
@@ -106,7 +116,7 @@ internal static class FailoverBench
         return gaps;
     }
 
-    /// <summary>Starts seeds and nodes for a measurement.</summary>
+    /// <summary>Starts the seed nodes and the nodes, then runs a measurement.</summary>
     private static void Run(BenchReport report, bool areMembers, Action<SeedTrio, LoadFleet> measure)
     {
         if (PostgresServer.Missing is { } missing)
@@ -135,7 +145,7 @@ internal static class FailoverBench
         }
     }
 
-    /// <summary>One more data centre becomes a member, and then is away without having left.</summary>
+    /// <summary>Adds a cluster member and then disconnects it without leaving the cluster.</summary>
     private static void Miss(BenchCluster cluster, SeedTrio trio, LoadFleet fleet)
     {
         var absent = new LoadFleet(new LoadPlan { Kits = cluster.Kits(1, "absent"), Seeds = trio.Addresses, AreMembers = true });
@@ -158,7 +168,7 @@ internal static class FailoverBench
         return gaps;
     }
 
-    /// <summary>From the harm to the first update that a leader of a later epoch has counted.</summary>
+    /// <summary>Injects the fault and measures the time until a leader with a later epoch counts an update.</summary>
     private static void Harm(SeedTrio trio, LoadFleet fleet, Action<SeedTrio, int> harm, Gaps gaps)
     {
         (int leader, long epoch) = trio.Leader;

@@ -4,7 +4,7 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>How long messages to the aggregator take while large updates arrive, beside the same without them.</summary>
+/// <summary>Measures the latency of messages to the aggregator with and without concurrent large uploads.</summary>
 internal static class HeartbeatBench
 {
     private const int Parameters = 25_000_000, Nodes = 8;
@@ -12,21 +12,22 @@ internal static class HeartbeatBench
 
     private static readonly TimeSpan ConnectMax = TimeSpan.FromMinutes(1), RoundMax = TimeSpan.FromMinutes(4), Pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Idle first, then with rounds of 8 times 100 MB one after the other.</summary>
+    /// <summary>Measures the idle cluster first, then during consecutive rounds with eight 100 MB updates.</summary>
     public static void Run(BenchReport report) => Measure(report, areMembers: false, TimeSpan.FromSeconds(report.IsQuick ? 10 : 30), node => node.Probe(), () => { });
 
-    /// <summary>The same with members of the cluster, which write to an actor of the seed's too.</summary>
+    /// <summary>Repeats the measurement with cluster members, which also send messages to an actor on the seed node.</summary>
     public static void Members(BenchReport report)
     {
         var actor = new SeedActor();
         Measure(report, areMembers: true, TimeSpan.FromSeconds(10), node => { node.Probe(); actor.Ask(node); }, () => actor.Delays = new Delays());
-        report.Ours("message to a seed's actor and back while 8 x 100 MB move, 99th percentile", actor.Delays.Percentile(0.99), "ms", atMost: MemberDelayMax, note: string.Create(
+        report.Ours("round trip to a seed node's actor during 8 x 100 MB transfers, 99th "
+            + "percentile", actor.Delays.Percentile(0.99), "ms", atMost: MemberDelayMax, note: string.Create(
             CultureInfo.InvariantCulture, $"{actor.Delays.Count} messages, median {actor.Delays.Percentile(0.5):0.0}, longest {actor.Delays.Percentile(1):0}"));
     }
 
     private static void Measure(BenchReport report, bool areMembers, TimeSpan time, Action<LoadNode> ask, Action begin)
     {
-        // Each node's process has threads of its own; here nine share a process, and one that hashes its update must not keep the others waiting.
+        // Nine nodes share this process's thread pool. A node that hashes its update must not block the others.
         ThreadPool.SetMinThreads(4 * Nodes, 4 * Nodes);
         using var cluster = new BenchCluster();
         IReadOnlyList<string> kits = cluster.Kits(Nodes + 1);
@@ -45,12 +46,15 @@ internal static class HeartbeatBench
             fleet.AwaitPast(0, RoundMax);
             begin();
             Delays busy = Probe(fleet, Nodes, time, ask);
-            report.Ours("message to the aggregator and back while 8 x 100 MB move, 99th percentile", busy.Percentile(0.99), "ms", atMost: DelayMax, note: string.Create(
+            report.Ours("round trip to the aggregator during 8 x 100 MB transfers, 99th "
+                + "percentile", busy.Percentile(0.99), "ms", atMost: DelayMax, note: string.Create(
                 CultureInfo.InvariantCulture,
-                $"{busy.Count} messages in {fleet.Rounds.Latest} rounds, median {busy.Percentile(0.5):0.0}, longest {busy.Percentile(1):0}; {fleet.Nodes.Sum(node => node.Unanswered)} without answer; load average {Machine.LoadNow():0.0}"));
-            report.Limit("the same without any transfer, 99th percentile", idle.Percentile(0.99), "ms", string.Create(
+                $"{busy.Count} messages in {fleet.Rounds.Latest} rounds, median {busy.Percentile(0.5):0.0}, longest "
+                + $"{busy.Percentile(1):0}; {fleet.Nodes.Sum(node => node.Unanswered)} unanswered; load average "
+                + $"{Machine.LoadNow():0.0}"));
+            report.Limit("round trip without transfers, 99th percentile", idle.Percentile(0.99), "ms", string.Create(
                 CultureInfo.InvariantCulture, $"{idle.Count} messages, median {idle.Percentile(0.5):0.00}, longest {idle.Percentile(1):0}"));
-            report.Ours("nodes lost meanwhile", seed.Lines("left").Count, "nodes", atMost: 0);
+            report.Ours("nodes lost during the measurement", seed.Lines("left").Count, "nodes", atMost: 0);
         }
         finally
         {
@@ -69,7 +73,7 @@ internal static class HeartbeatBench
             Thread.Sleep(Pause);
         }
 
-        // The last ones may still come.
+        // Wait for the replies that are still in flight.
         Thread.Sleep(TimeSpan.FromSeconds(1));
         return delays;
     }

@@ -4,17 +4,19 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>Ten thousand nodes that wait on one seed: its memory, whether heartbeats come on time, and a round with a thousand of them.</summary>
+/// <summary>
+/// Measures a seed node with 10,000 idle nodes: its memory, the heartbeat latency, and a round with 1,000 of the nodes.
+/// </summary>
 internal static class IdleBench
 {
     private const int Cohort = 1000, ProbesPerSecond = 200;
 
-    // What the seed tells so many nodes: all of them greet 5,000 times a second.
+    // With this many nodes, the seed node sets the heartbeat interval so that it receives 5,000 heartbeats per second in total.
     private const double GreetingsPerSecond = 5000;
 
     private static readonly TimeSpan ConnectMax = TimeSpan.FromMinutes(10), RoundMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>Idle first; the last node that joins starts the rounds.</summary>
+    /// <summary>Measures the idle state first. The rounds start when the last node joins.</summary>
     public static void Run(BenchReport report)
     {
         int nodes = report.IsQuick ? 2000 : 10_000;
@@ -60,12 +62,14 @@ internal static class IdleBench
         Thread.Sleep(TimeSpan.FromMilliseconds(interval));
         double used = (ProcessFacts.ProcessorSeconds(seed.Id) - before) / Stopwatch.GetElapsedTime(began).TotalSeconds;
         int unanswered = fleet.Nodes.Sum(node => node.Unanswered), lost = seed.Lines("left", line).Count;
-        report.Ours($"seed's resident memory, {nodes:#,0} idle nodes", ProcessFacts.Megabytes(seed.Id, "VmRSS"), "MB", atMost: 1500);
-        report.Ours("share of messages later than one heartbeat interval", (delays.Beyond(interval) + unanswered) / (double)(delays.Count + unanswered), "", atMost: 0,
+        report.Ours($"seed node's resident memory, {nodes:#,0} idle nodes", ProcessFacts.Megabytes(seed.Id, "VmRSS"), "MB", atMost: 1500);
+        report.Ours("share of messages slower than one heartbeat interval", (delays.Beyond(interval) + unanswered) / (double)(delays.Count + unanswered), "", atMost: 0,
             note: string.Create(CultureInfo.InvariantCulture,
-                $"{delays.Count} messages to the aggregator and back, median {delays.Percentile(0.5):0.0} ms, 99 of 100 within {delays.Percentile(0.99):0} ms, longest {delays.Percentile(1):0} ms; interval {interval:0} ms; load average {Machine.LoadNow():0.0}"));
-        report.Ours("nodes lost meanwhile", lost, "nodes", atMost: 0);
-        report.Ours("processor time of the seed while all are idle", used, "cores");
+                $"{delays.Count} round trips to the aggregator, median {delays.Percentile(0.5):0.0} ms, 99th percentile "
+                + $"{delays.Percentile(0.99):0} ms, longest {delays.Percentile(1):0} ms; interval {interval:0} ms; load average "
+                + $"{Machine.LoadNow():0.0}"));
+        report.Ours("nodes lost during the measurement", lost, "nodes", atMost: 0);
+        report.Ours("seed node's processor time while all nodes are idle", used, "cores");
     }
 
     private static void Rounds(BenchReport report, SeedProcess seed, LoadFleet fleet, int nodes)
@@ -76,7 +80,7 @@ internal static class IdleBench
             .Select(round => Stopwatch.GetElapsedTime(fleet.Rounds.EndOf(round), fleet.Rounds.EndOf(round + 1)).TotalSeconds)];
         report.Ours($"no-op round with {Cohort:#,0} of {nodes:#,0} nodes", seconds.Max(), "s", atMost: 3, note: string.Create(
             CultureInfo.InvariantCulture, $"slowest of {rounds}, median {seconds.Order().ElementAt(rounds / 2):0.00}; {fleet.Rounds.Others} tasks not counted; load average {Machine.LoadNow():0.0}"));
-        report.Ours("sessions that broke meanwhile and were made anew", fleet.Nodes.Sum(node => node.Connections) - sessions, "sessions", atMost: 0, note: fleet.Trouble().Trim());
-        report.Ours("seed's peak resident memory", ProcessFacts.Megabytes(seed.Id, "VmHWM"), "MB", atMost: 1500);
+        report.Ours("sessions that reconnected during the measurement", fleet.Nodes.Sum(node => node.Connections) - sessions, "sessions", atMost: 0, note: fleet.Trouble().Trim());
+        report.Ours("seed node's peak resident memory", ProcessFacts.Megabytes(seed.Id, "VmHWM"), "MB", atMost: 1500);
     }
 }

@@ -3,7 +3,7 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>What a node's process costs while it waits for a round: a member of the Akka.NET cluster, beside a guest.</summary>
+/// <summary>Compares the processor time and memory of an idle cluster member with those of an idle non-member node.</summary>
 internal static class IdleMemberBench
 {
     private static readonly TimeSpan ReadyMax = TimeSpan.FromMinutes(1), Settle = TimeSpan.FromSeconds(10), Time = TimeSpan.FromSeconds(20);
@@ -23,12 +23,14 @@ internal static class IdleMemberBench
         Thread.Sleep(Time);
         double[] shares = [.. all.Select((process, i) => 100 * ProcessFacts.LastingThreads(process).Sum(thread => thread.Value - before[i].GetValueOrDefault(thread.Key)) / Time.TotalSeconds)];
         report.Ours("processor time of an idle member", shares[0], "% of a core", atMost: 0.5, note: string.Create(
-            CultureInfo.InvariantCulture, $"a guest's {shares[1]:0.00}, the seed's {shares[2]:0.00}; load average {Machine.LoadNow():0.0}"));
+            CultureInfo.InvariantCulture, $"non-member node {shares[1]:0.00}, seed node {shares[2]:0.00}; load average "
+                + $"{Machine.LoadNow():0.0}"));
         report.Ours("resident memory of a member's process", ProcessFacts.Megabytes(member.Id, "VmRSS"), "MB", atMost: 80, note: string.Create(
             CultureInfo.InvariantCulture,
-            $"programs and libraries, which other processes share, are {ProcessFacts.Megabytes(member.Id, "RssFile"):0} of it; a guest's {ProcessFacts.Megabytes(guest.Id, "VmRSS"):0}, the seed's {ProcessFacts.Megabytes(seed.Id, "VmRSS"):0}"));
-        report.Peer("a member of an Akka.NET cluster that does nothing, in clear text: processor time", shares[3], "% of a core");
-        report.Peer("its resident memory", ProcessFacts.Megabytes(bare.Id, "VmRSS"), "MB");
+            $"includes {ProcessFacts.Megabytes(member.Id, "RssFile"):0} for shared executables and libraries; non-member node "
+            + $"{ProcessFacts.Megabytes(guest.Id, "VmRSS"):0}, seed node {ProcessFacts.Megabytes(seed.Id, "VmRSS"):0}"));
+        report.Peer("processor time of an idle plain Akka.NET cluster member, without TLS", shares[3], "% of a core");
+        report.Peer("resident memory of an idle plain Akka.NET cluster member", ProcessFacts.Megabytes(bare.Id, "VmRSS"), "MB");
     }
 
     private static string Configure(BenchCluster cluster, string kit, SeedProcess seed, string membership)

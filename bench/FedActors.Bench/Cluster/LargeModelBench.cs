@@ -4,7 +4,9 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>Rounds of a model of 100 MB: time and the seed's memory, beside raw copies of as many bytes.</summary>
+/// <summary>
+/// Measures the round time and the seed node's memory with a 100 MB model, compared with raw transfers of the same size.
+/// </summary>
 internal static class LargeModelBench
 {
     private const int Parameters = 25_000_000, WarmRounds = 1;
@@ -53,15 +55,16 @@ internal static class LargeModelBench
             .Select(round => Stopwatch.GetElapsedTime(fleet.Rounds.EndOf(round), fleet.Rounds.EndOf(round + 1)).TotalSeconds).Order()];
         report.Ours($"round of a 100 MB model, {nodes} no-op nodes over TLS", seconds[seconds.Length / 2], "s", atMost: secondsMax, note: string.Create(
             CultureInfo.InvariantCulture, $"median of {rounds}, {seconds[0]:0.00} to {seconds[^1]:0.00}; load average {Machine.LoadNow():0.0}, {fleet.Rounds.Others} tasks not counted"));
-        report.Ours($"processor time of the seed per round, {nodes} nodes", (after.Seed - before.Seed) / rounds, "s");
+        report.Ours($"seed node's processor time per round, {nodes} nodes", (after.Seed - before.Seed) / rounds, "s");
         report.Ours($"processor time of the nodes per round, {nodes} nodes", (after.Load - before.Load) / rounds, "s");
-        report.Ours($"seed's peak resident memory, {nodes} nodes", ProcessFacts.Megabytes(seed.Id, "VmHWM"), "MB", atMost: megabytesMax);
+        report.Ours($"seed node's peak resident memory, {nodes} nodes", ProcessFacts.Megabytes(seed.Id, "VmHWM"), "MB", atMost: megabytesMax);
     }
 
     private static void Limits(BenchReport report, BenchCluster cluster, int nodes)
     {
         using var peer = new RawPeer(cluster);
-        report.Peer($"Kestrel and HttpClient, 100 MB down and up for {nodes} nodes", peer.TransferSeconds(nodes, (int)ModelBytes), "s", "over TLS, one process, nothing kept or checked");
+        report.Peer($"Kestrel and HttpClient, 100 MB down and up for {nodes} nodes", peer.TransferSeconds(nodes, (int)ModelBytes), "s",
+            "over TLS, one process, no storage or validation");
         double copy = TlsCopy.BytesPerSecond(cluster, connections: 2, TimeSpan.FromSeconds(report.IsQuick ? 2 : 5));
         report.Limit("raw TLS copy on loopback, 2 connections", copy / 1e9, "GB/s");
         report.Limit($"raw TLS copy of 100 MB down and up for {nodes} nodes", 2 * nodes * ModelBytes / copy, "s");

@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>One node in a process of its own, to be killed and stopped: this program once more.</summary>
+/// <summary>A node in a child process of this program, so that a benchmark can kill or suspend it.</summary>
 internal sealed class LoadChild : IDisposable
 {
-    /// <summary>The first word of the command line that makes this program a node.</summary>
+    /// <summary>The first command-line argument that starts this program as a node.</summary>
     public const string Word = "cluster-load";
 
     private static readonly TimeSpan TrainMax = TimeSpan.FromSeconds(60);
@@ -22,7 +22,7 @@ internal sealed class LoadChild : IDisposable
 
     public int Id => _process.Id;
 
-    /// <summary>The child's side: a node until the standard input ends.</summary>
+    /// <summary>The child process's entry point. Runs the node until standard input is closed.</summary>
     public static int Run(string kit, string seed, string milliseconds)
     {
         TimeSpan training = TimeSpan.FromMilliseconds(long.Parse(milliseconds, System.Globalization.CultureInfo.InvariantCulture));
@@ -34,7 +34,7 @@ internal sealed class LoadChild : IDisposable
         return 0;
     }
 
-    /// <summary>Waits until it begins to train; the round.</summary>
+    /// <summary>Waits until the node starts training and returns the round number.</summary>
     public int AwaitTraining()
     {
         lock (_reading)
@@ -42,7 +42,7 @@ internal sealed class LoadChild : IDisposable
             Task<string?> line = _process.StandardOutput.ReadLineAsync();
             return line.Wait(TrainMax) && line.Result is { } round
                 ? int.Parse(round, System.Globalization.CultureInfo.InvariantCulture)
-                : throw new TimeoutException($"The node was not asked to train within {TrainMax.TotalSeconds} s.");
+                : throw new TimeoutException($"The node received no training task within {TrainMax.TotalSeconds} s.");
         }
     }
 

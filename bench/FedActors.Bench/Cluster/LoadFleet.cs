@@ -14,7 +14,7 @@ internal sealed class LoadFleet : IAsyncDisposable
     private readonly LoadPlan _plan;
     private Exception? _failure;
 
-    /// <summary>Makes the nodes; none dials yet.</summary>
+    /// <summary>Creates the nodes without connecting them.</summary>
     public LoadFleet(LoadPlan plan, NoOpGround? ground = null)
     {
         _plan = plan;
@@ -26,7 +26,7 @@ internal sealed class LoadFleet : IAsyncDisposable
 
     public IReadOnlyList<LoadNode> Nodes { get; }
 
-    /// <summary>Whether nodes that have an exit use it at this moment.</summary>
+    /// <summary>Whether the nodes that have an exit currently send through it.</summary>
     public bool UsesExit { get; set; } = true;
 
     public NoOpGround Ground { get; }
@@ -39,7 +39,7 @@ internal sealed class LoadFleet : IAsyncDisposable
 
     public Action<LoadNode, ClientEffect.TaskEnded, long>? OnCounted { get; set; }
 
-    /// <summary>Starts nodes, a bounded number dialling at a time, and waits until all of them have a session.</summary>
+    /// <summary>Starts the nodes, limiting concurrent connection attempts, and waits until each node has a session.</summary>
     public void Connect(TimeSpan patience, int from = 0, int? count = null)
     {
         long began = Stopwatch.GetTimestamp();
@@ -77,7 +77,8 @@ internal sealed class LoadFleet : IAsyncDisposable
     {
         if (!Rounds.AwaitPast(round, patience))
         {
-            throw new TimeoutException($"Round {round + 1} did not come within {patience.TotalSeconds} s; the latest is {Rounds.Latest}. {Trouble()}");
+            throw new TimeoutException($"Round {round + 1} was not reached within {patience.TotalSeconds} s; the latest round "
+                + $"is {Rounds.Latest}. {Trouble()}");
         }
     }
 
@@ -88,7 +89,7 @@ internal sealed class LoadFleet : IAsyncDisposable
         _work.Dispose();
     }
 
-    /// <summary>A node's actor has failed for good.</summary>
+    /// <summary>Records the permanent failure of a node's actor.</summary>
     internal void NoteFailure(Exception cause) => _failure = cause;
 
     internal void NoteConnected(LoadNode node, long at) => OnConnected?.Invoke(node, at);

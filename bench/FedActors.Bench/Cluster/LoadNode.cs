@@ -11,7 +11,7 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>One node of a fleet: the same kit, link, actor and machine as in a process of its own.</summary>
+/// <summary>One node of a fleet. It uses the same kit, link, actor and state machine as a real node process.</summary>
 internal sealed class LoadNode : IAsyncDisposable
 {
     private const int MailboxMax = 4096;
@@ -26,7 +26,7 @@ internal sealed class LoadNode : IAsyncDisposable
     private readonly LoadFleet _fleet;
     private int _connections;
 
-    /// <summary>A node that does not dial yet.</summary>
+    /// <summary>Creates the node without connecting it.</summary>
     public LoadNode(LoadFleet fleet, IWorkPool work, string kitDirectory, LoadPlan plan, ITrainingService ground)
     {
         _fleet = fleet;
@@ -48,7 +48,7 @@ internal sealed class LoadNode : IAsyncDisposable
 
     public ClientId Id { get; }
 
-    /// <summary>The epoch of its present session, or 0.</summary>
+    /// <summary>The epoch of the current session, or 0 if there is no session.</summary>
     public long Epoch => _link.Terms?.Epoch.Value ?? 0;
 
     public bool IsConnected => _link.Terms is not null;
@@ -57,7 +57,7 @@ internal sealed class LoadNode : IAsyncDisposable
 
     public ClusterMember? Member => _membership?.Member;
 
-    /// <summary>The last thing its link had to say of trouble.</summary>
+    /// <summary>The last failure that the link reported.</summary>
     public string? Trouble { get; private set; }
 
     public void Start()
@@ -69,7 +69,7 @@ internal sealed class LoadNode : IAsyncDisposable
 
     public int Unanswered => _probed.Unanswered;
 
-    /// <summary>Asks the aggregator something that it answers at once.</summary>
+    /// <summary>Sends a request that the aggregator answers immediately.</summary>
     public void Probe() => _link.Send(_probed.Ask());
 
     /// <inheritdoc/>

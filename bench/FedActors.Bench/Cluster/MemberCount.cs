@@ -4,7 +4,7 @@ using FedActors.Cluster.Membership;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>How many members of the Akka.NET cluster are Up, as others see it.</summary>
+/// <summary>Counts the Akka.NET cluster members that another member sees as Up.</summary>
 internal static class MemberCount
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
@@ -19,7 +19,8 @@ internal static class MemberCount
                 if (Stopwatch.GetElapsedTime(began) > patience)
                 {
                     throw new TimeoutException(
-                        $"After {patience.TotalSeconds} s one sees {UpAt(member)} of {count} members Up: {string.Join(", ", member.Members.Where(other => other.Status != "up").Take(5))}.");
+                        $"After {patience.TotalSeconds} s, a member sees only {UpAt(member)} of {count} members as Up: "
+                        + $"{string.Join(", ", member.Members.Where(other => other.Status != "up").Take(5))}.");
                 }
 
                 Thread.Sleep(Pause);

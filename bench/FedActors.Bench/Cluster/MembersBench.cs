@@ -5,7 +5,7 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>How soon data centres are members of the Akka.NET cluster, and how soon their actors answer.</summary>
+/// <summary>Measures how quickly nodes join the Akka.NET cluster and how quickly their actors reply.</summary>
 internal static class MembersBench
 {
     private const int Cohort = 2, Seeds = 2, Questions = 50;
@@ -16,7 +16,7 @@ internal static class MembersBench
     {
         const int count = 3;
         Form(report, count, null);
-        report.Ours("members that are Up and answer", count, "members", atLeast: count);
+        report.Ours("members that are Up and respond", count, "members", atLeast: count);
     }
 
     public static void Fifty(BenchReport report) => Form(report, 50, 12);
@@ -27,7 +27,7 @@ internal static class MembersBench
 
     private static void Form(BenchReport report, int count, double? secondsMax)
     {
-        // Each node's process has threads of its own, and an actor system that starts holds one for a while.
+        // All nodes share this process's thread pool, and each actor system blocks a thread while it starts.
         ThreadPool.SetMinThreads(Math.Max(32, count), Math.Max(32, count));
         using var cluster = new BenchCluster();
         IReadOnlyList<string> kits = cluster.Kits(count);
@@ -47,7 +47,10 @@ internal static class MembersBench
             MemberCount.AwaitUp([.. fleet.Nodes.Select(node => node.Member!)], count + Seeds, FormMax);
             report.Ours($"{count} members Up from a cold start", Stopwatch.GetElapsedTime(began).TotalSeconds, "s", atMost: secondsMax, note: string.Create(
                 CultureInfo.InvariantCulture,
-                $"as each of them sees it; the seeds after {seen:0.0} s; sessions after {connected:0.0} s; first training after {Stopwatch.GetElapsedTime(began, trainedAt).TotalSeconds:0.0} s; processor time {Environment.CpuUsage.TotalTime.TotalSeconds - spent:0.0} s, the seed's {ProcessFacts.ProcessorSeconds(seed.Id) - spentBySeed:0.0} s; load average {Machine.LoadNow():0.0}"));
+                $"as seen by every member; by the seed nodes after {seen:0.0} s; sessions after {connected:0.0} s; first "
+                + $"training after {Stopwatch.GetElapsedTime(began, trainedAt).TotalSeconds:0.0} s; processor time of the nodes "
+                + $"{Environment.CpuUsage.TotalTime.TotalSeconds - spent:0.0} s, of the seed node "
+                + $"{ProcessFacts.ProcessorSeconds(seed.Id) - spentBySeed:0.0} s; load average {Machine.LoadNow():0.0}"));
             Ask(report, count, fleet, asking);
         }
         catch (Exception error) when (error is TimeoutException or ActorNotFoundException)
@@ -79,8 +82,8 @@ internal static class MembersBench
             }
         }
 
-        report.Ours($"a question to an actor in each of {count} data centres", delays.Percentile(0.5), "ms", atMost: count == 50 ? 50 : null, note: string.Create(
-            CultureInfo.InvariantCulture, $"until the last answer; median of {delays.Count}, longest {delays.Percentile(1):0}"));
+        report.Ours($"a request to an actor at each of {count} sites", delays.Percentile(0.5), "ms", atMost: count == 50 ? 50 : null, note: string.Create(
+            CultureInfo.InvariantCulture, $"until the last reply; median of {delays.Count}, longest {delays.Percentile(1):0}"));
     }
 
     private sealed class Answering : ReceiveActor

@@ -9,12 +9,11 @@ using FedActors.Core.Vectors;
 namespace FedActors.Bench.Cluster;
 
 /// <summary>
-/// Trains nothing: every update is a constant, so that the model changes with each round and the load costs no more than it must. Those of a
-/// large model are all the same, made once for the whole process; others differ from round to round, as trained ones do. Each training may be
-/// made to last.
+/// A training service that returns constant updates, so that the model changes every round at minimal cost. For a large model,
+/// one update is shared by the whole process. For a small model, the update differs between rounds, as a trained update would.
 /// </summary>
-/// <param name="examples">How many examples each update claims.</param>
-/// <param name="duration">How long a training lasts.</param>
+/// <param name="examples">The number of examples that each update reports.</param>
+/// <param name="duration">The simulated duration of a training task.</param>
 internal sealed class NoOpGround(long examples, TimeSpan duration) : ITrainingService
 {
     private const float Step = 1f / 1024;
@@ -51,13 +50,13 @@ internal sealed class NoOpGround(long examples, TimeSpan duration) : ITrainingSe
     /// <inheritdoc/>
     public void Finish(TaskKey key)
     {
-        // Nothing is trained, so that nothing can be cut short; tasks are not sized here.
+        // There is no training to shorten, and these benchmarks do not size tasks.
     }
 
     /// <inheritdoc/>
     public void Settle(ClientId client, RoundNumber round)
     {
-        // Nothing is kept from round to round.
+        // No state is kept between rounds.
     }
 
     /// <inheritdoc/>

@@ -4,7 +4,9 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>How long it takes to notice that a node in the middle of a round was killed, and what one that hangs costs.</summary>
+/// <summary>
+/// Measures the time to detect a node that is killed during a round, and the delay caused by a node that hangs.
+/// </summary>
 internal static class NoticeBench
 {
     private const int Others = 3;
@@ -25,12 +27,12 @@ internal static class NoticeBench
             fleet.AwaitPast(round, RoundMax);
             closed.Add(began, fleet.Rounds.EndOf(round + 1));
         });
-        report.Ours("node killed mid-round, until it is taken for lost, worst", noticed.Percentile(1) / 1000, "s", atMost: 1, note: string.Create(
+        report.Ours("node killed mid-round, until the loss is detected, worst", noticed.Percentile(1) / 1000, "s", atMost: 1, note: string.Create(
             CultureInfo.InvariantCulture, $"{noticed.Count} times, median {noticed.Percentile(0.5):0} ms; load average {Machine.LoadNow():0.0}"));
-        report.Ours("node killed mid-round, until the next round has passed, worst", closed.Percentile(1) / 1000, "s");
+        report.Ours("node killed mid-round, until the next round completes, worst", closed.Percentile(1) / 1000, "s");
     }
 
-    /// <summary>Stopped while it trains, so that its connection stays and nobody answers.</summary>
+    /// <summary>Suspends a node during training, so that its connection stays open but it does not respond.</summary>
     public static void Hung(BenchReport report)
     {
         var cost = new Delays();
@@ -43,8 +45,9 @@ internal static class NoticeBench
             fleet.AwaitPast(round, RoundMax);
             cost.Add(began, fleet.Rounds.EndOf(round + 1));
         });
-        report.Ours("node hangs mid-round, until the next round has passed, worst", cost.Percentile(1) / 1000, "s", atMost: AtLeast + 0.5, note: string.Create(
-            CultureInfo.InvariantCulture, $"{cost.Count} times, median {cost.Percentile(0.5):0} ms; the adaptive deadline is at its least, {AtLeast} s; load average {Machine.LoadNow():0.0}"));
+        report.Ours("node hangs mid-round, until the next round completes, worst", cost.Percentile(1) / 1000, "s", atMost: AtLeast + 0.5, note: string.Create(
+            CultureInfo.InvariantCulture, $"{cost.Count} times, median {cost.Percentile(0.5):0} ms; the adaptive deadline is at "
+                + $"its minimum, {AtLeast} s; load average {Machine.LoadNow():0.0}"));
     }
 
     private static void Repeat(BenchReport report, string settings, Action<SeedProcess, LoadFleet, LoadChild> harm)
@@ -54,7 +57,8 @@ internal static class NoticeBench
         IReadOnlyList<string> kits = cluster.Kits(Others), victims = cluster.Kits(times, "victim");
         using SeedProcess seed = SeedProcess.Start("seed-1", cluster.Configure(new SeedPlan { Cohort = Others + 1, MembersMin = Others, Settings = [settings] }));
 
-        // The others take a moment for each round, so that the victim is asked as soon as it has joined and the log stays short.
+        // The other nodes train for 100 ms per round, so that the victim gets a task as soon as it joins and the log stays
+        // short.
         var fleet = new LoadFleet(new LoadPlan { Kits = kits, Seeds = [seed.Address], Training = TimeSpan.FromMilliseconds(100) });
         try
         {

@@ -2,12 +2,12 @@ using System.Diagnostics;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>Starts runs on a benchmark's cluster with the command line, as a person would.</summary>
+/// <summary>Starts runs on a benchmark's cluster through the command line.</summary>
 internal sealed class Operator(BenchCluster cluster, IReadOnlyList<string> seeds)
 {
     private readonly string _kit = cluster.Operator();
 
-    /// <summary>Runs <c>fedactors start --now</c> and waits for its answer.</summary>
+    /// <summary>Runs <c>fedactors start --now</c> and waits for it to exit.</summary>
     public void StartNow(string name, string settings, params string[] options)
     {
         string file = Path.Combine(cluster.Path, $"{name}.conf");

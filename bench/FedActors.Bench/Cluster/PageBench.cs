@@ -9,12 +9,15 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>The page on which people watch a run: how soon and how large it is after 1,000 rounds of 100 sites, and what 100 open ones cost the seed.</summary>
+/// <summary>
+/// Measures the dashboard's load time and size after 1,000 rounds of 100 sites, and the seed node's load from 100 open
+/// dashboards.
+/// </summary>
 internal static class PageBench
 {
     private const int Sites = 100, Cohort = 20, Rounds = 1000, Pages = 100, Looks = 9;
 
-    // With the first site's row all of the page is drawn.
+    // The dashboard is fully rendered once the first site's row appears.
     private const string Site = "#sites tbody tr";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3), Every = TimeSpan.FromSeconds(2), RoundTripMax = TimeSpan.FromMilliseconds(100);
@@ -30,7 +33,7 @@ internal static class PageBench
             fast.Nodes.AwaitPast(Rounds, Patience);
         }
 
-        // Rounds of a second, as a page is watched.
+        // One-second rounds are typical while someone watches the dashboard.
         using var slow = new Fleet(kits, seed, TimeSpan.FromSeconds(1));
         Judge(kits, seed, report.IsQuick ? 10 : 60);
         string kit = cluster.Operator();
@@ -40,7 +43,7 @@ internal static class PageBench
         OpenPages(report, operators, seed, TimeSpan.FromSeconds(report.IsQuick ? 6 : 20));
     }
 
-    /// <summary>Each site says how good it found models along the run.</summary>
+    /// <summary>Makes each site report evaluation scores for models throughout the run.</summary>
     private static void Judge(IReadOnlyList<string> kits, SeedProcess seed, int reports) => Parallel.ForEachAsync(kits.Index(), async (site, _) =>
     {
         using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(site.Item)));
@@ -59,7 +62,7 @@ internal static class PageBench
         int bytes = 0;
         for (int i = 0; i < Looks; i++)
         {
-            // What was told a moment ago is not asked for again.
+            // Wait long enough that the seed node does not reuse its previous response.
             Thread.Sleep(1200);
             long began = Stopwatch.GetTimestamp();
             bytes = Ask(client, AdminPaths.Page).Length + Ask(client, AdminPaths.PageData).Length;
@@ -67,15 +70,18 @@ internal static class PageBench
         }
 
         seconds.Sort();
-        report.Ours($"page and data of {Sites} sites and {Rounds:#,0} rounds, over TLS", seconds[Looks / 2], "s", atMost: 0.5, note: string.Create(
+        report.Ours($"dashboard and data of {Sites} sites and {Rounds:#,0} rounds, over "
+            + "TLS", seconds[Looks / 2], "s", atMost: 0.5, note: string.Create(
             CultureInfo.InvariantCulture, $"median of {Looks}, longest {seconds[^1]:0.000} s; load average {Machine.LoadNow():0.0}"));
-        report.Ours("its size", bytes / 1e3, "kB", atMost: 300);
+        report.Ours("size of the dashboard and data", bytes / 1e3, "kB", atMost: 300);
     }
 
-    /// <summary>As an operator sees it: through <c>fedactors page</c>, in a browser that is open already.</summary>
+    /// <summary>
+    /// Measures the first render as an operator sees it: through <c>fedactors page</c>, in a browser that is already running.
+    /// </summary>
     private static void FirstPicture(BenchReport report, string kit, SeedProcess seed)
     {
-        string what = $"first picture of {Sites} sites and {Rounds:#,0} rounds in Chromium";
+        string what = $"first render of {Sites} sites and {Rounds:#,0} rounds in Chromium";
         using Browser? browser = Browser.Start();
         if (browser is null)
         {
@@ -85,7 +91,8 @@ internal static class PageBench
 
         double[] seconds = [.. Enumerable.Range(0, Looks).Select(_ => FirstVisit(browser, kit, seed))];
         report.Ours(what, seconds.Order().ElementAt(Looks / 2), "s", atMost: 0.5, note: string.Create(
-            CultureInfo.InvariantCulture, $"median of {Looks} new links, longest {seconds.Max():0.00} s, the browser's first {seconds[0]:0.00} s; load average {Machine.LoadNow():0.0}"));
+            CultureInfo.InvariantCulture, $"median of {Looks} new links, longest {seconds.Max():0.00} s, first load "
+                + $"{seconds[0]:0.00} s; load average {Machine.LoadNow():0.0}"));
     }
 
     private static double FirstVisit(Browser browser, string kit, SeedProcess seed)
@@ -110,15 +117,18 @@ internal static class PageBench
         Thread.Sleep(Every * 4);
         double with = Share(seed, time);
 
-        // A page that has failed costs nothing, and must not pass for a cheap one.
+        // Rethrow any failure: a failed dashboard causes no load and would make the result look too good.
         Array.Find(pages, page => page.IsFaulted)?.GetAwaiter().GetResult();
         closed.Cancel();
         Task.WhenAll(pages).ContinueWith(_ => { }, TaskScheduler.Default).GetAwaiter().GetResult();
-        report.Ours($"what {Pages} open pages take of a core", 100 * (with - without), "%", atMost: 2, note: string.Create(
-            CultureInfo.InvariantCulture, $"the seed takes {100 * with:0.0} % with them, {100 * without:0.0} % without"));
+        report.Ours($"share of a core used by {Pages} open dashboards", 100 * (with - without), "%", atMost: 2, note: string.Create(
+            CultureInfo.InvariantCulture, $"the seed node uses {100 * with:0.0} % with the dashboards open, {100 * without:0.0} "
+                + $"% without"));
     }
 
-    /// <summary>Asks as the page does: for what it does not have, and when the seed says, later by the way between them.</summary>
+    /// <summary>
+    /// Polls like the dashboard: requests only new data, at the time that the seed node specifies plus the round-trip time.
+    /// </summary>
     private static async Task WatchAsync(SeedClient client, TimeSpan offset, TimeSpan roundTrip, CancellationToken closed)
     {
         await Task.Delay(offset, closed);

@@ -7,14 +7,14 @@ using FedActors.Core.Protocol;
 namespace FedActors.Bench.Cluster;
 
 /// <summary>
-/// Stands before a node's actor and takes out the answers to questions that the node itself never asked: each is a message to the
-/// aggregator and one back on the control path, and takes no less time than a heartbeat that is seen by the aggregator.
+/// Wraps a node's actor and intercepts the replies to probes. A probe is a round trip to the aggregator on the control path, so
+/// its latency is an upper bound of a heartbeat's latency.
 /// </summary>
 /// <param name="client">The node's actor.</param>
-/// <param name="hear">Told when a question was asked and when it was answered.</param>
+/// <param name="hear">Called with the times at which a probe was sent and answered.</param>
 internal sealed class ProbedRef(IInbox<ClientInput> client, Action<long, long> hear) : IInbox<ClientInput>
 {
-    // No run comes so far.
+    // A round number that no run reaches.
     private static readonly RoundNumber Never = new(int.MaxValue);
 
     private readonly Lock _lock = new();
@@ -32,7 +32,7 @@ internal sealed class ProbedRef(IInbox<ClientInput> client, Action<long, long> h
         }
     }
 
-    /// <summary>A question, noted as asked now.</summary>
+    /// <summary>Creates a probe and records the current time as its send time.</summary>
     public AggregatorMessage Ask()
     {
         lock (_lock)

@@ -3,23 +3,23 @@ using System.Runtime.InteropServices;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>What the kernel says of a process, and signals to it.</summary>
+/// <summary>Reads process statistics from /proc and sends signals to processes.</summary>
 internal static partial class ProcessFacts
 {
     /// <summary>SIGKILL, SIGTERM, SIGCONT and SIGSTOP.</summary>
     public const int Kill = 9, Terminate = 15, Continue = 18, Stop = 19;
 
-    // The kernel counts processor time in hundredths of a second for every program.
+    // Linux always reports processor time in hundredths of a second.
     private const double TicksPerSecond = 100;
 
-    /// <summary>Megabytes (10^6 bytes) of a field of its status, such as VmRSS or VmHWM.</summary>
+    /// <summary>Returns a field of the process's status, such as VmRSS or VmHWM, in megabytes (10^6 bytes).</summary>
     public static double Megabytes(int process, string field)
     {
         string line = File.ReadLines(Invariant($"/proc/{process}/status")).First(text => text.StartsWith(field, StringComparison.Ordinal));
         return 1024 * double.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) / 1e6;
     }
 
-    /// <summary>Seconds of processor time used so far.</summary>
+    /// <summary>Returns the processor time that the process has used, in seconds.</summary>
     public static double ProcessorSeconds(int process)
     {
         string stat = File.ReadAllText(Invariant($"/proc/{process}/stat"));
@@ -27,7 +27,10 @@ internal static partial class ProcessFacts
         return (long.Parse(fields[11], CultureInfo.InvariantCulture) + long.Parse(fields[12], CultureInfo.InvariantCulture)) / TicksPerSecond;
     }
 
-    /// <summary>Seconds of processor time that each thread has used so far, but for the one that compiles code again: it has little to do after some minutes.</summary>
+    /// <summary>
+    /// Returns the processor time of each thread, in seconds. Excludes the tiered compilation thread, which is nearly idle
+    /// after a few minutes.
+    /// </summary>
     public static IReadOnlyDictionary<string, double> LastingThreads(int process)
     {
         var seconds = new Dictionary<string, double>();
@@ -53,7 +56,8 @@ internal static partial class ProcessFacts
     {
         if (kill(process, signal) != 0)
         {
-            throw new InvalidOperationException($"Signal {signal} to process {process}: {Marshal.GetLastPInvokeErrorMessage()}.");
+            throw new InvalidOperationException($"Cannot send signal {signal} to process {process}: "
+                + $"{Marshal.GetLastPInvokeErrorMessage()}.");
         }
     }
 

@@ -13,7 +13,9 @@ using Microsoft.Extensions.Logging;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>The same server and client libraries with the same certificates and sizes, and nothing of a federation: what they cost alone.</summary>
+/// <summary>
+/// A baseline that uses the same server and client libraries, certificates and payload sizes, but no federation logic.
+/// </summary>
 internal sealed class RawPeer : IDisposable
 {
     private readonly WebApplication _server;
@@ -44,7 +46,9 @@ internal sealed class RawPeer : IDisposable
         _address = _server.Urls.Single();
     }
 
-    /// <summary>Downloads followed by uploads of so many bytes, in a second, over that many connections.</summary>
+    /// <summary>
+    /// Returns the number of download and upload pairs per second, for the given size and number of connections.
+    /// </summary>
     public double RequestPairs(int connections, int bytes, TimeSpan time)
     {
         _model = new byte[bytes];
@@ -61,7 +65,9 @@ internal sealed class RawPeer : IDisposable
         });
     }
 
-    /// <summary>Seconds until each of so many clients has downloaded and uploaded so many bytes; the better of two.</summary>
+    /// <summary>
+    /// Returns the seconds until every client has downloaded and uploaded the given number of bytes; the best of two attempts.
+    /// </summary>
     public double TransferSeconds(int clients, int bytes)
     {
         _model = new byte[bytes];
@@ -77,7 +83,7 @@ internal sealed class RawPeer : IDisposable
         });
     }
 
-    /// <summary>Frames of 200 bytes there and back, in a second, over that many connections.</summary>
+    /// <summary>Returns the number of 200-byte WebSocket round trips per second over the given number of connections.</summary>
     public double Echoes(int connections, TimeSpan time) => Rate(connections, time, async stop =>
     {
         using var client = new HttpMessageInvoker(Handler());
@@ -103,7 +109,7 @@ internal sealed class RawPeer : IDisposable
 
     private static double Rate(int connections, TimeSpan time, Func<CancellationToken, Task<long>> loop)
     {
-        // Once to connect and to compile, once to count.
+        // The first pass connects and warms up. The second pass is measured.
         double rate = 0;
         for (int pass = 0; pass < 2; pass++)
         {

@@ -4,7 +4,7 @@ using FedActors.Core.Protocol;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>When rounds passed, as the nodes of a fleet saw it: each answer to an update is noted. Safe for many threads.</summary>
+/// <summary>Records when rounds end, based on the replies to a fleet's updates. Thread-safe.</summary>
 internal sealed class RoundLog
 {
     private readonly Dictionary<int, long> _ends = [];
@@ -50,7 +50,7 @@ internal sealed class RoundLog
         }
     }
 
-    /// <summary>Waits until an update of a round later than that one has been counted; false where patience ends first.</summary>
+    /// <summary>Waits until an update of a later round is counted. Returns false on timeout.</summary>
     public bool AwaitPast(int round, TimeSpan patience)
     {
         long began = Stopwatch.GetTimestamp();

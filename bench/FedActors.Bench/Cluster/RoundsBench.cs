@@ -4,7 +4,7 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>How many rounds without training pass in a second, beside what the same requests cost without a federation.</summary>
+/// <summary>Measures the rate of rounds without training, compared with the same requests without a federation.</summary>
 internal static class RoundsBench
 {
     private const int Parameters = 1000;
@@ -17,7 +17,7 @@ internal static class RoundsBench
 
     public static void Thousand(BenchReport report) => Measure(report, nodes: 1000, atLeast: 4);
 
-    /// <summary>10 members of the cluster, and 50; the sessions are the same, and carry the cluster's messages too.</summary>
+    /// <summary>Measures 10 and 50 cluster members, whose sessions also carry the cluster's messages.</summary>
     public static void Members(BenchReport report)
     {
         foreach ((int nodes, double bare, double signed) in ((int, double, double)[])[(10, 350, 250), (50, 100, 80)])
@@ -43,7 +43,7 @@ internal static class RoundsBench
         using var cluster = new BenchCluster();
         IReadOnlyList<string> kits = cluster.Kits(nodes);
 
-        // Peers sign no update: the protocol is measured without receipts, and what they cost beside it.
+        // Other frameworks do not sign updates, so measure without receipts first and report the cost of receipts separately.
         Measure(report, cluster, kits, "off", atLeast);
         Measure(report, cluster, kits, "accepted", null);
         Limits(report, cluster, nodes);
@@ -91,9 +91,10 @@ internal static class RoundsBench
         double rounds = last - first, updates = rounds * nodes;
         report.Ours($"no-op rounds, {nodes:#,0} {kind} over TLS, receipts {receipts}", rounds / seconds, "rounds/s", atLeast: atLeast, note: string.Create(
             CultureInfo.InvariantCulture, $"{rounds} rounds, load average {Machine.LoadNow():0.0}, {fleet.Rounds.Others - others} tasks not counted"));
-        report.Ours($"processor time per node and round, seed, {nodes:#,0} nodes, receipts {receipts}", 1e6 * (after.Seed - before.Seed) / updates, "us");
+        report.Ours($"processor time per node and round, seed node, {nodes:#,0} nodes, receipts "
+            + $"{receipts}", 1e6 * (after.Seed - before.Seed) / updates, "us");
         report.Ours($"processor time per node and round, all nodes, {nodes:#,0} nodes", 1e6 * (after.Load - before.Load) / updates, "us");
-        report.Ours($"seed's peak resident memory, {nodes:#,0} nodes", ProcessFacts.Megabytes(seed.Id, "VmHWM"), "MB");
+        report.Ours($"seed node's peak resident memory, {nodes:#,0} nodes", ProcessFacts.Megabytes(seed.Id, "VmHWM"), "MB");
     }
 
     private static void Limits(BenchReport report, BenchCluster cluster, int nodes)
@@ -102,7 +103,7 @@ internal static class RoundsBench
         if (nodes <= 50)
         {
             double commit = StoreProbe.CommitsPerSecond(cluster.Path, time), flush = StoreProbe.FlushesPerSecond(cluster.Path, time);
-            report.Limit("SQLite alone, one row a commit, WAL and FULL", commit, "commits/s");
+            report.Limit("SQLite alone, one row per commit, WAL and FULL", commit, "commits/s");
             report.Limit("4 KB appended and flushed", flush, "flushes/s");
         }
 
@@ -117,6 +118,6 @@ internal static class RoundsBench
         double requests = peer.RequestPairs(connections, 4 * Parameters, time), echoes = peer.Echoes(connections, time);
         report.Peer($"Kestrel and HttpClient, GET and PUT of 4 KB for each of {nodes:#,0} nodes", requests / nodes, "rounds/s", $"{connections} connections over TLS, one process");
         report.Peer($"WebSocket echoes, 3 for each of {nodes:#,0} nodes", echoes / 3 / nodes, "rounds/s", $"{connections} connections over TLS, one process");
-        report.Limit($"both together, one after the other, {nodes:#,0} nodes", 1 / ((nodes / requests) + (3 * nodes / echoes)), "rounds/s");
+        report.Limit($"requests and echoes in sequence, {nodes:#,0} nodes", 1 / ((nodes / requests) + (3 * nodes / echoes)), "rounds/s");
     }
 }

@@ -6,8 +6,8 @@ using FedActors.Bench.Harness;
 namespace FedActors.Bench.Cluster;
 
 /// <summary>
-/// How much later the first round is committed where ten sites first agree on how their tables are read, beside a run whose file says it. The clock runs from the start of
-/// the last site's process, for which all others wait.
+/// Measures how much schema agreement among ten sites delays the first commit, compared with a schema in the run file. The
+/// clock starts when the last site's process starts.
 /// </summary>
 internal static class SchemaBench
 {
@@ -16,10 +16,10 @@ internal static class SchemaBench
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2), OthersReady = TimeSpan.FromSeconds(10), LookEvery = TimeSpan.FromSeconds(1);
 
-    // Seconds of processor time that all others together use in a second when they only wait.
+    // The maximum processor time, in seconds per second, that the other nodes use in total while they are idle.
     private const double CalmMax = 0.1;
 
-    public static void Clear(BenchReport report) => Measure(report, "", "in the clear", atMost: 1);
+    public static void Clear(BenchReport report) => Measure(report, "", "unmasked", atMost: 1);
 
     public static void Masked(BenchReport report) => Measure(report, Hiding, "masked", atMost: 2);
 
@@ -40,7 +40,7 @@ internal static class SchemaBench
 
         double beside = Median(written);
         report.Limit($"first round of {Sites} sites with a written schema, {how}", beside, "s");
-        report.Ours($"what agreeing on a schema adds to it, {how}", Median(agreed) - beside, "s", atMost: atMost);
+        report.Ours($"time added by schema agreement, {how}", Median(agreed) - beside, "s", atMost: atMost);
     }
 
     private static double FirstRound(BenchCluster cluster, IReadOnlyList<string> kits, string table, string settings)
@@ -70,7 +70,7 @@ internal static class SchemaBench
         }
     }
 
-    /// <summary>Waits until nodes have started and only wait, which takes longer beside other work.</summary>
+    /// <summary>Waits until the nodes have started and are idle, which takes longer on a busy machine.</summary>
     public static void AwaitCalm(List<SeedProcess> nodes)
     {
         long began = Stopwatch.GetTimestamp();

@@ -4,26 +4,31 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>What secure aggregation adds to a round on the cluster: keys, shares, masks and unmasking of all parties over TLS, on this one machine.</summary>
+/// <summary>
+/// Measures the time that secure aggregation adds to a cluster round: key exchange, shares, masking and unmasking over TLS, on
+/// one machine.
+/// </summary>
 internal static class SecAggRoundBench
 {
-    // The whole of what masking may add to a round; Flower's takes 56 s.
+    // The maximum time that masking may add to a round, in seconds. Flower takes 56 s.
     private const double BeyondMax = 0.5;
 
     private static readonly TimeSpan ConnectMax = TimeSpan.FromMinutes(1), RoundMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>10 nodes, plain rounds and then masked ones.</summary>
+    /// <summary>Measures plain rounds and then masked rounds with 10 nodes.</summary>
     public static void Ten(BenchReport report)
     {
         const int Nodes = 10, Parameters = 100_000;
         using var cluster = new BenchCluster();
         var fleet = new Fleet(cluster, Nodes, Parameters, Warm: report.IsQuick ? 10 : 30, Measured: report.IsQuick ? 15 : 61);
         double plain = Median(report, fleet, "none"), masked = Median(report, fleet, "secagg-plus");
-        report.Ours("beyond the plain round", masked - plain, "s", atMost: BeyondMax,
+        report.Ours("time added to the plain round", masked - plain, "s", atMost: BeyondMax,
             note: string.Create(CultureInfo.InvariantCulture, $"medians, all parties on one machine, load average {Machine.LoadNow():0.0}"));
     }
 
-    /// <summary>100 nodes: every one of them checks the certificates of all others, and half of them sign for each.</summary>
+    /// <summary>
+    /// Measures 100 nodes. Each node verifies the certificates of all other nodes, and half of the nodes sign for each node.
+    /// </summary>
     public static void Hundred(BenchReport report)
     {
         const int Nodes = 100, Parameters = 10_000;
@@ -35,7 +40,7 @@ internal static class SecAggRoundBench
 
     private static double Median(BenchReport report, Fleet plan, string encryption)
     {
-        // Whoever is late in a stage on a machine that is all of them at once must not be out.
+        // All nodes share one machine, so use a long stage timeout to keep slow nodes from being dropped.
         string[] settings =
         [
             $"aggregation {{ encryption = {encryption}, stage-timeout = 30 s }}", "training.clip-norm = 1", $"run.uploads-min = {plan.Kits.Count * 8 / 10}", "run.receipts = off",
@@ -46,7 +51,7 @@ internal static class SecAggRoundBench
         {
             fleet.Connect(ConnectMax);
 
-            // The first rounds are those of a runtime that has not compiled what it runs yet.
+            // The first rounds only warm up the JIT compiler.
             for (int round = 0; round <= plan.Warm + plan.Measured; round = fleet.Rounds.Latest)
             {
                 fleet.AwaitPast(round, RoundMax);
@@ -60,7 +65,7 @@ internal static class SecAggRoundBench
         }
         catch (TimeoutException trouble)
         {
-            throw new TimeoutException($"{trouble.Message} The seed's last lines:\n{seed.Tail()}", trouble);
+            throw new TimeoutException($"{trouble.Message} The seed node's last log lines:\n{seed.Tail()}", trouble);
         }
         finally
         {

@@ -5,13 +5,13 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>An actor in the leading seed's process that answers whoever asks whether it is there.</summary>
+/// <summary>Sends heartbeat requests to an actor in the leader's process and records the latency.</summary>
 internal sealed class SeedActor
 {
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
     private static readonly string s_path = $"{new MemberName(PeerRole.Seed, "seed-1").Address}/system/cluster/heartbeatReceiver";
 
-    /// <summary>How long answers took since this was set.</summary>
+    /// <summary>The reply latencies recorded since this property was last set.</summary>
     public Delays Delays { get; set; } = new();
 
     public void Ask(LoadNode node) => _ = AskAsync(node.Member!.System!, Delays);
@@ -25,7 +25,7 @@ internal sealed class SeedActor
         }
         catch (AskTimeoutException)
         {
-            // Counts as an answer that took as long as that.
+            // Record a failed request with the time that it took.
         }
 
         delays.Add(asked, Stopwatch.GetTimestamp());

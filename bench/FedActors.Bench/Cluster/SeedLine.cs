@@ -2,11 +2,11 @@ using System.Text.Json;
 
 namespace FedActors.Bench.Cluster;
 
-/// <param name="Happened">The stable word.</param>
-/// <param name="At">When it was read, by this process's stopwatch.</param>
+/// <param name="Happened">The event name.</param>
+/// <param name="At">The time at which this process read the line, as a stopwatch timestamp.</param>
 internal sealed record SeedLine(string Happened, string Text, long At, JsonElement Fields)
 {
-    /// <summary>The line, or null where it is none of a log.</summary>
+    /// <summary>Parses a log line, or returns null if the text is not a log line.</summary>
     public static SeedLine? Read(string line, long at)
     {
         try
@@ -16,7 +16,7 @@ internal sealed record SeedLine(string Happened, string Text, long At, JsonEleme
         }
         catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            // A message of the runtime, most likely; whoever waits for a line in vain shows it.
+            // Probably a message from the .NET runtime. It is shown if a wait for a log line times out.
             return null;
         }
     }

@@ -3,21 +3,21 @@ using System.Text;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>How a benchmark's seed is configured: a run without data and without evaluation.</summary>
+/// <summary>The configuration of a benchmark's seed node: a run without data or evaluation.</summary>
 internal sealed record SeedPlan
 {
-    /// <summary>The model's length, float32.</summary>
+    /// <summary>The number of float32 parameters in the model.</summary>
     public int Parameters { get; init; } = 1000;
 
     public required int Cohort { get; init; }
 
-    /// <summary>Nodes that must be there before the first round; as many as the cohort unless given.</summary>
+    /// <summary>The number of nodes required for the first round. Defaults to the cohort size.</summary>
     public int? MembersMin { get; init; }
 
-    /// <summary>Rounds until the run ends; far more than any row takes unless given.</summary>
+    /// <summary>The number of rounds. The default is far more than any measurement needs.</summary>
     public int Rounds { get; init; } = 10_000_000;
 
-    /// <summary>The store's address; SQLite beside the configuration unless given.</summary>
+    /// <summary>The store's address. Defaults to SQLite in the configuration's directory.</summary>
     public string Store { get; init; } = "sqlite:store";
 
     /// <summary>The loopback port, or 0 for a free one.</summary>
@@ -27,10 +27,10 @@ internal sealed record SeedPlan
 
     public IReadOnlyList<string> Settings { get; init; } = [];
 
-    /// <summary>False if <see cref="Settings"/> name a model and data.</summary>
+    /// <summary>False if <see cref="Settings"/> specify a model and data.</summary>
     public bool DrawsUpdates { get; init; } = true;
 
-    /// <summary>The run without its name.</summary>
+    /// <summary>The run's settings, excluding its name.</summary>
     public string RunSettings => string.Create(CultureInfo.InvariantCulture, $$"""
         run { rounds = {{Rounds}}, cohort = {{Cohort}}, members-min = {{MembersMin ?? Cohort}}, update-value-max = 1, examples-max = 1000 }
         clients.heartbeat = 1 s

@@ -4,10 +4,10 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>A seed as a process of its own, with its log. It ends with this process, however that ends.</summary>
+/// <summary>A seed node in a child process, with its log. The child exits whenever this process does.</summary>
 internal sealed class SeedProcess : IDisposable
 {
-    // More lines than any row's seed says; what is beyond would only take memory.
+    // Limits memory use. No benchmark's seed node logs this many lines.
     private const int LinesMax = 2_000_000;
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60), StopMax = TimeSpan.FromSeconds(15);
 
@@ -30,7 +30,7 @@ internal sealed class SeedProcess : IDisposable
 
     public int Id => _process.Id;
 
-    /// <summary>Where nodes dial it; known once it serves.</summary>
+    /// <summary>The address that nodes connect to. Set once the seed node is listening.</summary>
     public string Address { get; private set; } = "";
 
     public bool HasExited => _process.HasExited;
@@ -46,7 +46,7 @@ internal sealed class SeedProcess : IDisposable
         }
     }
 
-    /// <summary>Starts a seed and waits until it serves.</summary>
+    /// <summary>Starts a seed node and waits until it is listening.</summary>
     public static SeedProcess Start(string name, string configuration)
     {
         SeedProcess seed = Launch(name, configuration);
@@ -56,7 +56,7 @@ internal sealed class SeedProcess : IDisposable
 
     public static SeedProcess Launch(string name, string configuration) => Launch(name, configuration, Programs.Seed);
 
-    /// <summary>Starts a worker node, which says its lines as a seed does, and does not wait.</summary>
+    /// <summary>Starts a node without waiting for it. Nodes use the same log format as seed nodes.</summary>
     public static SeedProcess LaunchNode(string name, string configuration) => Launch(name, configuration, Programs.Node);
 
     private static SeedProcess Launch(string name, string configuration, string program)
@@ -73,7 +73,7 @@ internal sealed class SeedProcess : IDisposable
 
     public void AwaitServing() => Address = Await("serving", StartMax).Word("address")!;
 
-    /// <summary>The first line of that kind from a place in the log on, awaited.</summary>
+    /// <summary>Waits for the first log line with the given event name, searching from the given index.</summary>
     public SeedLine Await(string happened, TimeSpan patience, Func<SeedLine, bool>? where = null, int from = 0)
     {
         long began = Stopwatch.GetTimestamp();
@@ -92,7 +92,8 @@ internal sealed class SeedProcess : IDisposable
                 TimeSpan left = patience - Stopwatch.GetElapsedTime(began);
                 if (left <= TimeSpan.Zero || (_isOver && _process.HasExited))
                 {
-                    throw new TimeoutException($"Seed {Name} did not say '{happened}' within {patience.TotalSeconds:0.#} s. Its last lines:\n{Tail()}");
+                    throw new TimeoutException($"Process {Name} did not log '{happened}' within {patience.TotalSeconds:0.#} s. "
+                        + $"Its last log lines:\n{Tail()}");
                 }
 
                 Monitor.Wait(_lines, left < TimeSpan.FromSeconds(1) ? left : TimeSpan.FromSeconds(1));
@@ -132,7 +133,7 @@ internal sealed class SeedProcess : IDisposable
         }
     }
 
-    /// <summary>Asks it to stop and waits; kills it if it does not.</summary>
+    /// <summary>Stops the process gracefully, and kills it if it does not exit in time.</summary>
     public void Dispose()
     {
         if (!_process.HasExited)
@@ -141,7 +142,8 @@ internal sealed class SeedProcess : IDisposable
             Signal(ProcessFacts.Terminate);
             if (!_process.WaitForExit(StopMax))
             {
-                Console.Error.WriteLine($"bench: seed {Name} did not stop within {StopMax.TotalSeconds} s and is killed. Its last lines:\n{Tail()}");
+                Console.Error.WriteLine($"bench: process {Name} did not stop within {StopMax.TotalSeconds} s and will be "
+                    + $"killed. Its last log lines:\n{Tail()}");
                 Kill();
             }
         }

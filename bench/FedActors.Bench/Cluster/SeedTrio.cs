@@ -2,7 +2,7 @@ using Shared;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>Three seeds that share a store in PostgreSQL, each on a port of its own that it keeps over restarts.</summary>
+/// <summary>Three seed nodes that share a PostgreSQL store. Each keeps its port across restarts.</summary>
 internal sealed class SeedTrio : IDisposable
 {
     private static readonly TimeSpan RoleMax = TimeSpan.FromSeconds(60);
@@ -10,7 +10,7 @@ internal sealed class SeedTrio : IDisposable
     private readonly string[] _configurations;
     private readonly SeedProcess[] _seeds;
 
-    /// <summary>Starts them; returns when one leads and the others stand by.</summary>
+    /// <summary>Starts the seed nodes and waits until one is the leader and the others are standbys.</summary>
     public SeedTrio(BenchCluster cluster, SeedPlan plan)
     {
         int[] ports = FreePorts.Take(3);
@@ -31,7 +31,7 @@ internal sealed class SeedTrio : IDisposable
 
     public IReadOnlyList<SeedProcess> Seeds => _seeds;
 
-    /// <summary>Which of them leads by its own word, with the epoch.</summary>
+    /// <summary>The index and epoch of the leader, according to the seed nodes' logs.</summary>
     public (int Index, long Epoch) Leader => _seeds
         .Select((seed, index) => (index, Epoch: seed.Lines("leads").Select(Epoch).DefaultIfEmpty(0).Max())).MaxBy(seed => seed.Epoch);
 
@@ -43,7 +43,7 @@ internal sealed class SeedTrio : IDisposable
         _seeds[index] = SeedProcess.Start($"seed-{index + 1}", _configurations[index]);
     }
 
-    /// <summary>Waits until the two that do not lead know who does.</summary>
+    /// <summary>Waits until both standbys know the leader.</summary>
     public void AwaitRoles()
     {
         long began = Environment.TickCount64;
@@ -58,10 +58,14 @@ internal sealed class SeedTrio : IDisposable
             Thread.Sleep(10);
         }
 
-        throw new TimeoutException($"The seeds did not agree on a leader within {RoleMax.TotalSeconds} s.\n{string.Join('\n', _seeds.Select(seed => seed.Tail()))}");
+        throw new TimeoutException($"The seed nodes did not agree on a leader within {RoleMax.TotalSeconds} "
+            + $"s.\n{string.Join('\n', _seeds.Select(seed => seed.Tail()))}");
     }
 
-    /// <summary>Waits until those that were just started have compiled their code: on machines of their own that would cost the others nothing.</summary>
+    /// <summary>
+    /// Waits until newly started seed nodes have warmed up. On separate machines, their JIT compilation would not slow the
+    /// others.
+    /// </summary>
     public void AwaitWarm()
     {
         foreach (SeedProcess seed in _seeds)

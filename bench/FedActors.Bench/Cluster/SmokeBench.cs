@@ -2,14 +2,14 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>The least that shows that seed, load and log of the cluster's benchmarks still fit together.</summary>
+/// <summary>A minimal check that the seed node, load generator and log parser of the cluster benchmarks work together.</summary>
 internal static class SmokeBench
 {
     private const int Nodes = 2, Rounds = 3;
 
     private static readonly TimeSpan PatienceMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>Two nodes, three rounds.</summary>
+    /// <summary>Runs three rounds with two nodes.</summary>
     public static void Run(BenchReport report)
     {
         using var cluster = new BenchCluster();

@@ -3,10 +3,10 @@ using Microsoft.Data.Sqlite;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>What the disk allows.</summary>
+/// <summary>Measures the disk's commit and flush rates.</summary>
 internal static class StoreProbe
 {
-    /// <summary>Transactions of one row of a record's length, one after the other.</summary>
+    /// <summary>Returns the rate of sequential transactions that each insert one row of the size of a record.</summary>
     public static double CommitsPerSecond(string directory, TimeSpan time)
     {
         string file = Path.Combine(directory, "probe.db");
@@ -26,7 +26,7 @@ internal static class StoreProbe
         }
     }
 
-    /// <summary>Writes of 4 KB to the end of a file, each flushed to the disk.</summary>
+    /// <summary>Returns the rate of 4 KB appends to a file, each flushed to disk.</summary>
     public static double FlushesPerSecond(string directory, TimeSpan time)
     {
         using FileStream file = File.Create(Path.Combine(directory, "probe.bin"));

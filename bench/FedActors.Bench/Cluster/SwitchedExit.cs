@@ -11,7 +11,9 @@ using FedActors.Sites.Records;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>A node's real exit and site log, which can be bypassed at any moment, so that one session measures both ways in turn.</summary>
+/// <summary>
+/// A node's real exit and site log, which can be bypassed at any time so that one session can measure with and without them.
+/// </summary>
 internal sealed class SwitchedExit : IClientPort, IInbox<ClientInput>, IDisposable
 {
     private readonly NodeLink _link;

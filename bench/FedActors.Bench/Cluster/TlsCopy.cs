@@ -6,7 +6,7 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>What TLS on loopback allows: bytes from one thread to another, encrypted and decrypted, and nothing else.</summary>
+/// <summary>Measures raw TLS throughput between two threads on loopback.</summary>
 internal static class TlsCopy
 {
     private const int BufferBytes = 128 * 1024;
@@ -61,7 +61,8 @@ internal static class TlsCopy
         }
         catch (IOException)
         {
-            // The other side has closed with our session tickets unread, which resets the connection: all it sent before has been counted.
+            // The peer closed without reading the session tickets, which resets the connection. All its data has already been
+            // counted.
             return bytes;
         }
 

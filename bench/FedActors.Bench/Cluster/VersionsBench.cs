@@ -4,7 +4,7 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Cluster;
 
-/// <summary>How many updates without training are counted in a second where no round holds them up: FedBuff with buffers of ten.</summary>
+/// <summary>Measures the rate of no-op updates in asynchronous mode: FedBuff with a buffer of ten.</summary>
 internal static class VersionsBench
 {
     private const int Nodes = 50, Parameters = 1000, Buffer = 10;
@@ -13,7 +13,7 @@ internal static class VersionsBench
 
     private static readonly TimeSpan ConnectMax = TimeSpan.FromMinutes(3), VersionMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>50 nodes, all of them at work all the time.</summary>
+    /// <summary>Measures 50 continuously busy nodes.</summary>
     public static void Run(BenchReport report)
     {
         using var cluster = new BenchCluster();
@@ -39,7 +39,7 @@ internal static class VersionsBench
         }
 
         TimeSpan time = TimeSpan.FromSeconds(report.IsQuick ? 2 : 5);
-        report.Limit("SQLite alone, one row a commit, WAL and FULL", StoreProbe.CommitsPerSecond(cluster.Path, time), "commits/s");
+        report.Limit("SQLite alone, one row per commit, WAL and FULL", StoreProbe.CommitsPerSecond(cluster.Path, time), "commits/s");
     }
 
     private static void Measure(BenchReport report, SeedProcess seed, LoadFleet fleet)
@@ -54,9 +54,9 @@ internal static class VersionsBench
         double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
         long updates = fleet.Rounds.Counted - first.Updates;
         double processor = ProcessFacts.ProcessorSeconds(seed.Id) - before;
-        report.Ours($"no-op updates without rounds, {Nodes} nodes over TLS, receipts off", updates / seconds, "updates/s", atLeast: UpdatesMin, note: string.Create(
+        report.Ours($"asynchronous no-op updates, {Nodes} nodes over TLS, receipts off", updates / seconds, "updates/s", atLeast: UpdatesMin, note: string.Create(
             CultureInfo.InvariantCulture, $"{updates} updates, load average {Machine.LoadNow():0.0}, {fleet.Rounds.Others - first.Others} tasks not counted"));
         report.Ours($"versions of {Buffer} updates", (fleet.Rounds.Latest - first.Version) / seconds, "versions/s");
-        report.Ours("processor time per update, seed", 1e6 * processor / updates, "us");
+        report.Ours("processor time per update, seed node", 1e6 * processor / updates, "us");
     }
 }

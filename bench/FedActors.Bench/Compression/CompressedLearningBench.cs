@@ -6,26 +6,27 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Bench.Compression;
 
-/// <summary>What compressed updates cost in accuracy, on Fashion-MNIST and run as a user runs it.</summary>
+/// <summary>Measures the accuracy lost by compressing updates, in an ordinary run on Fashion-MNIST.</summary>
 internal static class CompressedLearningBench
 {
     private const int Last = 10;
 
-    /// <summary>The accuracy lost and the share of the bytes left, beside the same run with updates as trained.</summary>
+    /// <summary>Reports the accuracy lost and the relative upload size, compared with uncompressed updates.</summary>
     public static void Run(BenchReport report)
     {
         string? directory = DatasetLocation.Find("fashion-mnist");
         if (directory is null)
         {
-            report.Peer("accuracy lost by one bit a value", null, "points", "fashion-mnist is not there: set FEDACTORS_DATA or fetch it with fedactors data fashion-mnist");
+            report.Peer("accuracy lost with one bit per value", null, "points", "fashion-mnist was not found: set FEDACTORS_DATA "
+                + "or download it with fedactors data fashion-mnist");
             return;
         }
 
         (double plain, long bytes) = Play(report, directory, "compression { values = float32, rotation = false }");
         (double compressed, long fewer) = Play(report, directory);
-        report.Limit("accuracy with updates as trained", plain * 100, "%", $"mean of the last {Last} rounds");
-        report.Ours("accuracy lost by one bit a value", (plain - compressed) * 100, "points", atMost: 0.5);
-        report.Ours("bytes that went up", 100.0 * fewer / bytes, "% of float32", atMost: 12);
+        report.Limit("accuracy with uncompressed updates", plain * 100, "%", $"mean of the last {Last} rounds");
+        report.Ours("accuracy lost with one bit per value", (plain - compressed) * 100, "points", atMost: 0.5);
+        report.Ours("bytes uploaded", 100.0 * fewer / bytes, "% of float32", atMost: 12);
     }
 
     private static (double Accuracy, long Bytes) Play(BenchReport report, string directory, params string[] settings)

@@ -6,7 +6,7 @@ using FedActors.Core.Randomness;
 
 namespace FedActors.Bench.Compression;
 
-/// <summary>Compressing an update and reading it back as the server does, on one core, beside copying it twice.</summary>
+/// <summary>Measures compressing and decompressing an update on one core, compared with copying it twice.</summary>
 internal static class CompressionBench
 {
     private const int Dimension = 10_000_000, Piece = 2048;
@@ -15,12 +15,12 @@ internal static class CompressionBench
 
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
 
-    /// <summary>Each way to compress: the time for both directions, and the file's share of the bytes.</summary>
+    /// <summary>Reports the encoding and decoding speed and the relative size for each compression method.</summary>
     public static void Run(BenchReport report)
     {
         float[] update = Filled(), read = new float[Dimension];
         int repeats = report.IsQuick ? 2 : 7;
-        report.Limit("copied there and back", Rate(Best(repeats, () =>
+        report.Limit("copying the update twice", Rate(Best(repeats, () =>
         {
             update.CopyTo(read, 0);
             read.CopyTo(update, 0);
@@ -48,7 +48,7 @@ internal static class CompressionBench
     {
         IUpdateSource source = coded.Open();
 
-        // In the pieces in which a sum asks for it.
+        // Read in the chunk size that the aggregator uses.
         for (int at = 0; at < values.Length; at += Piece)
         {
             source.Read(at, values.AsSpan(at, Math.Min(Piece, values.Length - at)));
@@ -57,7 +57,7 @@ internal static class CompressionBench
 
     private static double Best(int repeats, Action action)
     {
-        // The compiler needs some tenths of a second to make the fast code, more where others use the machine.
+        // The JIT compiler needs a few tenths of a second to produce optimised code, and longer on a busy machine.
         for (long begin = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(begin) < WarmUp;)
         {
             action();

@@ -8,12 +8,12 @@ using FedActors.Hocon.Values;
 
 namespace FedActors.Bench.Configuration;
 
-/// <summary>Reading configurations, beside the platform's JSON reader on a text both can read.</summary>
+/// <summary>Compares the HOCON parser with System.Text.Json on a text that both can parse.</summary>
 internal static class HoconBench
 {
     private const int Sections = 4000;
 
-    /// <summary>Megabytes of text read and resolved a second.</summary>
+    /// <summary>Reports the megabytes of text parsed and resolved per second.</summary>
     public static void Run(BenchReport report)
     {
         string json = JsonText(), hocon = HoconText();
@@ -27,7 +27,8 @@ internal static class HoconBench
         }
 
         report.Ours($"JSON text of {json.Length / 1e6:0.0} MB", json.Length / plain / 1e6, "MB/s");
-        report.Peer("System.Text.Json on the same text", json.Length / tree / 1e6, "MB/s", "a read-only index over the text; ours is a tree that knows where each value was written");
+        report.Peer("System.Text.Json on the same text", json.Length / tree / 1e6, "MB/s",
+            "builds a read-only index over the text; FedActors builds a tree with the source location of each value");
         report.Ours($"HOCON with substitutions, {hocon.Length / 1e6:0.0} MB", hocon.Length / rich / 1e6, "MB/s");
     }
 

@@ -6,12 +6,12 @@ internal sealed record BenchArguments
         usage: bench [NAME]... [--quick] [--json] [--gate]
                bench NAME... --beside DIR [--turns N] [--quick]
                bench --list
-          NAME     which benchmarks; all where none is named
+          NAME     the benchmarks to run (default: all)
           --quick  fewer and smaller repetitions
           --json   one JSON object on standard output
-          --gate   exit code 1 where a mark is missed
-          --beside another checkout, whose benchmarks run in turns with these; prints medians and their ratio
-          --turns  how often each of the two runs; 3 unless given
+          --gate   exit with code 1 if a mark (target value) is missed
+          --beside alternate with the benchmarks of another checkout; prints the medians and their ratio
+          --turns  the number of runs of each checkout (default: 3)
         """;
 
     public IReadOnlyList<Benchmark> Benchmarks { get; private init; } = [];
@@ -20,20 +20,20 @@ internal sealed record BenchArguments
 
     public bool IsJson { get; private init; }
 
-    /// <summary>A missed mark makes the exit code 1.</summary>
+    /// <summary>Whether a missed target causes exit code 1.</summary>
     public bool IsGate { get; private init; }
 
-    /// <summary>The checkout to compare with; null for none.</summary>
+    /// <summary>The checkout to compare with, or null.</summary>
     public string? Beside { get; private init; }
 
     public int Turns { get; private init; } = 3;
 
     public bool IsList { get; private init; }
 
-    /// <summary>Which part of the one benchmark this process is the child for; null in the parent.</summary>
+    /// <summary>The benchmark part that this child process runs, or null in the parent process.</summary>
     public int? Part { get; private init; }
 
-    /// <summary>Reads the command line; null after a message where it is wrong.</summary>
+    /// <summary>Parses the command line. Prints a message and returns null if it is invalid.</summary>
     public static BenchArguments? Parse(IReadOnlyList<string> args)
     {
         var arguments = new BenchArguments();
@@ -56,14 +56,14 @@ internal sealed record BenchArguments
                     i++;
                     break;
                 case ['-', ..] option:
-                    Console.Error.WriteLine(option is "--help" or "-h" ? Usage : $"bench: there is no option {option}.\n{Usage}");
+                    Console.Error.WriteLine(option is "--help" or "-h" ? Usage : $"bench: unknown option {option}.\n{Usage}");
                     return null;
                 case var name:
                     if (Catalogue.Find(name) is not { } found)
                     {
                         Console.Error.WriteLine(
-                            $"bench: there is no benchmark \"{name}\"; did you mean \"{Catalogue.Nearest(name)}\"? "
-                            + $"There are: {string.Join(", ", Catalogue.All.Select(benchmark => benchmark.Name))}.");
+                            $"bench: there is no benchmark \"{name}\"; did you mean \"{Catalogue.Nearest(name)}\"? Available "
+                            + $"benchmarks: {string.Join(", ", Catalogue.All.Select(benchmark => benchmark.Name))}.");
                         return null;
                     }
 
@@ -74,7 +74,8 @@ internal sealed record BenchArguments
 
         if (arguments.Beside is null ? args.Contains("--turns") : arguments.IsJson || arguments.IsGate)
         {
-            Console.Error.WriteLine($"bench: --turns needs --beside, and --beside works without --json and --gate.\n{Usage}");
+            Console.Error.WriteLine("bench: --turns needs --beside, and --beside cannot be combined with --json or "
+                + $"--gate.\n{Usage}");
             return null;
         }
 

@@ -4,18 +4,20 @@ using System.Text.Json;
 
 namespace FedActors.Bench.Harness;
 
-/// <summary>Runs one part of a benchmark in a process of its own, which prints its rows as lines of JSON.</summary>
+/// <summary>Runs one part of a benchmark in a child process, which prints its rows as JSON lines.</summary>
 internal static class BenchChild
 {
-    /// <summary>Tells a process which part it is the child for.</summary>
+    /// <summary>The option that selects the part that a child process runs.</summary>
     public const string PartOption = "--part";
 
-    /// <summary>Read by the runtime of the process that stands for nodes; a seed is started without it.</summary>
+    /// <summary>
+    /// The variable that sets the generation 0 size in the process that hosts the nodes. Seed nodes are started without it.
+    /// </summary>
     public const string YoungestGeneration = "DOTNET_GCgen0size";
 
     public static void Print(Benchmark benchmark, int part, bool isQuick)
     {
-        // The standard input ends when the parent does, however that ends.
+        // Standard input is closed when the parent exits, even if the parent is killed.
         new Thread(() =>
         {
             Console.In.ReadToEnd();
@@ -25,10 +27,10 @@ internal static class BenchChild
         benchmark.Parts[part](new BenchReport(benchmark.Name, isQuick, row => Console.Out.WriteLine(JsonSerializer.Serialize(row, BenchJson.Lines))));
     }
 
-    /// <summary>The parent's side; false where the child failed.</summary>
+    /// <summary>Starts the child process and collects its rows. Returns false if the child failed.</summary>
     public static bool Run(Benchmark benchmark, int part, bool isQuick, Action<BenchRow> add)
     {
-        // The path of the running program: dotnet itself, or the program's own executable.
+        // The running executable is either dotnet or this program's own application host.
         string program = Environment.ProcessPath ?? "dotnet";
         var start = new ProcessStartInfo(program) { RedirectStandardInput = true, RedirectStandardOutput = true };
         if (Path.GetFileNameWithoutExtension(program) == "dotnet")
@@ -46,15 +48,16 @@ internal static class BenchChild
 
         if (benchmark.Name.StartsWith("cluster-", StringComparison.Ordinal))
         {
-            // The process stands for nodes, and has their setting.
+            // This process hosts nodes, so it uses the node's thread pool setting.
             start.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0";
 
-            // 64 MB. A node of its own has little to look through; a thousand in one heap that is looked through every few megabytes spend a third of their time on it.
+            // 64 MB. With a thousand nodes in one heap, collecting every few megabytes would take a third of the time. A real
+            // node has a small heap and does not have this cost.
             start.Environment[YoungestGeneration] = "0x4000000";
         }
         else if (benchmark.Name is "simulator" or "chaos")
         {
-            // As ./fedactors runs both.
+            // The same setting that ./fedactors uses for these two commands.
             start.Environment[YoungestGeneration] = "0x4000000";
         }
 

@@ -3,13 +3,13 @@ using System.Text.Json.Serialization;
 
 namespace FedActors.Bench.Harness;
 
-/// <summary>How rows and reports look as JSON.</summary>
+/// <summary>The JSON options for rows and reports.</summary>
 internal static class BenchJson
 {
-    /// <summary>One value a line, between processes.</summary>
+    /// <summary>One value per line, for output that the parent process reads.</summary>
     public static JsonSerializerOptions Lines { get; } = Options(indented: false);
 
-    /// <summary>For people and files.</summary>
+    /// <summary>Indented, for the console and files.</summary>
     public static JsonSerializerOptions Pretty { get; } = Options(indented: true);
 
     private static JsonSerializerOptions Options(bool indented) => new(JsonSerializerDefaults.Web)

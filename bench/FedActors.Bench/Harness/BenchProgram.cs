@@ -5,7 +5,7 @@ namespace FedActors.Bench.Harness;
 
 internal static class BenchProgram
 {
-    /// <summary>The exit code after a wrong command line.</summary>
+    /// <summary>The exit code for an invalid command line.</summary>
     public const int UsageError = 2;
 
     private const int Failed = 1;
@@ -54,7 +54,7 @@ internal static class BenchProgram
                 if (!BenchChild.Run(benchmark, part, arguments.IsQuick, Add))
                 {
                     broken.Add(benchmark.Name);
-                    Console.Error.WriteLine($"bench: part {part} of {benchmark.Name} did not end well; its message is above.");
+                    Console.Error.WriteLine($"bench: part {part} of {benchmark.Name} failed; see the error above.");
                 }
             }
         }
@@ -78,7 +78,8 @@ internal static class BenchProgram
     private static string Heading(Machine machine)
     {
         string load = machine.Load?.ToString("0.00", CultureInfo.InvariantCulture) ?? "unknown";
-        string warning = machine.Load > Machine.QuietLoadMax ? "\nOther processes use this machine now; the figures are lower bounds." : "";
+        string warning = machine.Load > Machine.QuietLoadMax ? "\nOther processes are using this machine; it may be faster "
+            + "than these figures show." : "";
         return $"{machine.Cpu}, {machine.Cores} cores, {machine.Runtime}, commit {machine.Commit}, load {load}{warning}";
     }
 }

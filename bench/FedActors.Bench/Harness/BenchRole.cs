@@ -1,14 +1,14 @@
 namespace FedActors.Bench.Harness;
 
-/// <summary>Whose figure a row holds.</summary>
+/// <summary>The kind of measurement in a row.</summary>
 internal enum BenchRole
 {
-    /// <summary>This program's.</summary>
+    /// <summary>A measurement of FedActors.</summary>
     Ours,
 
-    /// <summary>What the machine allows, measured in the same run.</summary>
+    /// <summary>A limit of the machine, measured in the same run.</summary>
     Limit,
 
-    /// <summary>Another way to do the same, measured in the same run.</summary>
+    /// <summary>An alternative implementation, measured in the same run.</summary>
     Peer,
 }

@@ -7,28 +7,28 @@ internal sealed record BenchRow
 {
     public required string Benchmark { get; init; }
 
-    /// <summary>Whose figure it is: ours, the limit ours runs into, or a peer's.</summary>
+    /// <summary>Whether the row measures FedActors, a limit of the machine or an alternative implementation.</summary>
     public required BenchRole Role { get; init; }
 
     public required string What { get; init; }
 
-    /// <summary>The figure; null where it could not be measured, which the note explains.</summary>
+    /// <summary>The measured value, or null if it could not be measured. In that case the note gives the reason.</summary>
     public double? Value { get; init; }
 
     public required string Unit { get; init; }
 
-    /// <summary>The mark, where more is better.</summary>
+    /// <summary>The target, if higher values are better.</summary>
     public double? AtLeast { get; init; }
 
-    /// <summary>The mark, where less is better.</summary>
+    /// <summary>The target, if lower values are better.</summary>
     public double? AtMost { get; init; }
 
-    /// <summary>What a reader should know beside the figure.</summary>
+    /// <summary>Context that is needed to interpret the value.</summary>
     public string? Note { get; init; }
 
     public bool? Reached => AtLeast is { } least ? Value >= least : AtMost is { } most ? Value <= most : null;
 
-    /// <summary>The row as a line for people.</summary>
+    /// <summary>The row formatted for the console.</summary>
     [JsonIgnore]
     public string Text
     {
@@ -42,7 +42,7 @@ internal sealed record BenchRow
         }
     }
 
-    /// <summary>Three significant digits, or all digits before the point.</summary>
+    /// <summary>Formats a value with three significant digits, or with all integer digits if it has more.</summary>
     private static string Number(double value) => Math.Abs(value) switch
     {
         0 => "0",

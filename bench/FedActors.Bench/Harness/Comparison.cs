@@ -4,7 +4,9 @@ using System.Text.Json;
 
 namespace FedActors.Bench.Harness;
 
-/// <summary>Runs benchmarks of this build and of another checkout in turns, because a machine's speed varies from minute to minute.</summary>
+/// <summary>
+/// Compares this build with another checkout. The two alternate, because a machine's speed varies from minute to minute.
+/// </summary>
 internal static class Comparison
 {
     private const string Program = "artifacts/bin/FedActors.Bench/release/FedActors.Bench.dll";
@@ -35,7 +37,8 @@ internal static class Comparison
         {
             double[] own = Values(rows), others = Values(there.Where(row => (row.Benchmark, row.What) == rows.Key));
             string note = own.Length == 0 || others.Length == 0 || Median(others) == 0 ? List(own) : string.Create(
-                CultureInfo.InvariantCulture, $"{Median(own) / Median(others):0.00} times the other's median; here {List(own)}; there {List(others)}");
+                CultureInfo.InvariantCulture, $"{Median(own) / Median(others):0.00} times the other checkout's median; this "
+                    + $"checkout {List(own)}; other checkout {List(others)}");
             Console.Out.WriteLine((rows.First() with { Value = own.Length == 0 ? null : Median(own), Note = note }).Text);
         }
 

@@ -7,20 +7,20 @@ namespace FedActors.Bench.Harness;
 
 internal sealed record Machine
 {
-    /// <summary>Above this the machine does other things too, and the figures are no better than lower bounds.</summary>
+    /// <summary>The load average above which the machine counts as busy, so that the results may understate its speed.</summary>
     public const double QuietLoadMax = 0.5;
 
-    /// <summary>The processor's name for itself.</summary>
+    /// <summary>The processor's model name.</summary>
     public required string Cpu { get; init; }
 
     public required int Cores { get; init; }
 
     public required string Runtime { get; init; }
 
-    /// <summary>The commit of the working tree, with "-dirty" where it differs.</summary>
+    /// <summary>The commit of the working tree, with "-dirty" appended if there are uncommitted changes.</summary>
     public required string Commit { get; init; }
 
-    /// <summary>Processes that ran or waited over the last minute, on average; null where the system does not say.</summary>
+    /// <summary>The one-minute load average, or null if the system does not report it.</summary>
     public required double? Load { get; init; }
 
     public static Machine Here() => new()
@@ -32,15 +32,15 @@ internal sealed record Machine
         Load = LoadNow(),
     };
 
-    /// <summary>The mean load of the last minute.</summary>
+    /// <summary>Returns the current one-minute load average.</summary>
     public static double? LoadNow() => File.Exists("/proc/loadavg")
         ? double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0], CultureInfo.InvariantCulture)
         : null;
 
-    /// <summary>The most memory this process ever had resident, in megabytes of 10^6 bytes.</summary>
+    /// <summary>Returns this process's peak resident memory, in megabytes (10^6 bytes).</summary>
     public static double PeakResidentMegabytes() => StatusBytes("VmHWM") / 1e6;
 
-    /// <summary>The memory this process has resident now, in megabytes of 10^6 bytes.</summary>
+    /// <summary>Returns this process's current resident memory, in megabytes (10^6 bytes).</summary>
     public static double ResidentMegabytes() => StatusBytes("VmRSS") / 1e6;
 
     private static double StatusBytes(string name)

@@ -5,12 +5,16 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>The fused multiply-adds one core can do when nothing but registers is involved: what matrix kernels are measured against.</summary>
+/// <summary>
+/// Measures one core's peak rate of register-only fused multiply-adds, which is the limit for the matrix kernels.
+/// </summary>
 internal static class FmaProbe
 {
     private const int Chains = 12, Repetitions = 2_000_000, Tries = 5;
 
-    /// <summary>Floating-point operations per second of one core, two per multiply-add; the best of several tries.</summary>
+    /// <summary>
+    /// Returns the best rate of floating-point operations per second on one core. A multiply-add counts as two operations.
+    /// </summary>
     public static double OperationsPerSecond()
     {
         int lanes = Vector512.IsHardwareAccelerated ? 16 : Vector<float>.Count;

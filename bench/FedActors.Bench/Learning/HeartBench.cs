@@ -17,17 +17,20 @@ using FedActors.Reports.Summaries;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>Accuracy on the heart disease tables of four hospitals, mean of five seeds, beside what others have published.</summary>
+/// <summary>
+/// Compares accuracy on the four hospitals' heart disease data, averaged over five random seeds, with published results.
+/// </summary>
 internal static class HeartBench
 {
-    private const string Absent = "heart-disease is not there with its published split: set FEDACTORS_DATA to the directory that has it";
+    private const string Absent = "heart-disease with its published split was not found: set FEDACTORS_DATA to the directory "
+        + "that contains it";
 
-    // Another half point is the luck of five seeds.
+    // The tolerance, in percentage points, for the sampling variation of five random seeds.
     private const double LuckMax = 0.5;
 
     private static readonly int[] Seeds = [42, 43, 44, 45, 46];
 
-    /// <summary>The setting of FLamby: 15 rounds of 100 batches of 4 rows in each hospital.</summary>
+    /// <summary>Uses FLamby's configuration: 15 rounds of 100 batches of 4 rows in each hospital.</summary>
     public static void Published(BenchReport report)
     {
         if (HeartHospitals.Find() is not { } directory)
@@ -42,7 +45,7 @@ internal static class HeartBench
             "training.learning-rate = 0.003162, strategy { name = fedyogi, server-learning-rate = 0.01, fedyogi { beta1 = 0.9, beta2 = 0.999, tau = 1e-8 } }");
     }
 
-    /// <summary>Files as downloaded, with the columns that the hospitals agree on and everything else as it is by default.</summary>
+    /// <summary>Uses the unmodified files, with schema agreement and default settings.</summary>
     public static void AsFound(BenchReport report)
     {
         if (HeartHospitals.Find() is not { } directory)
@@ -53,10 +56,10 @@ internal static class HeartBench
 
         (SiteSets stages, Schema schema) = HeartTables.Read(directory);
         report.Peer("trained on all hospitals' rows in one place, as published by FLamby", 79.5, "%", Listed([78.3, 76.4, 75.0, 64.4]));
-        report.Ours("files as downloaded: which of all stages, all test rows", Accuracy(stages.PooledTest, Train(stages, "")), "%", note: $"{schema.Label.Classes.Count} classes, {schema.FeatureCount} features");
+        report.Ours("files as downloaded: predicting the disease stage, all test rows", Accuracy(stages.PooledTest, Train(stages, "")), "%", note: $"{schema.Label.Classes.Count} classes, {schema.FeatureCount} features");
         (SiteSets sick, _) = HeartTables.Read(directory, [.. new[] { "2", "3", "4" }.Select(stage => new Spelling(stage, "1") { Column = "c14" })]);
         ReadOnlyMemory<float>[] models = Train(sick, "");
-        report.Ours("with one line that calls all stages sick", Accuracy(sick.PooledTest, models), "%", note: ByHospital(sick, models));
+        report.Ours("with one setting that maps all disease stages to sick", Accuracy(sick.PooledTest, models), "%", note: ByHospital(sick, models));
     }
 
     private static void Compare(BenchReport report, HeartHospitals hospitals, string name, double published, double[] byHospital, string settings)
@@ -69,7 +72,7 @@ internal static class HeartBench
             """);
         report.Peer($"{name}, all test rows, as published by FLamby", published, "%", Listed(byHospital));
         report.Ours($"{name}, all test rows", Accuracy(hospitals.TestInOneScale, models), "%", atLeast: published - LuckMax, note: ByHospital(hospitals.Sets, models));
-        report.Ours($"{name}, all test rows, each in its hospital's scale", Accuracy(hospitals.Sets.PooledTest, models), "%");
+        report.Ours($"{name}, all test rows, scaled per hospital", Accuracy(hospitals.Sets.PooledTest, models), "%");
     }
 
     private static ReadOnlyMemory<float>[] Train(SiteSets sets, string settings) => [.. Seeds.Select(seed => Train(sets, seed, settings))];

@@ -10,15 +10,16 @@ using FedActors.Learning.Tables;
 namespace FedActors.Bench.Learning;
 
 /// <summary>
-/// The heart disease tables of four hospitals (UCI: Janosi, Steinbrunn, Pfisterer, Detrano, 1988), prepared as J. Ogier du Terrail et al., "FLamby", NeurIPS 2022, prepare them:
-/// rows with missing values left out, sick or not, 13 features that each hospital scales by its own train rows.
+/// The heart disease tables of four hospitals (UCI: Janosi, Steinbrunn, Pfisterer, Detrano, 1988), prepared as in J. Ogier du
+/// Terrail et al., "FLamby", NeurIPS 2022. Rows with missing values are dropped, the label is binary, and each hospital scales
+/// the 13 features using its own training rows.
 /// </summary>
 internal sealed class HeartHospitals
 {
-    /// <summary>The hospitals in the order of their numbers.</summary>
+    /// <summary>The hospitals' names, in index order.</summary>
     public static readonly string[] Names = ["cleveland", "hungarian", "switzerland", "va"];
 
-    // Kind of pain and electrocardiogram: codes, of which the first is left out.
+    // Chest pain type and electrocardiogram are categories. The first level of each is dropped.
     private static readonly SchemaColumn[] Columns =
     [
         .. new[] { "c1", "c2", "c4", "c5", "c6", "c8", "c9", "c10" }.Select(name => new SchemaColumn(name, ColumnKind.Number)),
@@ -39,18 +40,18 @@ internal sealed class HeartHospitals
         TestInOneScale = Scale.Of(SiteSets.Pool([.. written.Select(sets => sets.Train)])).Apply(SiteSets.Pool([.. written.Select(sets => sets.Test)]));
     }
 
-    /// <summary>What each hospital trains on and is tested on, in its own scale.</summary>
+    /// <summary>Each hospital's training and test sets, scaled per hospital.</summary>
     public SiteSets Sets { get; }
 
-    /// <summary>All test rows, scaled by the train rows of all hospitals: so they were when the published figures over all of them were taken.</summary>
+    /// <summary>All test rows, scaled using the pooled training rows, as in the published pooled results.</summary>
     public ExampleSet TestInOneScale { get; }
 
-    /// <summary>Where the files are; null where they are not on this machine.</summary>
+    /// <summary>Returns the data directory, or null if the files are not on this machine.</summary>
     public static string? Find() => DatasetLocation.Find("heart-disease") is { } directory && File.Exists(Path.Combine(directory, Split)) ? directory : null;
 
     public static string FileOf(string directory, string name) => Path.Combine(directory, $"processed.{name}.data");
 
-    /// <summary>The rows that the published split keeps for testing, by hospital and line from 1.</summary>
+    /// <summary>Returns the test rows of the published split, as hospital names and one-based line numbers.</summary>
     public static HashSet<(string Name, long Line)> TestLines(string directory) =>
     [
         .. File.ReadLines(Path.Combine(directory, Split)).Select(line => line.Split(',')).Where(fields => fields[2] == "test")
@@ -75,7 +76,7 @@ internal sealed class HeartHospitals
             [.. Enumerable.Range(0, all.Count).SelectMany(row => Features.Select(feature => features[(row * all.FeatureCount) + feature]))], Features.Length, all.Labels.ToArray(), 2);
     }
 
-    /// <summary>Brings all features to mean 0 and deviation 1, categories too, over n - 1 rows.</summary>
+    /// <summary>Standardises all features, including category indicators, using the sample standard deviation (n - 1).</summary>
     private sealed record Scale(double[] Means, double[] Deviations)
     {
         public static Scale Of(ExampleSet rows)

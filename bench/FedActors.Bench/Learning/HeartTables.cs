@@ -13,15 +13,15 @@ using FedActors.Learning.Datasets;
 namespace FedActors.Bench.Learning;
 
 /// <summary>
-/// The same four tables as their hospitals would bring them: as downloaded, read by the schema that the sites agree on. Rows that the published split keeps for testing are
-/// in no hospital's file.
+/// The four hospitals' unmodified tables, read with the schema that the sites agree on. The test rows of the published split
+/// are removed from the hospitals' files.
 /// </summary>
 internal static class HeartTables
 {
     private const string Label = "c14";
 
-    /// <summary>What each hospital trains on and is tested on, and how that was read.</summary>
-    /// <param name="spellings">What the files call otherwise than the run.</param>
+    /// <summary>Returns each hospital's training and test sets and the agreed schema.</summary>
+    /// <param name="spellings">Mappings from values in the files to the values that the run uses.</param>
     public static (SiteSets Sets, Schema Schema) Read(string directory, params Spelling[] spellings)
     {
         var options = new TableOptions { Label = Label, Spellings = spellings };
@@ -51,7 +51,9 @@ internal static class HeartTables
         return path;
     }
 
-    /// <summary>Sites tell names, kinds and words, and then add up their columns, as they do before a run.</summary>
+    /// <summary>
+    /// Runs schema agreement: the sites report column names, kinds and levels, and then their column sums are added.
+    /// </summary>
     private static Schema Agree(Table[] tables)
     {
         SchemaDraft draft = new SchemaMerge([.. tables.Select((table, i) => (HeartHospitals.Names[i], SiteTable.Of(table.Profile, table.Options, DataSetRules.CellMinDefault)))]).Run();

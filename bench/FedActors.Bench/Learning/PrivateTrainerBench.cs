@@ -13,12 +13,12 @@ using FedActors.Learning.Trainers;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>DP-SGD on the perceptron 784-200-200-10 with batches of 32, beside plain SGD in the same moments, on one core.</summary>
+/// <summary>Compares DP-SGD with plain SGD on the 784-200-200-10 perceptron, with batches of 32 on one core.</summary>
 internal static class PrivateTrainerBench
 {
     private const int Batch = 32;
 
-    /// <summary>Both speeds and their ratio; tries of the two alternate, so that a busy machine slows both.</summary>
+    /// <summary>Reports both speeds and their ratio. The measurements alternate, so that background load affects both.</summary>
     public static void Run(BenchReport report)
     {
         ModelSpec spec = ModelSpec.Mlp(TrainerBench.Sizes, Activation.Relu, Loss.CrossEntropy);
@@ -45,19 +45,22 @@ internal static class PrivateTrainerBench
 
         report.Limit("plain SGD, batch 32, 1 thread", examples.Count / plainBest, "samples/s");
         Limits(report, model.Dimension);
-        report.Ours("DP-SGD without its noise, batch 32, 1 thread", examples.Count / clippedBest, "samples/s");
+        report.Ours("DP-SGD without noise, batch 32, 1 thread", examples.Count / clippedBest, "samples/s");
         report.Ours(
             "DP-SGD, batch 32, 1 thread", examples.Count / noisyBest, "samples/s",
-            note: string.Create(CultureInfo.InvariantCulture, $"{(noisyBest - clippedBest) / (examples.Count / (double)Batch) * 1e6:0} us of noise a step"));
-        report.Ours("DP-SGD, share of plain SGD", plainBest / noisyBest, "", atLeast: 0.5);
+            note: string.Create(CultureInfo.InvariantCulture, $"{(noisyBest - clippedBest) / (examples.Count / (double)Batch) * 1e6:0} "
+                + $"us per step for noise"));
+        report.Ours("DP-SGD, speed relative to plain SGD", plainBest / noisyBest, "", atLeast: 0.5);
         report.Ours("DP-FTRL, batch 32, 1 thread", examples.Count / treeBest, "samples/s");
-        report.Ours("DP-FTRL, share of plain SGD", plainBest / treeBest, "");
+        report.Ours("DP-FTRL, speed relative to plain SGD", plainBest / treeBest, "");
 
         double Seconds(LocalTraining local) => TrainerBench.BestSeconds(1, () => trainer.Train(
             new TrainingTask(1, new RoundNumber(round++), new ClientId(0), local), model.Values, update, CancellationToken.None));
     }
 
-    /// <summary>What the noise of one step runs into: its bits alone, and Gaussians from bits that lie there already.</summary>
+    /// <summary>
+    /// Measures the two costs of one step's noise: generating random bits, and converting existing bits to Gaussian samples.
+    /// </summary>
     private static unsafe void Limits(BenchReport report, int dimension)
     {
         const int Groups = 64, GroupBytes = 96, Values = Groups * 16;
@@ -89,8 +92,8 @@ internal static class PrivateTrainerBench
         }
 
         double share = dimension / (double)(requests * Values) * 1e6;
-        report.Limit("bits of one step's noise alone, AEGIS-128L", stream * share, "us");
-        report.Limit("Gaussians of one step alone, from given bits", gaussians * share, "us");
+        report.Limit("random bits for one step's noise, AEGIS-128L", stream * share, "us");
+        report.Limit("Gaussian samples for one step, from existing bits", gaussians * share, "us");
     }
 
     private sealed class SystemBits : ISecretRandomness

@@ -8,13 +8,16 @@ using Shared.Learning;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>What strategies reach in the settings that they were made for, beside FedAvg in the same run.</summary>
+/// <summary>Compares each strategy with FedAvg in the scenario that the strategy was designed for.</summary>
 internal static class StrategyBench
 {
-    // Accuracies swing from round to round where centres hold two kinds of clothing each.
+    // Accuracy is averaged over this many rounds, because it fluctuates if each site has only two classes.
     private const int Window = 10;
 
-    /// <summary>Rounds until the accuracy that FedAvg has after 200, on Fashion-MNIST in two shards each; means of ten rounds.</summary>
+    /// <summary>
+    /// Counts the rounds needed to reach FedAvg's accuracy after 200 rounds. Uses Fashion-MNIST with two shards per site and
+    /// ten-round means.
+    /// </summary>
     public static void Rounds(BenchReport report)
     {
         int rounds = report.IsQuick ? 60 : 200;
@@ -34,42 +37,42 @@ internal static class StrategyBench
         {
             double[] accuracies = Smooth(pictures, rounds, settings);
             report.Ours(
-                $"{name}: rounds to the same", Reached(accuracies, target), "rounds", atMost: name == "FedAdam" ? needed - 1 : null,
+                $"{name}: rounds to reach FedAvg's accuracy", Reached(accuracies, target), "rounds", atMost: name == "FedAdam" ? needed - 1 : null,
                 note: string.Create(CultureInfo.InvariantCulture, $"after {rounds} rounds {accuracies[^1]:0.000}"));
         }
     }
 
-    /// <summary>Nine of ten centres a round have time for a part of their work.</summary>
+    /// <summary>Measures accuracy if nine of the ten sites in each round complete only part of their work.</summary>
     public static void Stragglers(BenchReport report)
     {
         for (int set = 0; set < (report.IsQuick ? 1 : 4); set++)
         {
             double dropped = PublishedSettings.WithStragglers("name = fedavg", false, set), free = PublishedSettings.WithStragglers("name = fedprox, fedprox.mu = 0", true, set);
             report.Peer($"Synthetic(1,1), data set {set}: FedAvg, 90 % stragglers dropped", dropped, "accuracy");
-            report.Ours("their partial work kept (FedProx, mu = 0)", free, "accuracy", atLeast: dropped);
-            report.Ours("and held together (FedProx, mu = 1)", PublishedSettings.WithStragglers("name = fedprox, fedprox.mu = 1", true, set), "accuracy", atLeast: free);
+            report.Ours("stragglers' partial work kept (FedProx, mu = 0)", free, "accuracy", atLeast: dropped);
+            report.Ours("partial work kept, with the proximal term (FedProx, mu = 1)", PublishedSettings.WithStragglers("name = fedprox, fedprox.mu = 1", true, set), "accuracy", atLeast: free);
         }
     }
 
-    /// <summary>Fairness and models of the centres' own, on real pictures.</summary>
+    /// <summary>Measures fairness and personalised models on real images.</summary>
     public static void Centres(BenchReport report)
     {
         using var pictures = new PictureFiles();
         ImageSet images = ImageSet.Load(pictures.Directory);
         double plain = PublishedSettings.WorstOfThree(0, images);
-        report.Peer("worst of three unlike centres, q = 0", plain, "accuracy", pictures.Kind);
-        report.Ours("the same with q-FedAvg, q = 5", PublishedSettings.WorstOfThree(5, images), "accuracy", atLeast: plain + 0.05);
+        report.Peer("worst of three non-IID sites, q = 0", plain, "accuracy", pictures.Kind);
+        report.Ours("worst of three non-IID sites, q-FedAvg, q = 5", PublishedSettings.WorstOfThree(5, images), "accuracy", atLeast: plain + 0.05);
         foreach (string strategy in new[] { "name = ditto, ditto.lambda = 0.1", "name = fedper", "name = perfedavg, perfedavg.alpha = 0.05", "name = reptile" })
         {
             (double personal, double global) = PublishedSettings.OfTheirOwn(strategy, images);
             report.Ours(
-                $"centres' own models, Dirichlet(0.1), {strategy}", personal, "accuracy", atLeast: strategy.Contains("ditto", StringComparison.Ordinal) || strategy.Contains("fedper", StringComparison.Ordinal) ? 0.93 : null,
+                $"personalised models, Dirichlet(0.1), {strategy}", personal, "accuracy", atLeast: strategy.Contains("ditto", StringComparison.Ordinal) || strategy.Contains("fedper", StringComparison.Ordinal) ? 0.93 : null,
                 note: string.Create(CultureInfo.InvariantCulture, $"global model {global:0.000}"));
         }
 
         plain = PublishedSettings.OfTheirCameras("name = fedavg", images).Global;
-        report.Peer("centres whose cameras differ in contrast and brightness, batch normalisation, FedAvg", plain, "accuracy");
-        report.Ours("the same, normalisation of their own (FedBN)", PublishedSettings.OfTheirCameras("name = fedbn", images).Personal, "accuracy", atLeast: plain);
+        report.Peer("sites whose cameras differ in contrast and brightness, batch normalisation, FedAvg", plain, "accuracy");
+        report.Ours("the same sites with local batch normalisation (FedBN)", PublishedSettings.OfTheirCameras("name = fedbn", images).Personal, "accuracy", atLeast: plain);
     }
 
     private static double[] Smooth(PictureFiles pictures, int rounds, params string[] settings)

@@ -4,12 +4,12 @@ using FedActors.Core.Clients;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>The convolutional network of McMahan et al. in the trainer process, beside PyTorch, on one thread.</summary>
+/// <summary>Compares the trainer process with PyTorch on the convolutional network of McMahan et al., on one thread.</summary>
 internal static class TorchBench
 {
     private const int Examples = 1280;
 
-    // As people write it: McMahan's network, SGD, one warm pass, one that counts.
+    // A typical PyTorch script: McMahan's network with SGD, one warm-up pass and one timed pass.
     private const string Script = """
         import os, sys, time, torch
         from torch import nn
@@ -34,7 +34,9 @@ internal static class TorchBench
         print(torch.__version__, os.path.basename(os.path.dirname(blas)), speed)
         """;
 
-    /// <summary>Examples a processor second at three batch sizes; ours and PyTorch in turns, medians.</summary>
+    /// <summary>
+    /// Reports the median examples per processor second at three batch sizes, alternating between the trainer and PyTorch.
+    /// </summary>
     public static void Speed(BenchReport report)
     {
         using var trainer = new TorchTrainer(Examples);
@@ -61,7 +63,7 @@ internal static class TorchBench
         }
     }
 
-    /// <summary>Example privacy beside plain SGD, in turns.</summary>
+    /// <summary>Compares DP-SGD with plain SGD, in alternation.</summary>
     public static void Privacy(BenchReport report)
     {
         using var trainer = new TorchTrainer(Examples);
@@ -71,11 +73,14 @@ internal static class TorchBench
             LocalTraining hidden = plain with { ExamplePrivacy = new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 1 } };
             trainer.Train(hidden with { StepsMax = 5 });
             double[] shares = [.. Enumerable.Range(0, report.IsQuick ? 1 : 5).Select(_ => trainer.Seconds(1, plain).Trainer / trainer.Seconds(1, hidden).Trainer)];
-            report.Ours($"DP-SGD on the CNN, batch {batch}, share of plain SGD's speed", Median([.. shares]), "", atLeast: batch == 32 ? 0.55 : null);
+            report.Ours($"DP-SGD on the CNN, batch {batch}, speed relative to plain SGD", Median([.. shares]), "", atLeast: batch == 32 ? 0.55 : null);
         }
     }
 
-    /// <summary>What the process adds to a task, in processor time of both: 60 tasks of one step have it 60 times, one task of 60 steps has it once.</summary>
+    /// <summary>
+    /// Measures the per-task overhead of the trainer process, as the processor time of both processes. It compares 60 tasks of
+    /// one step with one task of 60 steps.
+    /// </summary>
     public static void Pipe(BenchReport report)
     {
         using var trainer = new TorchTrainer(600);
@@ -88,7 +93,7 @@ internal static class TorchBench
             added.Add((trainer.Seconds(60, new LocalTraining { StepsMax = 1 }).Both - whole[^1]) / 59);
         }
 
-        report.Ours("what the process adds to a task of 600 pictures", 100 * Median(added) / Median(whole), "%", atMost: 1,
+        report.Ours("overhead of the trainer process for a task of 600 images", 100 * Median(added) / Median(whole), "%", atMost: 1,
             note: string.Create(CultureInfo.InvariantCulture, $"{1000 * Median(added):0.0} of {1000 * Median(whole):0} ms of processor time"));
     }
 

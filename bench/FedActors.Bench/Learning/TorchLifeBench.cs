@@ -6,23 +6,26 @@ using FedActors.Core.Clients;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>How a trainer process ends, and what it is like after many tasks.</summary>
+/// <summary>Measures how quickly a trainer process stops, and its stability over many tasks.</summary>
 internal static class TorchLifeBench
 {
     private static readonly LocalTraining OneStep = new() { StepsMax = 1 };
 
-    /// <summary>The parent killed in the middle of a batch of 600; a task cancelled.</summary>
+    /// <summary>Measures the time to stop if the parent is killed during a batch of 600, and if a task is cancelled.</summary>
     public static void Ends(BenchReport report)
     {
         double gone = Enumerable.Range(0, 3).Max(_ => SecondsAfterKill());
-        report.Ours("trainer gone after its parent is killed in the middle of a batch, the worst of 3", gone, "s", atMost: 0.1);
+        report.Ours("trainer exit after its parent is killed mid-batch, worst of 3", gone, "s", atMost: 0.1);
         using var trainer = new TorchTrainer(600);
         trainer.Train(OneStep);
         double[] cancelled = [.. Enumerable.Range(0, 10).Select(_ => SecondsAfterCancel(trainer)).Order()];
         report.Ours("task cancelled, batch 10, median of 10", cancelled[5], "s", atMost: 0.1, note: string.Create(CultureInfo.InvariantCulture, $"{cancelled[0]:0.000} to {cancelled[^1]:0.000} s"));
     }
 
-    /// <summary>A thousand tasks in one process; the first one again at the end, beside another trainer, and in a new process.</summary>
+    /// <summary>
+    /// Runs 1,000 tasks in one process, then repeats the first task in that process, next to another trainer and in a new
+    /// process.
+    /// </summary>
     public static void Tasks(BenchReport report)
     {
         using var trainer = new TorchTrainer(600);
@@ -31,15 +34,19 @@ internal static class TorchLifeBench
         trainer.Seconds(tasks / 10, OneStep);
         double before = ProcessFacts.Megabytes(trainer.Process, "VmRSS");
         trainer.Seconds(tasks - (tasks / 10), OneStep);
-        report.Ours($"memory that a trainer gains from task {tasks / 10} to {tasks}", ProcessFacts.Megabytes(trainer.Process, "VmRSS") - before, "MB", atMost: 10, note: string.Create(CultureInfo.InvariantCulture, $"{before:0} MB before"));
+        report.Ours($"trainer's memory growth from task {tasks / 10} to {tasks}", ProcessFacts.Megabytes(trainer.Process, "VmRSS") - before, "MB", atMost: 10, note: string.Create(CultureInfo.InvariantCulture, $"{before:0} MB before"));
         using var other = new TorchTrainer(600);
         Task load = Task.Run(() => other.Train(new LocalTraining()));
         bool same = trainer.Train(OneStep, round: 0).AsSpan().SequenceEqual(first);
         load.Wait();
-        report.Ours("the first task again, beside another trainer and in a new process: same bits", same && other.Train(OneStep, round: 0).AsSpan().SequenceEqual(first) ? 1 : 0, "", atLeast: 1);
+        report.Ours("first task repeated, next to another trainer and in a new process: identical "
+            + "result", same && other.Train(OneStep, round: 0).AsSpan().SequenceEqual(first) ? 1 : 0, "", atLeast: 1);
     }
 
-    /// <summary>A module with constants beside a thread that collects garbage all the time, and the same module without the thread.</summary>
+    /// <summary>
+    /// Checks that a module with constants gives the same result with and without continuous garbage collection on another
+    /// thread.
+    /// </summary>
     public static void Garbage(BenchReport report)
     {
         string root = AppContext.BaseDirectory.Split("/artifacts/")[0];
@@ -54,7 +61,8 @@ internal static class TorchLifeBench
             using var trainer = new TorchTrainer(1000, $"data.blobs {{ features = 20, classes = 3 }}, model {{ kind = module, class = {network}, assembly = \"{root}/artifacts/bin/My.Networks/release/My.Networks.dll\" }}");
             return trainer.Train(local, round: 0);
         })];
-        report.Ours($"{100 * local.Epochs:N0} steps while garbage is collected all the time: same bits as without", updates[0].AsSpan().SequenceEqual(updates[1]) ? 1 : 0, "", atLeast: 1);
+        report.Ours($"{100 * local.Epochs:N0} steps under continuous garbage collection: identical "
+            + "result", updates[0].AsSpan().SequenceEqual(updates[1]) ? 1 : 0, "", atLeast: 1);
     }
 
     private static double SecondsAfterKill()
@@ -90,6 +98,6 @@ internal static class TorchLifeBench
             return Stopwatch.GetElapsedTime(start).TotalSeconds;
         }
 
-        throw new InvalidOperationException("The task ended by itself.");
+        throw new InvalidOperationException("The task finished before it was cancelled.");
     }
 }

@@ -3,8 +3,12 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>The same model, batch and optimiser in PyTorch on one thread, where Debian's python3-torch is installed.</summary>
-/// <remarks>With Debian's reference BLAS it is ten times slower than with libopenblas0; the note names the one in use.</remarks>
+/// <summary>
+/// Measures the same model, batch size and optimiser in PyTorch on one thread, if Debian's python3-torch is installed.
+/// </summary>
+/// <remarks>
+/// PyTorch is ten times slower with Debian's reference BLAS than with libopenblas0. The row's note names the BLAS in use.
+/// </remarks>
 internal static class TorchPeer
 {
     private const string Script = """
@@ -32,7 +36,7 @@ internal static class TorchPeer
         print(torch.__version__, os.path.basename(os.path.dirname(blas)), best)
         """;
 
-    /// <summary>Trains at each batch size in a child process; says why there is no figure where PyTorch is missing.</summary>
+    /// <summary>Trains at each batch size in a child process, or reports that PyTorch is missing.</summary>
     public static void Run(BenchReport report)
     {
         foreach (int batch in TrainerBench.Batches)
@@ -42,10 +46,10 @@ internal static class TorchPeer
             string what = $"PyTorch samples, batch {batch}, 1 thread";
             if (words.Length == 3 && double.TryParse(words[2], CultureInfo.InvariantCulture, out double peer))
             {
-                // Ours again, right beside it: the two figures of a ratio must come from the same minute.
+                // Measure FedActors again now, so that both figures of the ratio are taken under the same load.
                 double ours = TrainerBench.SamplesPerSecond(batch, report.IsQuick ? 3 : 8);
                 report.Peer(what, peer, "samples/s", $"PyTorch {words[0]}, BLAS {words[1]}");
-                report.Ours($"times PyTorch's speed, batch {batch}", ours / peer, "");
+                report.Ours($"speed relative to PyTorch, batch {batch}", ours / peer, "");
             }
             else
             {

@@ -10,10 +10,12 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>One trainer process on libtorch and one centre with generated examples.</summary>
+/// <summary>One libtorch trainer process and one site with generated examples.</summary>
 internal sealed class TorchTrainer : IDisposable
 {
-    /// <summary>The first word of the command line that makes this program one that has a trainer work in large batches until it is killed.</summary>
+    /// <summary>
+    /// The first command-line argument that makes this program run a trainer on large batches until it is killed.
+    /// </summary>
     public const string Word = "torch-parent";
 
     /// <summary>The convolutional network with 1,663,370 parameters.</summary>
@@ -23,7 +25,7 @@ internal sealed class TorchTrainer : IDisposable
     private readonly float[] _update;
     private int _round;
 
-    /// <param name="settings">The model, and what its examples are like.</param>
+    /// <param name="settings">The settings for the model and its examples.</param>
     public TorchTrainer(int examples, string settings = Cnn)
     {
         _task = FederatedTaskFactory.Create(FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText(
@@ -35,7 +37,7 @@ internal sealed class TorchTrainer : IDisposable
 
     public int Process { get; }
 
-    /// <summary>The side of the program that is killed.</summary>
+    /// <summary>The entry point of the process that the benchmark kills.</summary>
     public static int Run()
     {
         using var trainer = new TorchTrainer(600);
@@ -44,7 +46,7 @@ internal sealed class TorchTrainer : IDisposable
         return 0;
     }
 
-    /// <summary>Does one task and gives what it changed, which is valid until the next one.</summary>
+    /// <summary>Runs one task and returns its update, which is valid until the next task.</summary>
     public float[] Train(LocalTraining local, int? round = null, CancellationToken cancellation = default) =>
         _task.TrainerOf(new ClientId(0)).Train(new TrainingTask(1, new RoundNumber(round ?? _round++), new ClientId(0), local), _task.InitialModel.Values, _update, cancellation) switch
         {

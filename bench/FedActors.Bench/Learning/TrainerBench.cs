@@ -13,7 +13,9 @@ using FedActors.Learning.Training;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>Local training and evaluation of the perceptron 784-200-200-10 (199,210 parameters) on one core, beside what the core can do.</summary>
+/// <summary>
+/// Compares local training and evaluation of the 784-200-200-10 perceptron (199,210 parameters) with the peak rate of one core.
+/// </summary>
 internal static class TrainerBench
 {
     private const int Examples = 3840, Features = 784, Classes = 10;
@@ -22,14 +24,14 @@ internal static class TrainerBench
 
     private static readonly double[] Marks = [30_000, 50_000, 55_000];
 
-    /// <summary>Examples per step, one for each mark.</summary>
+    /// <summary>The batch sizes, one for each target.</summary>
     public static IReadOnlyList<int> Batches { get; } = [10, 32, 128];
 
     /// <summary>Operations per example: forward, weight gradients, and input gradients of all layers but the first.</summary>
     private static double OperationsPerSample =>
         2.0 * ((2 * ((Features * 200) + (200 * 200) + (200 * Classes))) + (200 * 200) + (200 * Classes));
 
-    /// <summary>Training speed at each batch size and the kernels' share of what the core can do.</summary>
+    /// <summary>Reports the training speed at each batch size and the kernels' share of the core's peak rate.</summary>
     public static void Run(BenchReport report)
     {
         int tries = report.IsQuick ? 4 : 16;
@@ -47,7 +49,10 @@ internal static class TrainerBench
         report.Ours("evaluation, 1 thread", EvaluateSamplesPerSecond(threads: 1, tries), "samples/s");
     }
 
-    /// <summary>Training speed: forward, backward and SGD step, one thread, best of several client rounds of one epoch.</summary>
+    /// <summary>
+    /// Returns the best single-threaded speed of several one-epoch tasks, including the forward pass, backward pass and SGD
+    /// step.
+    /// </summary>
     public static double SamplesPerSecond(int batch, int tries)
     {
         ModelSpec spec = ModelSpec.Mlp(Sizes, Activation.Relu, Loss.CrossEntropy);
@@ -60,7 +65,9 @@ internal static class TrainerBench
             new TrainingTask(1, new RoundNumber(round++), new ClientId(0), local), model.Values, update, CancellationToken.None));
     }
 
-    /// <summary>The matrix kernels at batch 128 on the first layer, as shares of the peak of the same moment.</summary>
+    /// <summary>
+    /// Reports the first layer's matrix kernels at batch size 128, relative to the peak rate measured at the same time.
+    /// </summary>
     private static unsafe void KernelShares(BenchReport report, int tries)
     {
         const int Rows = 128, Outputs = 200;

@@ -6,14 +6,14 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Bench.Learning;
 
-/// <summary>What is learnt among malicious and among slow centres, in the scenarios that anybody can run.</summary>
+/// <summary>Measures learning with malicious sites and with slow sites, using the bundled scenarios.</summary>
 internal static class WorldBench
 {
     private const double PointsLostMax = 5;
 
     /// <summary>
-    /// Accuracy lost where a fifth of the centres turns its updates round or tries to put its own model in the global one's place, against the same rule
-    /// without attackers. What a rule costs where nobody attacks stands beside it.
+    /// Reports the accuracy that each rule loses if a fifth of the sites use a sign-flip or model-replacement attack. The note
+    /// gives the rule's accuracy without attackers.
     /// </summary>
     public static void Malicious(BenchReport report)
     {
@@ -22,28 +22,32 @@ internal static class WorldBench
         ComparedRun[] runs = [.. ScenarioTable.Find(path, overrides)!.Run(path, overrides, CancellationToken.None)];
         foreach (IGrouping<string, ComparedRun> rule in runs.GroupBy(run => run.Row))
         {
-            // A run that could not go on has learnt nothing.
+            // A run that failed counts as accuracy 0.
             double[] accuracies = [.. rule.Select(run => run.Accuracy ?? 0)];
             double lost = 100 * (accuracies[0] - accuracies[1..].Min());
             string note = string.Create(CultureInfo.InvariantCulture,
-                $"{accuracies[0]:0.000} without attackers, the mean {runs[0].Accuracy ?? 0:0.000}{(rule.Key == "krum" ? ": Krum keeps one update of all, and so the noise of one centre" : "")}");
+                $"{accuracies[0]:0.000} without attackers, plain mean "
+                + $"{runs[0].Accuracy ?? 0:0.000}{(rule.Key == "krum" ? "; Krum keeps a single update, so its result has the noise of one site" : "")}");
             if (rule.Key == "mean")
             {
-                report.Peer("lost to the worse of two attacks by the plain mean", lost, "points", note);
+                report.Peer("accuracy lost to the worse of two attacks, plain mean", lost, "points", note);
             }
             else
             {
-                report.Ours($"the same by {rule.Key}", lost, "points", atMost: PointsLostMax, note: note);
+                report.Ours($"accuracy lost to the worse of two attacks, {rule.Key}", lost, "points", atMost: PointsLostMax, note: note);
             }
         }
     }
 
-    /// <summary>Virtual time until FedBuff has the loss at which rounds end, where three of ten centres are ten times slower.</summary>
+    /// <summary>
+    /// Reports the virtual time that FedBuff needs to reach the final loss of synchronous rounds, if three of ten sites are ten
+    /// times slower.
+    /// </summary>
     public static void Slow(BenchReport report)
     {
         RunSummary rounds = Play("stragglers");
         RunSummary versions = Play("asynchronous", string.Create(CultureInfo.InvariantCulture, $"run.target-loss={rounds.Loss}"), "run.rounds=200");
-        report.Peer("rounds with a deadline among slow centres", rounds.VirtualSeconds, "virtual s", string.Create(CultureInfo.InvariantCulture, $"loss {rounds.Loss:0.000}"));
+        report.Peer("rounds with a deadline and slow sites", rounds.VirtualSeconds, "virtual s", string.Create(CultureInfo.InvariantCulture, $"loss {rounds.Loss:0.000}"));
         report.Ours("FedBuff to the same loss", versions.EndReason == "target-reached" ? versions.VirtualSeconds : null, "virtual s", atMost: rounds.VirtualSeconds / 2);
     }
 

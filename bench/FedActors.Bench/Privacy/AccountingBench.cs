@@ -8,10 +8,12 @@ using FedActors.Security.Noise;
 
 namespace FedActors.Bench.Privacy;
 
-/// <summary>The accountants on the longest public setting, and discrete noise beside the bytes that it is made of.</summary>
+/// <summary>
+/// Measures the privacy accountants on the longest published configuration, and discrete noise compared with its random bytes.
+/// </summary>
 internal static class AccountingBench
 {
-    // TF-privacy's tutorial, 60 epochs; epsilon by the classic conversion 3.0083.
+    // The TensorFlow Privacy tutorial with 60 epochs. The classic conversion gives an epsilon of 3.0083.
     private const int Steps = 14_062;
     private const double Noise = 1.1, Rate = 256.0 / 60_000, Delta = 1e-5, SecondsMax = 1, DrawsMin = 1.5e6;
 
@@ -23,7 +25,7 @@ internal static class AccountingBench
         double tight = 0, loose = 0, pldSeconds = double.MaxValue, nextSeconds = double.MaxValue, rdpSeconds = double.MaxValue;
         for (int attempt = 0; attempt < (report.IsQuick ? 2 : 5); attempt++)
         {
-            // A new one each time: the first answer is what is measured here, and the next round's beside it.
+            // Use a new accountant each time, to measure the first query. The query for the next round is measured separately.
             pldSeconds = Math.Min(pldSeconds, Seconds(() => tight = new PldAccountant().Epsilon(events, Delta)));
             PrivacyEvent next = new PrivacyEvent.SampledGaussian(Noise, Rate, Steps + attempt + 1);
             nextSeconds = Math.Min(nextSeconds, Seconds(() => ledger.Epsilon([next], Delta)));
@@ -32,7 +34,7 @@ internal static class AccountingBench
 
         report.Ours($"pld of {Steps} steps", pldSeconds, "s", atMost: SecondsMax, note: $"epsilon {tight:0.0000}");
         report.Ours("pld, one step more", nextSeconds * 1e3, "ms");
-        report.Limit($"rdp of {Steps} steps", rdpSeconds, "s", $"epsilon {loose:0.0000}: quicker, and looser");
+        report.Limit($"rdp of {Steps} steps", rdpSeconds, "s", $"epsilon {loose:0.0000}: faster, but a looser bound");
     }
 
     public static void Samplers(BenchReport report)
@@ -43,7 +45,7 @@ internal static class AccountingBench
         double exact = Best(ring, new DiscreteGaussian(1_000_003, 7, system).AddTo), skellam = Best(ring, new Skellam(142_857, system).AddTo);
         report.Ours("discrete Gaussian, sigma 378", ring.Length / exact / 1e6, "M draws/s", atLeast: DrawsMin / 1e6);
         report.Ours("Skellam, sigma 378", ring.Length / skellam / 1e6, "M draws/s");
-        report.Limit("the operating system's bytes, 32 for a draw", ring.Length / Best(ring, values => Fill(system, values.Length * 32)) / 1e6, "M draws/s");
+        report.Limit("operating system's random bytes, 32 per sample", ring.Length / Best(ring, values => Fill(system, values.Length * 32)) / 1e6, "M draws/s");
     }
 
     private static void Fill(ISecretRandomness randomness, int bytes)

@@ -7,12 +7,12 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Bench.Protocol;
 
-/// <summary>Writing a model as a safetensors file in memory and reading it back, beside copying the same bytes.</summary>
+/// <summary>Compares writing and reading an in-memory safetensors file with copying the same bytes.</summary>
 internal static class SafetensorsBench
 {
     private const int Dimension = 25_000_000;
 
-    /// <summary>Gigabytes of model a second.</summary>
+    /// <summary>Reports the throughput in gigabytes per second.</summary>
     public static void Run(BenchReport report)
     {
         var model = new ModelVector(ModelShape.Flat(Dimension));
@@ -31,7 +31,7 @@ internal static class SafetensorsBench
         report.Ours("write, 25 M floats, into memory", Rate(write), "GB/s");
         report.Limit("memcpy of the same bytes", Rate(writeLimit), "GB/s");
         report.Ours("read into a new model", Rate(read), "GB/s");
-        report.Limit("memcpy into a new array", Rate(readLimit), "GB/s", "first touch of new memory included in both");
+        report.Limit("memcpy into a new array", Rate(readLimit), "GB/s", "both include the page faults of new memory");
     }
 
     private static double Rate(double seconds) => Dimension * sizeof(float) / seconds / 1e9;

@@ -10,7 +10,7 @@ internal static class PythonBench
 {
     private const double TrainerExtraMax = 0.15, HostMax = 0.25, TaskSeconds = 10;
 
-    // Both have separate embeddings and heads for 32,000 tokens.
+    // Both models have separate embeddings and output heads for 32,000 tokens.
     private const string Small = """{"hidden_size": 768, "intermediate_size": 1680, "num_hidden_layers": 12, "num_attention_heads": 12}""";
     private const string Large = """{"hidden_size": 2048, "intermediate_size": 5632, "num_hidden_layers": 17, "num_attention_heads": 16}""";
 
@@ -21,7 +21,7 @@ internal static class PythonBench
             return;
         }
 
-        // Tasks 2 and 3 are timed: the first compiles code, and the start of the fourth ends the third.
+        // Only tasks 2 and 3 are timed. Task 1 is the warm-up, and the start of task 4 marks the end of task 3.
         double seconds = report.IsQuick ? 1 : TaskSeconds;
         using var federation = new ScriptFederation("lora.py", FormattableString.Invariant(
             $$$"""{"llama": {{{Small}}}, "seconds": {"2": {{{seconds}}}, "3": {{{seconds}}}}}"""));
@@ -60,7 +60,8 @@ internal static class PythonBench
         federation.Start(rounds: 1);
         federation.AwaitRounds(1);
 
-        // The marks leave 720 MB beside the vectors of 600 M parameters, which would be three times the quick model.
+        // The targets allow 720 MB of overhead for 600 M parameters. That is three times the size of the model used with
+        // --quick.
         string what = $"whole model of {megabytes / 4:0} M", unit = "x its float32 size";
         double seed = ProcessFacts.Megabytes(federation.Seed, "VmHWM"), node = ProcessFacts.Megabytes(federation.Node, "VmHWM");
         report.Ours($"{what}: seed", seed / megabytes, unit, atMost: report.IsQuick ? null : 3.3, note: $"{seed:0} MB");
@@ -77,8 +78,8 @@ internal static class PythonBench
     }
 
     /// <summary>
-    /// A task is lengthened by what the trainer does beside the script's steps, and by what seed and node do between two tasks.
-    /// Both are taken as processor time, which does not count waiting for a core and so holds on a busy machine.
+    /// Reports the overhead per task: the trainer's work outside the script's steps, and the work of the seed node and node
+    /// between tasks. Both are measured as processor time, which is reliable on a busy machine.
     /// </summary>
     private static void Time(BenchReport report, ScriptFederation federation)
     {
@@ -87,16 +88,18 @@ internal static class PythonBench
         double steps = Mean(i => tasks[i]["steps"]), trainer = Mean(i => tasks[i + 1]["processor"] - tasks[i]["processor"]) - steps;
         double hosts = Mean(i => tasks[i + 1]["hostsBegan"] - tasks[i]["hostsEnded"]);
         report.Ours($"time added to a LoRA task of {steps:0} s", 100 * (hosts + trainer) / steps, "%", atMost: report.IsQuick ? null : 2,
-            note: string.Create(CultureInfo.InvariantCulture, $"seed and node {1000 * hosts:0} ms, trainer {1000 * trainer:0} ms a round"));
-        report.Ours("wait of the script between two tasks", 1000 * Mean(i => tasks[i + 1]["began"] - tasks[i]["ended"]), "ms",
-            note: string.Create(CultureInfo.InvariantCulture, $"by the clock; load average {Machine.LoadNow():0.0}"));
+            note: string.Create(CultureInfo.InvariantCulture, $"seed node and node {1000 * hosts:0} ms, trainer "
+                + $"{1000 * trainer:0} ms per round"));
+        report.Ours("script's idle time between two tasks", 1000 * Mean(i => tasks[i + 1]["began"] - tasks[i]["ended"]), "ms",
+            note: string.Create(CultureInfo.InvariantCulture, $"wall-clock time; load average {Machine.LoadNow():0.0}"));
         double beside = Mean(i => tasks[i]["hostsEnded"] - tasks[i]["hostsBegan"]) / Mean(i => tasks[i]["ended"] - tasks[i]["began"]);
-        report.Ours("seed and node while the script trains", 100 * beside, "% of a core", note: "in their first minute, compiling included");
+        report.Ours("load of the seed node and node while the script trains", 100 * beside, "% of a core", note:
+            "in their first minute, including JIT compilation");
 
         static double Mean(Func<int, double> ofTask) => (ofTask(1) + ofTask(2)) / 2;
     }
 
-    /// <summary>The peak of the script alone, in GB.</summary>
+    /// <summary>Returns the peak memory of the script without FedActors, in GB.</summary>
     private static double Plain(ScriptFederation federation) =>
         1024e-9 * double.Parse(federation.Run(ScriptFederation.Python, "train.py", "--plain"), CultureInfo.InvariantCulture);
 
@@ -106,7 +109,7 @@ internal static class PythonBench
         string? missing = PythonPeer.RunWith(ScriptFederation.Python, Missing, modules);
         if (missing != "")
         {
-            report.Ours(what, null, "", note: $"{ScriptFederation.Python} lacks {missing}; set FEDACTORS_PYTHON to one that has it");
+            report.Ours(what, null, "", note: $"{ScriptFederation.Python} lacks {missing}; set FEDACTORS_PYTHON to a Python that has it");
         }
 
         return missing != "";

@@ -4,7 +4,7 @@ using FedActors.Bench.Cluster;
 
 namespace FedActors.Bench.Python;
 
-/// <summary>One seed with SQLite, one node and its Python script, each a process of its own.</summary>
+/// <summary>A seed node with SQLite, a node and its Python script, each in a separate process.</summary>
 internal sealed class ScriptFederation : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15), LookEvery = TimeSpan.FromMilliseconds(100);
@@ -12,7 +12,7 @@ internal sealed class ScriptFederation : IDisposable
     private readonly BenchCluster _cluster = new();
     private SeedProcess? _seed, _node;
 
-    /// <param name="script">A file of this folder.</param>
+    /// <param name="script">The name of a script in this folder.</param>
     /// <param name="model">The contents of model.json, which the script reads.</param>
     public ScriptFederation(string script, string model)
     {
@@ -26,7 +26,7 @@ internal sealed class ScriptFederation : IDisposable
 
     public int Node => _node!.Id;
 
-    /// <summary>The peak resident memory of the node's trainer, as far as rounds have been awaited.</summary>
+    /// <summary>The trainer's peak resident memory during the rounds awaited so far.</summary>
     public double TrainerMegabytes { get; private set; }
 
     public string PathOf(string file) => Path.Combine(_cluster.Path, file);
@@ -39,10 +39,11 @@ internal sealed class ScriptFederation : IDisposable
         using Process process = Process.Start(start)!;
         string output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
-        return process.ExitCode == 0 ? output : throw new InvalidOperationException($"{program} ended with exit code {process.ExitCode}.");
+        return process.ExitCode == 0 ? output : throw new InvalidOperationException($"{program} exited with code "
+            + $"{process.ExitCode}.");
     }
 
-    /// <summary>Writes the first model, and starts the seed and the node.</summary>
+    /// <summary>Writes the initial model, then starts the seed node and the node.</summary>
     public void Start(int rounds)
     {
         string script = $$"""
@@ -70,7 +71,7 @@ internal sealed class ScriptFederation : IDisposable
         File.WriteAllText(PathOf("hosts.txt"), $"{Seed} {Node}");
     }
 
-    /// <summary>Waits until the seed has committed that many rounds.</summary>
+    /// <summary>Waits until the seed node has committed the given number of rounds.</summary>
     public void AwaitRounds(int rounds)
     {
         for (long began = Stopwatch.GetTimestamp(); _seed!.Lines("round").Count < rounds; Thread.Sleep(LookEvery))
@@ -78,10 +79,11 @@ internal sealed class ScriptFederation : IDisposable
             if (_seed.HasExited || _node!.HasExited || _seed.Lines("run-ended").Count > 0 && _seed.Lines("round").Count < rounds
                 || Stopwatch.GetElapsedTime(began) > Patience)
             {
-                throw new InvalidOperationException($"Round {rounds} was not committed.\nSeed:\n{_seed.Tail()}\nNode:\n{_node!.Tail()}");
+                throw new InvalidOperationException($"Round {rounds} was not committed.\nSeed "
+                    + $"node:\n{_seed.Tail()}\nNode:\n{_node!.Tail()}");
             }
 
-            // A trainer ends with its run, so its peak is read while it lives.
+            // The trainer exits when the run ends, so its peak memory must be read while it runs.
             TrainerMegabytes = Math.Max(TrainerMegabytes, PeakOfChildren(Node));
         }
     }

@@ -14,7 +14,7 @@ import transformers
 with open("model.json") as file:
     sizes = json.load(file)
 
-# Drawing a billion values would take longer than the rest, so the base repeats a random block.
+# Generating a billion random values would dominate the run time, so the base model repeats one random block.
 with torch.device("meta"):
     base = transformers.LlamaForCausalLM(transformers.LlamaConfig(**sizes["llama"])).bfloat16()
 base.to_empty(device="cpu")
@@ -42,7 +42,7 @@ def train(batches, seconds):
 
 
 def host_seconds():
-    """The processor time of seed and node so far. Linux derives the id of a process's clock from its process id."""
+    """The processor time of the seed node and node. Linux derives the id of a process's clock from its process id."""
     with open("hosts.txt") as file:
         return sum(time.clock_gettime(~int(process) << 3 | 2) for process in file.read().split())
 

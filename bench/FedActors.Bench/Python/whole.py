@@ -15,7 +15,7 @@ examples = torch.randn(2, width)
 
 for task in fedactors.tasks(model, data=[(examples, examples)]):
     for x, y in task.batches():
-        # One layer after the other, so that gradients take no second model's memory.
+        # Train one layer at a time, so that the gradients do not double the memory use.
         for weight in model:
             task.backward(torch.nn.functional.mse_loss(x @ weight, y))
             torch.optim.SGD([weight], lr=task.learning_rate).step()

@@ -4,7 +4,7 @@ using Shared;
 
 namespace FedActors.Bench.Rounds;
 
-/// <summary>Takes whatever exporters send to a port of this machine, and answers as MLflow does.</summary>
+/// <summary>A loopback server that accepts any request from an exporter and responds like MLflow.</summary>
 internal sealed class AnsweringServer : IDisposable
 {
     private static readonly byte[] s_answer = Encoding.UTF8.GetBytes("""{"experiment":{"experiment_id":"0"},"run":{"info":{"run_id":"1"}}}""");
@@ -24,7 +24,7 @@ internal sealed class AnsweringServer : IDisposable
 
     public string Address { get; }
 
-    /// <summary>How many requests came.</summary>
+    /// <summary>The number of requests received.</summary>
     public int Requests => Volatile.Read(ref _requests);
 
     public void Dispose()
@@ -47,7 +47,7 @@ internal sealed class AnsweringServer : IDisposable
         }
         catch (Exception error) when (error is HttpListenerException or ObjectDisposedException)
         {
-            // It is closed.
+            // The listener was closed.
         }
     }
 }

@@ -17,17 +17,17 @@ using FedActors.Reports.Summaries;
 namespace FedActors.Bench.Rounds;
 
 /// <summary>
-/// What it costs a round to tell TensorBoard, MLflow and an OpenTelemetry collector of it. Both kinds of rounds take turns within one run, so that what else the machine does
-/// concerns them alike.
+/// Measures the time that exporting to TensorBoard, MLflow and an OpenTelemetry collector adds to a round. Rounds with and
+/// without export alternate within one run, so that background load affects both equally.
 /// </summary>
 internal static class ExportBench
 {
     private const int TurnRounds = 30, TurnsQuick = 6, TurnsMost = 22, WarmRounds = 10, ReplayedQuick = 60, ReplayedMost = 180;
 
-    // Receivers get what waits every five seconds.
+    // Exporters send pending data every five seconds.
     private static readonly TimeSpan LastDelivery = TimeSpan.FromSeconds(6);
 
-    /// <summary>The rounds of <see cref="RoundBench"/>.</summary>
+    /// <summary>Runs the same rounds as <see cref="RoundBench"/>.</summary>
     public static void Run(BenchReport report)
     {
         using var pictures = new PictureFiles();
@@ -68,7 +68,8 @@ internal static class ExportBench
             };
             InProcessFederation.Run(options, FederatedTaskFactory.Create(options, pictures.Directory), new MemoryJournal(), new MemoryModelStore(), log, CancellationToken.None);
 
-            // The same events at their own pace without training, whose time varies by more than the mark. Under another name, so that receivers take them for new.
+            // Replay the events at their original pace without training, whose time varies by more than the target. A new run
+            // name makes the receivers treat the events as new.
             exports.Begin(new ExportedRun { Options = options with { Name = "replayed" } });
             replayedTold = Replay(events, exports.Observe, report.IsQuick ? ReplayedQuick : ReplayedMost);
         }
@@ -76,16 +77,17 @@ internal static class ExportBench
         double replayedUntold = Replay(events, (_, _) => { }, report.IsQuick ? ReplayedQuick : ReplayedMost);
         files.Delete(recursive: true);
         double[] wall = [.. log.Rows.Select(row => row.WallSeconds)];
-        report.Ours("FedAvg round, told to TensorBoard, MLflow and OpenTelemetry", Turns(wall).Average(turn => turn.Told), "s");
-        report.Ours("the same round, told to nobody", Turns(wall).Average(turn => turn.Untold), "s");
+        report.Ours("FedAvg round, exported to TensorBoard, MLflow and OpenTelemetry", Turns(wall).Average(turn => turn.Told), "s");
+        report.Ours("FedAvg round without export", Turns(wall).Average(turn => turn.Untold), "s");
         double[] added = [.. Turns(wall).Select(turn => 100 * ((turn.Told / turn.Untold) - 1)).Order()];
-        report.Ours("what telling adds to a round", added[added.Length / 2], "%", atMost: 2, note: string.Create(
+        report.Ours("time that export adds to a round", added[added.Length / 2], "%", atMost: 2, note: string.Create(
             CultureInfo.InvariantCulture, $"median of {added.Length} pairs of {TurnRounds} rounds each, which range from {added[0]:0.0} to {added[^1]:0.0} %; {receiver.Requests} requests"));
         waits.Sort();
-        report.Ours("what of it the round itself waits for", waits[waits.Count / 2], "ms", note: "median");
+        report.Ours("time that a round is blocked by export", waits[waits.Count / 2], "ms", note: "median");
         double round = Turns([.. processor]).Average(turn => turn.Untold);
-        report.Ours("what it adds to a round's processor time", 100 * (replayedTold - replayedUntold) / round, "%", atMost: 2, note: string.Create(
-            CultureInfo.InvariantCulture, $"its events replayed take {1e3 * replayedTold:0.00} ms a round, receivers included, and {1e3 * replayedUntold:0.00} ms untold; the round {1e3 * round:0} ms"));
+        report.Ours("processor time that export adds to a round", 100 * (replayedTold - replayedUntold) / round, "%", atMost: 2, note: string.Create(
+            CultureInfo.InvariantCulture, $"replaying the events takes {1e3 * replayedTold:0.00} ms per round including the "
+                + $"receivers, and {1e3 * replayedUntold:0.00} ms without export; a round takes {1e3 * round:0} ms"));
     }
 
     /// <returns>The processor time of this process for each round, in seconds.</returns>
@@ -107,7 +109,9 @@ internal static class ExportBench
         return (Environment.CpuUsage.TotalTime - before).TotalSeconds / rounds;
     }
 
-    /// <summary>A round's time in each pair of turns, given the clock at the end of each round.</summary>
+    /// <summary>
+    /// Returns the time per round with and without export for each pair of intervals, given each round's end time.
+    /// </summary>
     private static IEnumerable<(double Told, double Untold)> Turns(double[] ends)
     {
         for (int first = WarmRounds - 1; first + (2 * TurnRounds) < ends.Length; first += 2 * TurnRounds)

@@ -3,7 +3,10 @@ using FedActors.Data.Published;
 
 namespace FedActors.Bench.Rounds;
 
-/// <summary>Fashion-MNIST where it is on this machine; else noise in files of the same names and sizes, which costs the same to train on.</summary>
+/// <summary>
+/// Fashion-MNIST if it is installed; otherwise random images with the same file names and sizes, which take as long to train
+/// on.
+/// </summary>
 internal sealed class PictureFiles : IDisposable
 {
     private const int Side = 28, Classes = 10;

@@ -1,9 +1,9 @@
 namespace FedActors.Bench.Rounds;
 
-/// <summary>Finds files of the repository the program was built in.</summary>
+/// <summary>Finds files in the repository that the program was built in.</summary>
 internal static class Repository
 {
-    /// <summary>The full path of a file named from the repository's root.</summary>
+    /// <summary>Returns the full path of a file, given its path relative to the repository root.</summary>
     public static string Find(string path)
     {
         for (DirectoryInfo? directory = new(AppContext.BaseDirectory); directory is not null; directory = directory.Parent)
@@ -14,6 +14,7 @@ internal static class Repository
             }
         }
 
-        throw new FileNotFoundException($"{path} is in none of the directories above {AppContext.BaseDirectory}; run the program from a build inside the repository.", path);
+        throw new FileNotFoundException($"{path} was not found in any parent directory of {AppContext.BaseDirectory}; run the "
+            + "program from a build inside the repository.", path);
     }
 }

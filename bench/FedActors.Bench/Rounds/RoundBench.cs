@@ -17,8 +17,9 @@ using FedActors.Simulation.Scenarios;
 namespace FedActors.Bench.Rounds;
 
 /// <summary>
-/// FedAvg on Fashion-MNIST: 100 centres of two shards, ten asked per round, 784-200-200-10, batches of ten, one epoch, every model evaluated
-/// on 10,000 pictures. The limit is the local training of ten such centres on the same cores, and nothing else.
+/// Measures FedAvg on Fashion-MNIST: 100 sites with two shards each, ten sites per round, a 784-200-200-10 perceptron, batches
+/// of ten, one epoch, and evaluation of every model on 10,000 images. The limit is the local training alone of ten sites on the
+/// same cores.
 /// </summary>
 internal static class RoundBench
 {
@@ -26,7 +27,7 @@ internal static class RoundBench
 
     private const double SecondsMax = 0.15;
 
-    // The first rounds compile the kernels, first quickly, then well.
+    // The first rounds are a warm-up: tiered compilation compiles the kernels twice.
     private const int WarmRounds = 5, Cohort = 10;
 
     public static void Simulated(BenchReport report)
@@ -39,7 +40,7 @@ internal static class RoundBench
         Report(report, "simulator", log, pictures);
     }
 
-    /// <summary>In real time, with actors on the thread pool.</summary>
+    /// <summary>Measures rounds in real time, with actors on the thread pool.</summary>
     public static void InProcess(BenchReport report)
     {
         using var pictures = new PictureFiles();
@@ -70,8 +71,8 @@ internal static class RoundBench
     private static void Limits(BenchReport report, FederationOptions options, FederatedTask task)
     {
         int rounds = report.IsQuick ? 5 : 15;
-        report.Limit($"local training of {Cohort} centres, {options.ThreadCount} threads", Enumerable.Range(0, rounds).Min(round => Training(round)), "s");
-        report.Limit("evaluation on 10,000 pictures", Enumerable.Range(0, rounds).Min(_ => Seconds(() => task.Evaluator!.Evaluate(task.InitialModel.Memory))), "s");
+        report.Limit($"local training of {Cohort} sites, {options.ThreadCount} threads", Enumerable.Range(0, rounds).Min(round => Training(round)), "s");
+        report.Limit("evaluation on 10,000 images", Enumerable.Range(0, rounds).Min(_ => Seconds(() => task.Evaluator!.Evaluate(task.InitialModel.Memory))), "s");
 
         double Training(int round) => Seconds(() => Parallel.For(
             0, Cohort, new ParallelOptions { MaxDegreeOfParallelism = options.ThreadCount }, client => Train(options, task, round, client)));

@@ -3,7 +3,9 @@ using FedActors.Core.Edges;
 
 namespace FedActors.Bench.SecureAggregation;
 
-/// <summary>Identities of the sites of a benchmark: one ECDSA key a slot, made and imported before the clock starts, as at enrolment.</summary>
+/// <summary>
+/// The identities of a benchmark's sites: one ECDSA key per slot, created and imported before timing starts, as at enrolment.
+/// </summary>
 internal sealed class BenchSites : ISiteVerifier
 {
     private readonly ECDsa[] _keys;

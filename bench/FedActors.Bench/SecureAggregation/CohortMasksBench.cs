@@ -7,8 +7,8 @@ using FedActors.Federation.InProcess;
 namespace FedActors.Bench.SecureAggregation;
 
 /// <summary>
-/// What masks add to the rounds of a computation in one process. The sites compute nothing, and there is no network and no disk, so no
-/// real round has a higher ratio.
+/// Measures the time that masking adds to a round in one process. There is no site computation, network or disk, so the ratio
+/// is an upper bound for real rounds.
 /// </summary>
 internal static class CohortMasksBench
 {
@@ -16,14 +16,14 @@ internal static class CohortMasksBench
 
     public static void Run(BenchReport report)
     {
-        // A regression's score, information and deviance, at 15 integers a value.
+        // A regression's score, information matrix and deviance, at 15 integers per value.
         foreach (int terms in (int[])[10, 50])
         {
             int length = 15 * (terms + (terms * (terms + 1) / 2) + 1), rounds = report.IsQuick ? 300 : 1000;
             double Best(bool isMasked) => Enumerable.Range(0, 3).Min(_ => Milliseconds(length, rounds, isMasked));
             double plain = Best(isMasked: false), masked = Best(isMasked: true);
             report.Ours($"processor time of a plain round, {Sites} sites, {terms} terms", plain, "ms");
-            report.Ours("the same with masks", masked, "ms", note: $"{(masked - plain) / Sites:0.000} ms more for each site");
+            report.Ours("processor time of a masked round", masked, "ms", note: $"{(masked - plain) / Sites:0.000} ms more for each site");
         }
     }
 

@@ -4,7 +4,7 @@ using FedActors.Security.Masks;
 
 namespace FedActors.Bench.SecureAggregation;
 
-/// <summary>What one core of this machine needs for the pure cryptography of a round, measured in the same run.</summary>
+/// <summary>Measures the cryptographic primitives of a round on one core of this machine.</summary>
 internal sealed class CryptographyLimits
 {
     private const int Repeats = 5, Calls = 100, Neighbours = 21, StreamChunks = 64;
@@ -26,13 +26,13 @@ internal sealed class CryptographyLimits
         StreamBytesPerSecond = (double)Calls * ring.Length / Best(() => stream.Apply(ring, 0, 32, isSubtracted: false));
     }
 
-    /// <summary>One P-256 agreement of many at once.</summary>
+    /// <summary>The time per P-256 key agreement in a batch.</summary>
     public double AgreementSeconds { get; }
 
-    /// <summary>One P-256 agreement by the library, with a key that it has not seen.</summary>
+    /// <summary>The time of one P-256 key agreement in the platform library, with a new key.</summary>
     public double LibrarySeconds { get; }
 
-    /// <summary>Reading one point and finding it on the curve.</summary>
+    /// <summary>The time to parse one point and check that it is on the curve.</summary>
     public double ReadSeconds { get; }
 
     public double VerifySeconds { get; }

@@ -6,12 +6,14 @@ using FedActors.Security.Paillier;
 
 namespace FedActors.Bench.SecureAggregation;
 
-/// <summary>A round of a small model whose updates are encrypted, beside the modular powers of the library that it would take without tables.</summary>
+/// <summary>
+/// Compares a Paillier-encrypted round of a small model with the library's modular exponentiations without precomputed tables.
+/// </summary>
 internal static class PaillierBench
 {
     private const int Bits = 2048, Values = 1000, Cohort = 10, Holders = 4;
 
-    /// <summary>Ten clients, four of whom hold keys, and 1,000 parameters.</summary>
+    /// <summary>Measures ten nodes, four of which hold keys, with 1,000 parameters.</summary>
     public static void Run(BenchReport report)
     {
         SecAggSetting setting = SecAggFleet.NewSetting(Cohort, Holders, threshold: 2, Values, colluders: 1) with
@@ -36,7 +38,7 @@ internal static class PaillierBench
         sum.MeanInto(mean, 0, sum.TotalWeight);
         if (mean.Any(value => value != 0.25))
         {
-            throw new InvalidOperationException($"The mean begins with {mean[0]}; 0.25 was encrypted.");
+            throw new InvalidOperationException($"The first value of the mean is {mean[0]}; expected 0.25.");
         }
 
         BigInteger modulus = all.Advertised.First(one => one.SumKey is not null).SumKey!.Modulus, square = modulus * modulus;
@@ -44,10 +46,10 @@ internal static class PaillierBench
         int ciphers = setting.Packing.CiphersFor(setting.Elements) * Holders;
         report.Ours($"Paillier {Bits}: a key pair", draw / Holders, "s of one core");
         report.Ours($"Paillier {Bits}: encrypting {Values:N0} parameters for {Holders} holders", encrypt / Cohort, "s of one core",
-            note: $"{ciphers} cipher texts, {setting.BodyLength / (double)Values:0} bytes a parameter, tables included");
-        report.Limit("as many powers of the library's big integers", power * ciphers, "s of one core");
-        report.Ours($"Paillier {Bits}: adding one client's", add / Cohort, "s of one core");
-        report.Ours($"Paillier {Bits}: opening a holder's share of the sum", open / Holders, "s of one core");
+            note: $"{ciphers} ciphertexts, {setting.BodyLength / (double)Values:0} bytes per parameter, including tables");
+        report.Limit("the same number of modular exponentiations with BigInteger", power * ciphers, "s of one core");
+        report.Ours($"Paillier {Bits}: adding one node's update", add / Cohort, "s of one core");
+        report.Ours($"Paillier {Bits}: decrypting a holder's share of the sum", open / Holders, "s of one core");
     }
 
     private static NeighbourKeys Meet(PaillierServer server, PaillierClient[] clients)

@@ -4,7 +4,9 @@ using FedActors.Core.Edges;
 
 namespace FedActors.Bench.SecureAggregation;
 
-/// <summary>SHA-256 in counter mode from a slot's number, so that the benchmark can make a client's secrets a second time.</summary>
+/// <summary>
+/// SHA-256 in counter mode, seeded with the slot number, so that the benchmark can regenerate a node's secrets.
+/// </summary>
 internal sealed class RepeatableSecrets(int slot) : ISecretRandomness
 {
     private readonly byte[] _block = [.. BitConverter.GetBytes((long)slot), .. new byte[8]];

@@ -8,14 +8,16 @@ using FedActors.Security.Masks;
 namespace FedActors.Bench.SecureAggregation;
 
 /// <summary>
-/// Secure aggregation: all parties of a round of 50 on one core, and the server's part of a round of 1,000, beside what the pure cryptography
-/// of the same round takes.
+/// Compares secure aggregation with its cryptographic primitives alone: all parties of a 50-node round on one core, and the
+/// server's work in a 1,000-node round.
 /// </summary>
 internal static class SecAggBench
 {
     private const int Cohort = 50, Degree = 21, Threshold = 11, Dimension = 100_000;
 
-    /// <summary>50 clients, 21 neighbours, 100,000 parameters, without and with 30 % drop-outs after the shares.</summary>
+    /// <summary>
+    /// Measures 50 nodes with 21 neighbours and 100,000 parameters, with and without 30 % dropouts after the share exchange.
+    /// </summary>
     public static void AllParties(BenchReport report)
     {
         var limits = new CryptographyLimits();
@@ -25,7 +27,7 @@ internal static class SecAggBench
             double best = double.MaxValue, wall = double.MaxValue, upload = 0;
             for (int repeat = 0; repeat < (report.IsQuick ? 3 : 6); repeat++)
             {
-                // Everything runs on this thread: its processor time is what one core takes, whoever else uses the machine.
+                // Everything runs on this thread, so the processor time equals the time on one core regardless of other load.
                 long begin = Stopwatch.GetTimestamp();
                 TimeSpan used = Environment.CpuUsage.TotalTime;
                 upload = Round(sites, lost);
@@ -33,14 +35,16 @@ internal static class SecAggBench
                 wall = Math.Min(wall, Stopwatch.GetElapsedTime(begin).TotalSeconds);
             }
 
-            string clock = string.Create(CultureInfo.InvariantCulture, $"every client reads its neighbours' keys itself; {wall:0.00} s by the clock");
-            report.Ours($"{Cohort} clients, {Degree} neighbours, {Dimension:N0} parameters, {lost} lost", best, "s of one core", atMost: mark, note: clock);
-            report.Ours("upload of a client", upload, "bytes a parameter", atMost: 4.2);
+            string clock = string.Create(CultureInfo.InvariantCulture, $"every node parses its neighbours' keys itself; "
+                + $"{wall:0.00} s of wall-clock time");
+            report.Ours($"{Cohort} nodes, {Degree} neighbours, {Dimension:N0} parameters, {lost} "
+                + "lost", best, "s of one core", atMost: mark, note: clock);
+            report.Ours("upload per node", upload, "bytes per parameter", atMost: 4.2);
             Limits(report, limits, lost);
         }
     }
 
-    /// <summary>The server's part of 1,000 clients, a million parameters, 10 % drop-outs, on two threads.</summary>
+    /// <summary>Measures the server's work for 1,000 nodes, a million parameters and 10 % dropouts, on two threads.</summary>
     public static void Server(BenchReport report)
     {
         (int cohort, int dimension) = report.IsQuick ? (200, 200_000) : (1000, 1_000_000);
@@ -57,13 +61,14 @@ internal static class SecAggBench
         double seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
         double grown = Math.Max(0, Machine.ResidentMegabytes() - resident);
         round.RequireRight(sum);
-        string what = $"server, {cohort:N0} clients, {graph.Degree} neighbours, {dimension:N0} parameters, 10 % lost";
-        string parts = string.Create(CultureInfo.InvariantCulture, $"taking messages {round.TakingSeconds:0.0} s, adding bodies {round.FoldingSeconds:0.0} s, unmasking {seconds:0.0} s");
+        string what = $"server, {cohort:N0} nodes, {graph.Degree} neighbours, {dimension:N0} parameters, 10 % lost";
+        string parts = string.Create(CultureInfo.InvariantCulture, $"handling messages {round.TakingSeconds:0.0} s, adding "
+            + $"masked updates {round.FoldingSeconds:0.0} s, unmasking {seconds:0.0} s");
         report.Ours(what, round.TakingSeconds + round.FoldingSeconds + seconds, "s", atMost: 60, note: parts);
         var limits = new CryptographyLimits();
         double streams = round.StreamBytes / limits.StreamBytesPerSecond / 2, agreements = round.Agreements * limits.AgreementSeconds / 2;
-        report.Limit("pure key stream and agreements of the unmasking, two cores", streams + agreements, "s");
-        report.Ours("memory held by the server and grown while unmasking", held + grown, "MB", atMost: 10 * dimension * 4 / 1e6);
+        report.Limit("key streams and key agreements for unmasking alone, two cores", streams + agreements, "s");
+        report.Ours("server's memory, including growth during unmasking", held + grown, "MB", atMost: 10 * dimension * 4 / 1e6);
     }
 
     private static double Round(BenchSites sites, int lost)
@@ -81,7 +86,8 @@ internal static class SecAggBench
         sum.MeanInto(mean, Dimension / 2, sum.TotalWeight);
         if (Math.Abs(mean[0] - 0.25) > 1e-5 || sum.Survivors.Count != Cohort - lost)
         {
-            throw new InvalidOperationException($"The mean is {mean[0]} over {sum.Survivors.Count}; 0.25 over {Cohort - lost} was sent.");
+            throw new InvalidOperationException($"The mean is {mean[0]} over {sum.Survivors.Count} nodes; expected 0.25 over "
+                + $"{Cohort - lost}.");
         }
 
         return (double)fleet.UploadBytes / Dimension;
@@ -89,17 +95,18 @@ internal static class SecAggBench
 
     private static void Limits(BenchReport report, CryptographyLimits limits, int lost)
     {
-        // Both keys of every neighbour, at every client; masks are made by survivors only. The server adds what the drop-outs left.
+        // Every node agrees on both keys with every neighbour, but only survivors generate masks. The server regenerates the
+        // masks that the dropouts left in the sum.
         int survivors = Cohort - lost;
         double left = (double)lost * Degree * survivors / (Cohort - 1);
         double agreements = (Cohort * Degree) + (survivors * Degree) + left;
         double points = Cohort * Cohort * 2 * limits.ReadSeconds;
         double signatures = ((Cohort * (Degree + 1)) + (survivors * ((Cohort / 2) + 2))) * limits.VerifySeconds;
         double streams = ((survivors * (Degree + 1)) + survivors + left) * Dimension * 4.0 / limits.StreamBytesPerSecond;
-        report.Limit("of which agreements alone", agreements * limits.AgreementSeconds, "s");
-        report.Limit("these agreements by the library", agreements * limits.LibrarySeconds, "s");
-        report.Limit("of which checks of points alone", points, "s");
-        report.Limit("of which checks of signatures alone", signatures, "s");
-        report.Limit("of which key streams alone", streams, "s");
+        report.Limit("of which key agreements", agreements * limits.AgreementSeconds, "s");
+        report.Limit("the same key agreements in the platform library", agreements * limits.LibrarySeconds, "s");
+        report.Limit("of which point validation", points, "s");
+        report.Limit("of which signature verification", signatures, "s");
+        report.Limit("of which key streams", streams, "s");
     }
 }

@@ -9,7 +9,9 @@ using FedActors.Security.Masks;
 
 namespace FedActors.Bench.SecureAggregation;
 
-/// <summary>All parties of one round in one process: every message is made, checked and used by those whom it concerns.</summary>
+/// <summary>
+/// All parties of one round in one process. Every message is created, validated and processed as in a real round.
+/// </summary>
 internal sealed class SecAggFleet(SecAggSetting setting, BenchSites sites, bool eachReadsKeys)
 {
     private readonly SecAggClient[] _clients = [.. Enumerable.Range(0, setting.CohortMax)
@@ -19,10 +21,10 @@ internal sealed class SecAggFleet(SecAggSetting setting, BenchSites sites, bool 
 
     public NeighbourKeys Keys { get; private set; } = null!;
 
-    /// <summary>Time in the server's own methods, adding bodies and unmasking left out.</summary>
+    /// <summary>The time spent in the server's methods, excluding the addition of masked updates and unmasking.</summary>
     public TimeSpan ServerTime { get; private set; }
 
-    /// <summary>Bytes that one client uploads: keys, sealed shares, body, signature, revealed shares.</summary>
+    /// <summary>The bytes that one node uploads: keys, encrypted shares, masked update, signature and revealed shares.</summary>
     public long UploadBytes { get; private set; }
 
     public static SecAggSetting NewSetting(int cohort, int degree, int threshold, int dimension, int colluders = 0) => new()
@@ -40,7 +42,7 @@ internal sealed class SecAggFleet(SecAggSetting setting, BenchSites sites, bool 
         ColludersMax = colluders,
     };
 
-    /// <summary>Stages 0 and 1.</summary>
+    /// <summary>Runs stages 0 and 1.</summary>
     public void ExchangeShares()
     {
         foreach (SecAggClient client in _clients)
@@ -60,7 +62,7 @@ internal sealed class SecAggFleet(SecAggSetting setting, BenchSites sites, bool 
         Served(Server.CloseSharing);
     }
 
-    /// <summary>Stage 2, with the masks the client computes.</summary>
+    /// <summary>Runs stage 2, in which each node computes its masks.</summary>
     public void SendBodies(float[] update, bool[] isDropped)
     {
         var body = new byte[setting.BodyLength];
@@ -77,13 +79,13 @@ internal sealed class SecAggFleet(SecAggSetting setting, BenchSites sites, bool 
         UploadBytes += setting.BodyLength;
     }
 
-    /// <summary>A body as it comes from a client, in the server's memory.</summary>
+    /// <summary>Converts a masked update to the form in which the server holds it.</summary>
     public static UpdateVector BodyOf(byte[] body) => new(MemoryMarshal.Cast<byte, float>(body).ToArray());
 
-    /// <summary>Stage 2 as far as shares are concerned; the caller makes the body.</summary>
+    /// <summary>Runs the share handling of stage 2. The caller creates the masked update.</summary>
     public void AcceptShares(int slot) => _clients[slot].AcceptShares(Served(() => Server.InboxOf(slot))!);
 
-    /// <summary>Stages 3 and 4 up to the unmasking.</summary>
+    /// <summary>Runs stages 3 and 4, excluding the unmasking.</summary>
     public void Reveal(bool[] isDropped)
     {
         SurvivorList list = Served(Server.CloseBodies);
@@ -119,7 +121,9 @@ internal sealed class SecAggFleet(SecAggSetting setting, BenchSites sites, bool 
         return result;
     }
 
-    /// <summary>As if it had come over a network: every client reads, checks and imports the keys for itself.</summary>
+    /// <summary>
+    /// Copies the keys as if they came from the network, so that each node parses, validates and imports them itself.
+    /// </summary>
     private static NeighbourKeys Copy(NeighbourKeys keys) => keys with
     {
         Advertised = [.. keys.Advertised.Select(one => one with

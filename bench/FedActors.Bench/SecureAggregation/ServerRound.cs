@@ -7,8 +7,8 @@ using FedActors.Security.Masks;
 namespace FedActors.Bench.SecureAggregation;
 
 /// <summary>
-/// A server just before it unmasks. Its clients are gone, and so that a million parameters of a thousand clients take no hours, their bodies have only those masks
-/// that do not cancel in the sum: their own, and those in common with drop-outs. The server cannot tell the difference.
+/// A server that is ready to unmask. To keep the setup for 1,000 nodes and a million parameters short, the updates contain only
+/// the masks that do not cancel in the sum: the self masks and the masks shared with dropouts. The server's work is unchanged.
 /// </summary>
 internal sealed class ServerRound
 {
@@ -18,12 +18,12 @@ internal sealed class ServerRound
 
     public SecAggServer Server { get; }
 
-    /// <summary>Time in the server's own methods, without the clients' work: all messages.</summary>
+    /// <summary>The time that the server spent handling all messages, excluding the nodes' work.</summary>
     public double TakingSeconds { get; private set; }
 
     public double FoldingSeconds { get; private set; }
 
-    /// <summary>Key stream the server has to make.</summary>
+    /// <summary>The number of key stream bytes that the server must generate.</summary>
     public double StreamBytes { get; private set; }
 
     public double Agreements { get; private set; }
@@ -46,7 +46,7 @@ internal sealed class ServerRound
         sum.MeanInto(mean, sum.Dimension - mean.Length, sum.TotalWeight);
         if (mean.Any(value => Math.Abs(value - Value) > 1e-4))
         {
-            throw new InvalidOperationException($"The mean begins with {mean[0]}; {Value} was sent.");
+            throw new InvalidOperationException($"The first value of the mean is {mean[0]}; expected {Value}.");
         }
     }
 
@@ -90,7 +90,9 @@ internal sealed class ServerRound
         }
     }
 
-    /// <summary>A client draws its two keys and the secret of its own mask, in this order.</summary>
+    /// <summary>
+    /// Regenerates a node's secrets in the order in which the node draws them: two keys, then the self-mask secret.
+    /// </summary>
     private static (AgreementKey MaskKey, byte[] Self) SecretsOf(int slot)
     {
         var randomness = new RepeatableSecrets(slot);

@@ -4,10 +4,10 @@ using FedActors.Simulation.Chaos;
 
 namespace FedActors.Bench.Simulation;
 
-/// <summary>Worlds of random faults a second, checkers included.</summary>
+/// <summary>Measures the number of random fault scenarios simulated per second, including the invariant checks.</summary>
 internal static class ChaosBench
 {
-    /// <summary>The best of several stretches of seeds, after one that warms the compiler.</summary>
+    /// <summary>Reports the best of several ranges of random seeds, after one warm-up range.</summary>
     public static void Run(BenchReport report)
     {
         int seeds = report.IsQuick ? 100 : 400;
@@ -15,12 +15,15 @@ internal static class ChaosBench
         TimeSpan before = Environment.CpuUsage.TotalTime;
         ChaosSummary best = Enumerable.Range(0, 3).Select(_ => Stretch(101, seeds, threads: 1)).MinBy(summary => summary.WallSeconds)!;
         double used = (Environment.CpuUsage.TotalTime - before).TotalSeconds, worlds = 3.0 * seeds;
-        report.Ours("chaos, 1 thread", best.Seeds / best.WallSeconds, "seeds/s", atLeast: 100, note: $"seeds 101 to {100 + seeds}, one in twenty run twice");
-        report.Ours("events of these worlds", best.Events / best.WallSeconds, "events/s", note: $"{best.Events / best.Seeds} events and {best.Rounds / best.Seeds} rounds a seed");
+        report.Ours("chaos, 1 thread", best.Seeds / best.WallSeconds, "seeds/s", atLeast: 100, note:
+            $"random seeds 101 to {100 + seeds}, one in twenty run twice");
+        report.Ours("events in these scenarios", best.Events / best.WallSeconds, "events/s", note:
+            $"{best.Events / best.Seeds} events and {best.Rounds / best.Seeds} rounds per random seed");
         ChaosSummary single = Enumerable.Range(0, 3).Select(_ => Stretch(101, seeds, threads: 1, runs: 1)).MinBy(summary => summary.WallSeconds)!;
-        report.Ours("events of the same seeds with one run each", single.Events / single.WallSeconds, "events/s", note: $"{single.Events / single.Seeds} events and {single.Rounds / single.Seeds} rounds a seed");
+        report.Ours("events for the same random seeds with one run each", single.Events / single.WallSeconds, "events/s", note:
+            $"{single.Events / single.Seeds} events and {single.Rounds / single.Seeds} rounds per random seed");
         ChaosSummary all = Enumerable.Range(0, 3).Select(_ => Stretch(101, seeds, threads: 0)).MinBy(summary => summary.WallSeconds)!;
-        report.Ours("worlds for each second of processor time", worlds / used, "seeds/s");
+        report.Ours("scenarios per second of processor time", worlds / used, "seeds/s");
         report.Ours($"chaos, all {Environment.ProcessorCount} cores", all.Seeds / all.WallSeconds, "seeds/s");
     }
 

@@ -5,7 +5,9 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Bench.Simulation;
 
-/// <summary>Ten regions of a hundred centres beside a thousand centres on one seed: the same model, and what reaches the run's seeds.</summary>
+/// <summary>
+/// Compares ten regions of 100 sites with 1,000 sites on one seed node: the resulting model and the parent run's traffic.
+/// </summary>
 internal static class RegionsBench
 {
     private const int Regions = 10, Centres = 1000;
@@ -15,12 +17,13 @@ internal static class RegionsBench
         int rounds = report.IsQuick ? 3 : 20;
         RunSummary flat = Play(0, rounds), split = Play(Regions, rounds);
         bool isSame = flat.ModelDigest == split.ModelDigest && split.CommittedRounds == rounds;
-        report.Ours("rounds after which the models have the same bits", isSame ? rounds : 0, "rounds", atLeast: rounds, note: $"digests {flat.ModelDigest[..12]} and {split.ModelDigest[..12]}");
+        report.Ours("rounds after which the models are identical", isSame ? rounds : 0, "rounds", atLeast: rounds, note: $"digests {flat.ModelDigest[..12]} and {split.ModelDigest[..12]}");
         double most = flat.UploadedBytes / 1e6;
-        report.Ours($"updates that reach the run, {Regions} regions x {Centres / Regions} centres", split.UploadedBytes / 1e6, "MB", atMost: most / 10);
-        report.Ours("models that leave it", split.DownloadedBytes / 1e6, "MB", atMost: flat.DownloadedBytes / 1e7);
-        report.Limit($"updates that reach it from {Centres:#,0} centres", most, "MB");
-        report.Limit("models that leave it for them", flat.DownloadedBytes / 1e6, "MB");
+        report.Ours($"updates received by the parent run, {Regions} regions x {Centres / Regions} "
+            + "sites", split.UploadedBytes / 1e6, "MB", atMost: most / 10);
+        report.Ours("models sent by the parent run", split.DownloadedBytes / 1e6, "MB", atMost: flat.DownloadedBytes / 1e7);
+        report.Limit($"updates received from {Centres:#,0} sites without regions", most, "MB");
+        report.Limit("models sent without regions", flat.DownloadedBytes / 1e6, "MB");
     }
 
     private static RunSummary Play(int regions, int rounds)

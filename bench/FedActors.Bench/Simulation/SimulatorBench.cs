@@ -8,25 +8,25 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Bench.Simulation;
 
-/// <summary>The simulator without training: a million centres, ten thousand asked per round, beside the bare event heap.</summary>
+/// <summary>Compares the simulator without training (a million sites, 10,000 per round) with the event heap alone.</summary>
 internal static class SimulatorBench
 {
     private const string Unit = "events/s";
 
     /// <summary>
-    /// Runs the scenario on one thread: first as a user would in a fresh process, then again in compiled code. Events are loop events and
+    /// Runs the scenario on one thread, first in a fresh process and then after warm-up. Events are event loop steps and
     /// mailbox runs.
     /// </summary>
     public static void Million(BenchReport report)
     {
         int rounds = report.IsQuick ? 5 : 20;
         (_, double cold, _) = Timed(rounds);
-        report.Ours($"million scenario, {rounds} rounds, fresh process", cold, "s", atMost: 30.0 * rounds / 20);
+        report.Ours($"a million sites, {rounds} rounds, fresh process", cold, "s", atMost: 30.0 * rounds / 20);
         report.Ours("peak resident memory", Machine.PeakResidentMegabytes(), "MB", atMost: 2000);
         (RunSummary summary, double wall, double used) = Enumerable.Range(0, report.IsQuick ? 1 : 3).Select(_ => Timed(rounds)).MinBy(timed => timed.Wall);
         report.Ours("events, protocol only, 1 thread", summary.Events / wall, Unit, atLeast: 1e6, note: string.Create(
             CultureInfo.InvariantCulture, $"{summary.Events:#,0} events, {summary.ClientUpdates:#,0} updates"));
-        report.Ours("the same for each second of processor time", summary.Events / used, Unit);
+        report.Ours("events per second of processor time", summary.Events / used, Unit);
     }
 
     private static (RunSummary Summary, double Wall, double Used) Timed(int rounds)
@@ -38,7 +38,9 @@ internal static class SimulatorBench
         return (summary, Stopwatch.GetElapsedTime(begin).TotalSeconds, (Environment.CpuUsage.TotalTime - processor).TotalSeconds);
     }
 
-    /// <summary>The limit: the same heap with as many pending events, which do nothing but schedule themselves again.</summary>
+    /// <summary>
+    /// Measures the limit: the same heap with the same number of pending events, which only reschedule themselves.
+    /// </summary>
     public static void BareHeap(BenchReport report)
     {
         const int Pending = 30_000;
@@ -57,7 +59,7 @@ internal static class SimulatorBench
             best = Math.Max(best, loop.Events / Stopwatch.GetElapsedTime(begin).TotalSeconds);
         }
 
-        report.Limit($"the bare loop with {Pending:#,0} pending events", best, Unit);
+        report.Limit($"event loop alone with {Pending:#,0} pending events", best, Unit);
     }
 
     private sealed class Again(EventLoop loop, long period) : LoopEvent

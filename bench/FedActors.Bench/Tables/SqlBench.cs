@@ -9,7 +9,10 @@ using Npgsql;
 
 namespace FedActors.Bench.Tables;
 
-/// <summary>Reading a query's result, beside COPY to a file and beside the same table as CSV. Times are wall-clock, the best of the turns.</summary>
+/// <summary>
+/// Compares reading a query's result with COPY to a file and with reading the same table as CSV. Reports the best wall-clock
+/// times.
+/// </summary>
 internal static class SqlBench
 {
     private const int Columns = 30, Turns = 3;
@@ -37,10 +40,11 @@ internal static class SqlBench
         double Peak(int way) => turns.Min(turn => turn[way].Peak);
 
         report.Peer($"COPY of {rows:#,0} rows x {Columns} columns to a file", Seconds(0), "s");
-        report.Ours("from the query to examples in fedactors run, over COPY", Seconds(1) / Seconds(0), "times", atMost: 2);
-        report.Ours("the same at a node, with fingerprints", Seconds(2) / Seconds(0), "times", atMost: 2);
+        report.Ours("query to examples in fedactors run, time relative to COPY", Seconds(1) / Seconds(0), "times", atMost: 2);
+        report.Ours("query to examples at a node, with fingerprints, time relative to "
+            + "COPY", Seconds(2) / Seconds(0), "times", atMost: 2);
         report.Peer("a node's peak memory with the same table as CSV", Peak(3) / 1e6, "MB");
-        report.Ours("its peak memory with the query, over that", Peak(2) / Peak(3), "times", atMost: 1.1);
+        report.Ours("peak memory with the query, relative to CSV", Peak(2) / Peak(3), "times", atMost: 1.1);
     }
 
     private static void Fill(string connectionString, string path)

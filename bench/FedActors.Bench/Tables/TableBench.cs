@@ -6,12 +6,14 @@ using nietras.SeparatedValues;
 
 namespace FedActors.Bench.Tables;
 
-/// <summary>Reading tables from text, beside Sep, which only splits them into fields.</summary>
+/// <summary>Compares reading CSV tables with the Sep library, which only splits rows into fields.</summary>
 internal static class TableBench
 {
     private const double MebiBytes = 1 << 20;
 
-    /// <summary>A million rows of 30 columns, and a tenth of them; speed by the processor time of all threads.</summary>
+    /// <summary>
+    /// Reads a million and 100,000 rows of 30 columns. The speed is based on the processor time of all threads.
+    /// </summary>
     public static void Long(BenchReport report)
     {
         int rows = report.IsQuick ? 100_000 : 1_000_000;
@@ -25,10 +27,11 @@ internal static class TableBench
         (double passing, _) = Best(2, () => Split(large));
 
         double size = new FileInfo(large).Length / 1e6;
-        report.Ours($"{rows:#,0} rows x 30 columns, found out and read", size / most, "MB/s a core", atLeast: 150);
-        report.Peer("Sep splits the same file into fields", size / passing, "MB/s a core", "neither a number nor a kind is found");
-        report.Ours("peak memory over that of the float32 matrix", (peak - Math.Min(before, 60 * MebiBytes)) / matrix, "times", atMost: 2);
-        report.Ours("ten times the rows cost so many times the time", most / least, "times", atMost: 11);
+        report.Ours($"{rows:#,0} rows x 30 columns, type inference and reading", size / most, "MB/s a core", atLeast: 150);
+        report.Peer("Sep splits the same file into fields", size / passing, "MB/s a core",
+            "does not parse numbers or infer types");
+        report.Ours("peak memory relative to the float32 matrix", (peak - Math.Min(before, 60 * MebiBytes)) / matrix, "times", atMost: 2);
+        report.Ours("time ratio for ten times the rows", most / least, "times", atMost: 11);
         GC.KeepAlive(little);
     }
 
@@ -40,10 +43,10 @@ internal static class TableBench
         (double least, _) = Best(3, () => Read(narrow));
         (double most, _) = Best(3, () => Read(wide));
         report.Ours("60,000 columns x 100 rows", most, "s");
-        report.Ours("ten times the columns cost so many times the time", most / least, "times", atMost: 11);
+        report.Ours("time ratio for ten times the columns", most / least, "times", atMost: 11);
     }
 
-    /// <summary>Reads a table as a run does; returns the bytes of its matrix.</summary>
+    /// <summary>Reads a table as a run does and returns the size of its matrix in bytes.</summary>
     private static double Read(string path)
     {
         var options = new TableOptions { Label = "y" };

@@ -3,12 +3,14 @@ using FedActors.Core.Randomness;
 
 namespace FedActors.Bench.Tables;
 
-/// <summary>Tables of random numbers with a label, in a folder that is gone afterwards.</summary>
+/// <summary>Labelled tables of random numbers in a temporary folder that is deleted on disposal.</summary>
 internal sealed class TableFiles : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("fedactors-tables-").FullName;
 
-    /// <summary>Writes a table of numbers as measurements are: some whole, most with two to four decimals; its last column is no or yes.</summary>
+    /// <summary>
+    /// Writes a table of typical measurements: some integers, most with two to four decimals. The last column is "no" or "yes".
+    /// </summary>
     public string Write(int rows, int columns)
     {
         string path = Path.Combine(_folder, $"{rows}x{columns}.csv");

@@ -8,7 +8,9 @@ using FedActors.Data.Tables.Options;
 
 namespace FedActors.Bench.Tables;
 
-/// <summary>The time and memory that it takes to refuse a file beyond the limits. Each part runs in its own process, for its own peak.</summary>
+/// <summary>
+/// Measures the time and memory needed to reject a file that exceeds the limits. Each part has its own process and peak memory.
+/// </summary>
 internal static class TableLimitsBench
 {
     private const int BlockBytes = 4_000_000;
@@ -69,7 +71,7 @@ internal static class TableLimitsBench
         }
     }
 
-    /// <summary>Null if the file is accepted.</summary>
+    /// <summary>Returns the seconds until the file is rejected, or null if it is accepted.</summary>
     private static double? SecondsToRefuse(string path)
     {
         long begin = Stopwatch.GetTimestamp();
