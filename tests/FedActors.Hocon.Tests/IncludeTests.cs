@@ -69,7 +69,7 @@ public sealed class IncludeTests
     public void Missing_root_file_is_told()
     {
         var error = Assert.Throws<HoconException>(() => HoconDocument.ParseFile("nowhere/at-all.conf"));
-        Assert.StartsWith("nowhere/at-all.conf: the file is not there", error.Message);
+        Assert.StartsWith("nowhere/at-all.conf: the file does not exist", error.Message);
     }
 
     [Fact]
@@ -152,7 +152,7 @@ public sealed class IncludeTests
     public void Too_large_file_is_refused()
     {
         var options = new HoconParseOptions { ReadFile = _ => new byte[16 * 1024 * 1024 + 1] };
-        Assert.Contains("at most 16777216 are read", Assert.Throws<HoconException>(() => HoconDocument.ParseFile("x.conf", options)).Message);
+        Assert.Contains("a configuration may have at most 16777216", Assert.Throws<HoconException>(() => HoconDocument.ParseFile("x.conf", options)).Message);
     }
 
     [Fact]
