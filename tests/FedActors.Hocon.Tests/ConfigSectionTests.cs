@@ -122,7 +122,7 @@ public sealed class ConfigSectionTests
     {
         var section = Read("\nnet { host = x }").Section("net");
         Assert.StartsWith("t:2:5: net.name: this required setting is missing; expected a text", ErrorOf(() => section.RequiredString("name")));
-        Assert.Contains("one of quorum, trimmed-mean, fed-avg2, http-only; write for example p = quorum", ErrorOf(() => section.RequiredChoice<Policy>("p")));
+        Assert.Contains("one of quorum, trimmed-mean, fed-avg2, http-only, for example p = quorum", ErrorOf(() => section.RequiredChoice<Policy>("p")));
     }
 
     [Theory]

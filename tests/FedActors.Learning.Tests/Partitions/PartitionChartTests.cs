@@ -15,11 +15,11 @@ public sealed class PartitionChartTests
     public void Text_shows_sizes_histograms_and_totals()
     {
         const string Expected = """
-            centre  examples  labels 0 to 2
+              site  examples  labels 0 to 2
                  0         6  █▄
                  1         4    █
-            2 centres, 10 examples; smallest 4, median 5, largest 6
-            label skew 0.500 (mean total-variation distance to all labels; 0 is iid)
+            2 sites, 10 examples; smallest 4, median 5, largest 6
+            label skew 0.500 (mean total-variation distance from the pooled labels; 0 is IID)
 
             """;
 
@@ -49,7 +49,7 @@ public sealed class PartitionChartTests
     {
         string text = new PartitionChart(Even(1000)).ToText();
 
-        Assert.Contains("(40 of 1000 centres shown)", text);
+        Assert.Contains("(40 of 1000 sites shown)", text);
         Assert.Contains("\n     0  ", text);
         Assert.Contains("\n   999  ", text);
     }
@@ -67,7 +67,7 @@ public sealed class PartitionChartTests
         Assert.Equal(2 * shown, widths.Length);
         Assert.All(widths, w => Assert.Equal(320, w));
         Assert.Equal("Examples per site", root.Element(Svg + "title")!.Value);
-        Assert.Contains($"{centres} centres hold {centres * 2} examples", root.Element(Svg + "desc")!.Value);
+        Assert.Contains($"{centres} sites hold {centres * 2} examples", root.Element(Svg + "desc")!.Value);
         Assert.Equal(shown < centres, root.Element(Svg + "desc")!.Value.Contains($"{shown} of them are drawn"));
     }
 
@@ -100,7 +100,7 @@ public sealed class PartitionChartTests
         string[] shown = [.. XDocument.Parse(svg).Root!.Elements(Svg + "text").Select(text => text.Value)];
         Assert.Contains("🚀 rocket", shown);
         Assert.Contains(new string('x', 18) + "🚀…", shown);
-        Assert.Contains($"centre 0, {long20}: 1 examples", svg, StringComparison.Ordinal);
+        Assert.Contains($"site 0, {long20}: 1 examples", svg, StringComparison.Ordinal);
     }
 
     [Fact]

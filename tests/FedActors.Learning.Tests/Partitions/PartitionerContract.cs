@@ -53,7 +53,7 @@ public abstract class PartitionerContract
     {
         var refusal = Assert.Throws<MalformedInputException>(() => Create().Partition(Sample(30), 31, 0));
 
-        Assert.Contains("31 centres", refusal.Message);
+        Assert.Contains("31 sites", refusal.Message);
         Assert.Contains("30", refusal.Message);
     }
 

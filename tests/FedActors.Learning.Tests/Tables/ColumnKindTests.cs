@@ -185,7 +185,7 @@ public sealed class ColumnKindTests : IDisposable
     [InlineData("01/02/2024,03/04/2024,05/06/2024,07/08/2024", "line 2: \"01/02/2024\" may begin with the day or with the month. Set data.csv.dates")]
     [InlineData("1.5,2.5,3.5,4x", "line 5: \"4x\" is not a number, although most values in the column are")]
     [InlineData("12%,93%,15,88%", "line 4: \"15\" has no percent sign")]
-    [InlineData("1,3,2,1e39", "line 5: \"1e39\" is outside float32")]
+    [InlineData("1,3,2,1e39", "line 5: \"1e39\" is outside the float32 range")]
     public void What_can_be_read_in_two_ways_is_refused_with_its_cell_and_setting(string cells, string expected) =>
         Assert.Contains(expected, Refusal(cells, new TableOptions()));
 

@@ -186,7 +186,8 @@ public sealed class FoundTableTests : IDisposable
         Schema schema = SchemaFit.Of(table.Profile, options);
 
         Assert.Equal((rows, rows, rows), (table.Profile.Rows, table.Read(schema).Examples.Count, table.Read(schema).Examples.Count));
-        Assert.Equal(rows == 3, table.Profile.Notes.Any(note => note.Contains("is a total", StringComparison.Ordinal)));
+        Assert.Equal(rows == 3, table.Profile.Notes.Any(note =>
+            note.Contains("is a total", StringComparison.Ordinal) || note.Contains("are totals", StringComparison.Ordinal)));
         Assert.Equal(61, table.Profile.Find("age")!.Quantiles[^1]);
     }
 

@@ -44,7 +44,7 @@ public sealed class SchemaJsonTests
     }
 
     [Theory]
-    [InlineData("""{"label":"y","columns":[]}""", "no column")]
+    [InlineData("""{"label":"y","columns":[]}""", "no feature")]
     [InlineData("""{"label":"y","columns":[{"name":"x","kind":"colour"}]}""", "colour")]
     [InlineData("""{"label":"y","columns":[{"name":"x","kind":"number"},{"name":"X ","kind":"number"}]}""", "same column")]
     [InlineData("""{"label":"y","classes":["a"],"columns":[{"name":"x","kind":"number"}]}""", "one class")]
