@@ -34,7 +34,7 @@ public sealed class PictureCommandTests : IDisposable
             """);
         CliOutcome run = CliProcess.Run(_directory.Path, "run", "run.conf", "--out", "out", "--threads", "1");
         Assert.Equal((0, ""), (run.Code, run.Errors));
-        Assert.Contains("flowers: 40 pictures of 3 x 4 x 4 in 2 classes (cornflower, poppy)", run.Output);
+        Assert.Contains("flowers: 40 images of 3 x 4 x 4 in 2 classes (cornflower, poppy)", run.Output);
 
         File.WriteAllText(_directory["flowers/poppy/broken.png"], "no picture");
         CliOutcome predicted = CliProcess.Run(_directory.Path, "predict", "--model", "out/model.safetensors", "--data", "flowers", "--json");
@@ -52,7 +52,7 @@ public sealed class PictureCommandTests : IDisposable
         CliOutcome shown = CliProcess.Run(_directory.Path, "data", "show", "flowers", "--set", "data.pictures.size=[8,8]");
 
         Assert.Equal((0, ""), (shown.Code, shown.Errors));
-        Assert.Contains("40 pictures of 3 x 8 x 8", shown.Output);
+        Assert.Contains("40 images of 3 x 8 x 8", shown.Output);
         Assert.Contains("  poppy: 20\n", shown.Output);
         Assert.Contains("pictures { directory = \"flowers\", size = [8, 8] }", shown.Output);
     }
