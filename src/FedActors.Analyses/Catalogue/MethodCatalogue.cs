@@ -1,9 +1,9 @@
 namespace FedActors.Analyses.Catalogue;
 
-/// <summary>The methods that a process has installed.</summary>
+/// <summary>The analysis methods that are installed in a process.</summary>
 internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
 {
-    /// <summary>A new method is a folder of this project and a line here.</summary>
+    /// <summary>The built-in methods. To add one, create a folder in this project and list the method here.</summary>
     public static MethodCatalogue BuiltIn { get; } = new(
     [
         new Glm.GlmMethod(),
@@ -17,7 +17,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
 
     public IAnalysisMethod? Find(string kind) => methods.FirstOrDefault(method => method.Kind == kind);
 
-    /// <summary>The catalogue with a program's own method.</summary>
+    /// <summary>Returns a copy of the catalogue with a custom method added.</summary>
     public MethodCatalogue With(IAnalysisMethod method) => Find(method.Kind) is null ? new([.. methods, method])
         : throw new ArgumentException($"A method of the kind \"{method.Kind}\" is installed already.", nameof(method));
 }

@@ -5,8 +5,9 @@ using FedActors.Analyses.Survival;
 namespace FedActors.Analyses.Cox;
 
 /// <summary>
-/// Risk sets span the sites, on a time grid. An iteration takes two rounds: the sums by event time give the baseline hazard, and
-/// with it the sites sum the information over their rows. So no matrix is sent for each event time.
+/// A Cox model whose risk sets span the sites, on a time grid. An iteration takes two rounds: the first computes the baseline
+/// hazard from sums by event time, and the second sums the information matrix over the rows. This avoids sending a matrix for
+/// each event time.
 /// </summary>
 internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxState, CoxQuery>
 {

@@ -3,13 +3,15 @@ using FedActors.Analyses.Numerics;
 namespace FedActors.Analyses.Cox;
 
 /// <summary>Harrell's concordance over the pairs within strata, with R's infinitesimal jackknife error.</summary>
-/// <param name="ErrorMax">How far binning may have moved it; null if no risks were binned.</param>
+/// <param name="ErrorMax">An upper bound of the error caused by binning, or null if no risks were binned.</param>
 internal sealed record Concordance(double Value, double StandardError, double? ErrorMax = null)
 {
     public const int SumCount = 5;
 
-    /// <summary>The sums that add up over strata and sites.</summary>
-    /// <param name="rows">Each with its event time's position, and how many identical rows it stands for.</param>
+    /// <summary>Returns the sums that can be added across strata and sites.</summary>
+    /// <param name="rows">
+    /// The rows, each with the index of its event time and the number of identical rows that it represents.
+    /// </param>
     public static double[] Sum(RiskSets sets, IEnumerable<(int Time, double Event, double Risk, double Weight)> rows)
     {
         var sums = new double[SumCount];
@@ -28,7 +30,7 @@ internal sealed record Concordance(double Value, double StandardError, double? E
         return sums;
     }
 
-    /// <summary>Null if no pair is comparable.</summary>
+    /// <summary>Computes the concordance from the sums, or returns null if no pair is comparable.</summary>
     public static Concordance? Of(double[] sums) => sums[1] == 0 || sums[0] / sums[1] is not (var value and >= 0) ? null
         : new(value, 2 * Math.Sqrt(Math.Max(0, sums[2] - (2 * value * sums[3]) + (value * value * sums[4]))) / sums[1]);
 }

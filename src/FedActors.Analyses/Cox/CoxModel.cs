@@ -3,14 +3,15 @@ using FedActors.Analyses.Suppression;
 
 namespace FedActors.Analyses.Cox;
 
-/// <summary>A fitted Cox model. Its linear predictor is 0 where the design's centred columns are.</summary>
-/// <param name="Baseline">Ascending in time; null unless all rows have one baseline hazard.</param>
+/// <summary>A fitted Cox model. The linear predictor is 0 if all centred design columns are 0.</summary>
+/// <param name="Baseline">The baseline hazard in ascending order of time, or null unless all rows share one baseline.</param>
 internal sealed record CoxModel(Coding Coding, double[] Coefficients, BaselinePoint[]? Baseline)
 {
     public static CoxModel Read(JsonElement model) => model.Deserialize(CoxJson.Default.CoxModel)!;
 
     /// <summary>
-    /// The model of a finished fit. A published step of its baseline covers at least the threshold's number of events.
+    /// Builds the model of a finished fit. Each published step of the baseline covers at least as many events as the disclosure
+    /// threshold.
     /// </summary>
     public static CoxModel Of(CoxPlan plan, CoxQuery last)
     {
@@ -24,7 +25,7 @@ internal sealed record CoxModel(Coding Coding, double[] Coefficients, BaselinePo
         var baseline = new List<BaselinePoint>();
         foreach ((int interval, long tied, double hazard) in times.Cells.Zip(times.Sets.Events, last.Hazards!.Cumulative))
         {
-            // The events that are left show that enough rows are still at risk.
+            // The number of remaining events is a lower bound of the rows that are still at risk.
             if (all - events >= plan.Frame.Study.CellMin && published.Admit(events += tied))
             {
                 baseline.Add(new BaselinePoint(plan.Grid!.TimeOf(interval), Math.Log(hazard) - atCentre));
@@ -34,7 +35,9 @@ internal sealed record CoxModel(Coding Coding, double[] Coefficients, BaselinePo
         return new CoxModel(last.Coding!, last.Coefficients, [.. baseline]);
     }
 
-    /// <summary>The probability of no event up to a time; null without a baseline, and after its last step.</summary>
+    /// <summary>
+    /// Returns the survival probability at a time, or null if there is no baseline or the time is after its last step.
+    /// </summary>
     public double? Survival(double linearPredictor, double time) => Baseline is not [.., var last] || time > last.Time ? null
         : Baseline.LastOrDefault(point => point.Time <= time) is { } step ? Math.Exp(-Math.Exp(step.LogHazard + linearPredictor))
         : 1;

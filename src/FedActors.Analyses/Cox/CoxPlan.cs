@@ -4,17 +4,15 @@ using FedActors.Analyses.Survival;
 namespace FedActors.Analyses.Cox;
 
 /// <summary>A Cox model's settings, and the steps that both kinds of baseline share.</summary>
-/// <param name="Grid">Null if times are not rounded.</param>
+/// <param name="Grid">The time grid, or null if times are not rounded.</param>
 internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
 {
     private const double ValueMax = 1e75;
 
-    /// <summary>With the design matrix, this identifies a site's arrangement of its rows.</summary>
+    /// <summary>The cache key that, together with the design matrix, identifies a site's arrangement of its rows.</summary>
     public object Key => (Frame.Formula.Text, Frame.OutcomeLabel, Grid);
 
-    /// <summary>
-    /// Writes fields, or only a flag if a step was so long that exp(xb) has overflowed. The seed then halves the step.
-    /// </summary>
+    /// <summary>Writes the fields, or only a flag if exp(xb) overflowed. The seed node then halves the step.</summary>
     public static void WriteUnlessOverflown(SumWriter sum, params (string Name, double[] Values)[] fields)
     {
         bool fits = fields.All(field => field.Values.All(value => Math.Abs(value) < ValueMax));

@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Cox;
 /// <summary>The published result of a finished fit.</summary>
 internal static class CoxResult
 {
-    /// <param name="baseline">Such as "stratified by site".</param>
+    /// <param name="baseline">A description of the baseline, such as "stratified by site".</param>
     public static AnalysisResult Of(CoxPlan plan, CoxState state, string baseline)
     {
         (NewtonFit fit, NewtonPoint best) = (state.Fit!, state.Fit!.Best!);

@@ -7,11 +7,11 @@ internal sealed class CoxRows
 {
     private readonly int _terms;
 
-    // Row by row: the terms, then the offset.
+    // Row-major order. Each row holds its terms and then its offset.
     private readonly double[] _values;
 
     /// <param name="rows">The position of each row in the site's table, and the event time that it belongs to.</param>
-    /// <param name="centreOf">What to subtract from the terms and the offset of an event time's rows.</param>
+    /// <param name="centreOf">Returns the values to subtract from the terms and the offset of the rows of an event time.</param>
     public CoxRows(SiteDesign design, RiskSets sets, List<(int Row, int Time)> rows, Func<int, double[]> centreOf)
     {
         (Sets, _terms, _values) = (sets, design.Terms, new double[checked(rows.Count * (design.Terms + 1))]);
@@ -31,7 +31,7 @@ internal sealed class CoxRows
 
     public double[] Events { get; }
 
-    /// <summary>Each row's xb, with its offset.</summary>
+    /// <summary>Returns each row's linear predictor xb, including the offset.</summary>
     public double[] Predictors(double[] coefficients)
     {
         var predictors = new double[Times.Length];

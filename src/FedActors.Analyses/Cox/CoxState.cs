@@ -20,14 +20,16 @@ internal enum CoxStep
     Finished,
 }
 
-/// <summary>What the sites are told. Everything after the step is null until an earlier round has given it.</summary>
+/// <summary>
+/// The query that the sites receive. Each property except the step is unset until an earlier round has computed it.
+/// </summary>
 internal sealed record CoxQuery(CoxStep Step)
 {
     public Coding? Coding { get; init; }
 
     public double[] Coefficients { get; init; } = [];
 
-    /// <summary>The length of the grid.</summary>
+    /// <summary>The number of intervals in the grid.</summary>
     public int Intervals { get; init; }
 
     public SharedTimes? Times { get; init; }
@@ -35,15 +37,15 @@ internal sealed record CoxQuery(CoxStep Step)
     /// <summary>The common baseline at the last accepted coefficients.</summary>
     public Hazards? Hazards { get; init; }
 
-    /// <summary>The mean and the standard deviation of xb there.</summary>
+    /// <summary>The mean and standard deviation of xb at the last accepted coefficients.</summary>
     public double[] Spread { get; init; } = [];
 
-    /// <summary>The bins of risk that have rows, if a second count divides only these.</summary>
+    /// <summary>The non-empty risk bins, if a second count subdivides only those bins.</summary>
     public int[]? Occupied { get; init; }
 }
 
 /// <summary>The event times of all sites.</summary>
-/// <param name="Cells">For each, its stratum times the length of the grid, plus its interval.</param>
+/// <param name="Cells">For each event time, its stratum times the number of grid intervals, plus its interval.</param>
 /// <param name="Centre">The mean terms and offset of the rows with an event.</param>
 internal sealed record SharedTimes(int[] Cells, RiskSets Sets, double[] Centre);
 
@@ -57,7 +59,9 @@ internal sealed record CoxState(CoxQuery Query)
 
     public string? StrataWarning { get; init; }
 
-    /// <summary>The state that asks for the fit's trial, or for the concordance once the fit has finished.</summary>
+    /// <summary>
+    /// Returns the state that evaluates the fit's trial coefficients, or the concordance if the fit has finished.
+    /// </summary>
     public CoxState With(NewtonFit fit, CoxStep evaluation) => this with
     {
         Fit = fit,

@@ -4,7 +4,7 @@ namespace FedActors.Analyses.Cox;
 
 /// <summary>Newton's method with step halving on the partial likelihood, from coefficients of 0.</summary>
 /// <param name="Trial">The coefficients to evaluate next.</param>
-/// <param name="Null">The point at 0; null until it has been evaluated.</param>
+/// <param name="Null">The point at which all coefficients are 0, or null until it has been evaluated.</param>
 /// <param name="Best">The last point that did not lower the likelihood.</param>
 internal sealed record NewtonFit(
     double[] Trial, NewtonPoint? Null = null, NewtonPoint? Best = null, int Evaluations = 0, bool HasConverged = false)
@@ -26,7 +26,7 @@ internal sealed record NewtonFit(
         ? throw new AnalysisException("the offset is too large for exp(). It must be a log hazard ratio.") { Setting = "formula" }
         : this with { Trial = [.. Trial.Zip(Best.Coefficients, (far, near) => (far + near) / 2)], Evaluations = Evaluations + 1 };
 
-    /// <param name="constant">Terms whose information is rounding error; empty for none.</param>
+    /// <param name="constant">The terms whose information is only rounding error. May be empty.</param>
     public NewtonFit Advance(double logLikelihood, double[] score, double[] information, bool[] constant)
     {
         var system = Null is null ? new SymmetricSystem(information, score.Length, dropped: constant)
@@ -42,14 +42,14 @@ internal sealed record NewtonFit(
         return new NewtonFit(PackedMatrix.Add(Trial, 1, step), Null ?? point, point, Evaluations + 1, hasConverged);
     }
 
-    /// <summary>Whether a coefficient still moves although the likelihood does not, or has left all information behind.</summary>
+    /// <summary>Whether a coefficient keeps changing while the likelihood does not, or its information has vanished.</summary>
     public bool Diverges(int term) => !Null!.IsSingular[term]
         && (Best!.IsSingular[term] || Math.Abs(Best.Step[term]) > 1e-3 * Null.Errors[term]
             || Best.Errors[term] > 1e4 * Null.Errors[term]);
 }
 
-/// <param name="Decrement">Score times step; at coefficients of 0 this is the score test.</param>
-/// <param name="IsSingular">The terms that earlier ones explain.</param>
+/// <param name="Decrement">The score times the step. At coefficients of 0, this is the score test statistic.</param>
+/// <param name="IsSingular">Whether each term is collinear with earlier terms.</param>
 internal sealed record NewtonPoint(
     double[] Coefficients, double LogLikelihood, double[] Step, double Decrement, double Wald, double[] Errors,
     bool[] IsSingular);

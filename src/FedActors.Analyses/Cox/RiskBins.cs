@@ -38,7 +38,10 @@ internal sealed class RiskBins(CoxQuery query)
         }
     }
 
-    /// <summary>A model of categories has few risks, and two close ones may share a bin. One finer count then separates them.</summary>
+    /// <summary>
+    /// A model with only categorical terms has few distinct risks, and two of them may share a bin. One finer count separates
+    /// them.
+    /// </summary>
     public CoxState Next(CoxState state, SumReader total)
     {
         Concordance? found = Read(total);

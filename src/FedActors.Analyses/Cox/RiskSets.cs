@@ -6,14 +6,14 @@ namespace FedActors.Analyses.Cox;
 /// The event times of all strata, in order. A row belongs to the last event time of its stratum at which it is at risk.
 /// </summary>
 /// <param name="Strata">For each event time, its stratum.</param>
-/// <param name="Events">For each event time, how many events it has.</param>
+/// <param name="Events">The number of events at each event time.</param>
 internal sealed record RiskSets(int[] Strata, long[] Events)
 {
-    // Below this, a sum of the sites' weights has lost digits.
+    // A sum of the sites' weights below this value has lost precision.
     private const double SharedWeightMin = 1e-40;
 
     /// <summary>The part of the partial likelihood that depends only on sums by event time.</summary>
-    /// <param name="isShared">Whether the sums have travelled.</param>
+    /// <param name="isShared">Whether the sums were added across sites.</param>
     public Hazards Sweep(RiskSums sums, int terms, bool isEfron, bool isShared)
     {
         int width = terms + 1;
@@ -32,7 +32,7 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
             TensorPrimitives.Divide(atRisk, atRisk[0], mean);
             TensorPrimitives.Divide(sums.Failing.AsSpan(time * width, width), atRisk[0], tiedMean);
 
-            // Efron's rule takes the share k/d of the d tied rows out of the risk set of their kth event.
+            // Efron's method removes the fraction k/d of the d tied rows from the risk set of their kth event.
             double squares = 0, cross = 0, tiedSquares = 0;
             for (long tie = 0; tie < Events[time]; tie++)
             {
@@ -45,7 +45,7 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
                 tiedSquares += share * share * inverse * inverse;
             }
 
-            // The outer products of the d means, written as two.
+            // The sum of the outer products of the d means reduces to two outer products.
             TensorPrimitives.MultiplyAdd(tiedMean, -cross / squares, mean, mean);
             products.Add(mean.AsSpan(1), squares);
             products.Add(tiedMean.AsSpan(1), tiedSquares - (cross * cross / squares));
@@ -61,15 +61,18 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
 }
 
 /// <summary>For each event time, the sum of the weights exp(xb), followed by the weighted sum of each term.</summary>
-/// <param name="Leaving">Over the rows that belong to it.</param>
-/// <param name="Failing">Over those of them that have the event, if there are ties to correct for.</param>
+/// <param name="Leaving">The sums over the rows that belong to each event time.</param>
+/// <param name="Failing">The sums over the rows that have their event at each time, if ties need a correction.</param>
 /// <param name="EventPredictor">The sum of xb over all events.</param>
 internal sealed record RiskSums(double[] Leaving, double[] Failing, double EventPredictor);
 
 /// <summary>
-/// The baseline hazard at some coefficients. With it, each row's part of score and information needs no other row.
+/// The baseline hazard at given coefficients. With it, each row's contribution to the score and information can be computed
+/// independently.
 /// </summary>
-/// <param name="Cumulative">Up to each event time.</param>
-/// <param name="OfTies">What Efron's rule takes from that for the rows that have their event then.</param>
+/// <param name="Cumulative">The cumulative hazard at each event time.</param>
+/// <param name="OfTies">
+/// The amount that Efron's method subtracts from the cumulative hazard for the rows with an event at that time.
+/// </param>
 /// <param name="MeanProducts">The outer products of the risk sets' means, summed over the events.</param>
 internal sealed record Hazards(double LogLikelihood, double[] Cumulative, double[] OfTies, double[] MeanProducts);

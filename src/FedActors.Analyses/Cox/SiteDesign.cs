@@ -20,7 +20,7 @@ internal sealed class SiteDesign(Design design, ISiteData data)
         destination[Terms] = _offset?[row] ?? 0;
     }
 
-    /// <summary>The mean of some rows; 0 if there are none. A column that is constant in them gets exactly that value.</summary>
+    /// <summary>Returns the mean of the given rows, or 0 if there are none. The mean of a constant column is exact.</summary>
     public double[] Mean(IReadOnlyList<int> rows)
     {
         double[] mean = new double[Terms + 1], values = new double[Terms + 1];

@@ -5,11 +5,12 @@ using FedActors.Analyses.Survival;
 namespace FedActors.Analyses.Cox;
 
 /// <summary>
-/// Each site has baselines of its own, so it sends its likelihood, score and information, and no time leaves it.
+/// A Cox model stratified by site. Each site sends only its likelihood, score and information, so no event time leaves the
+/// site.
 /// </summary>
 internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQuery>
 {
-    // As in R, times that differ only by rounding error are tied. The tolerance is relative to their mean.
+    // As in R, times that differ only by rounding error are tied. The tolerance is relative to the mean time.
     private const double TieTolerance = 1.4901161193847656e-8;
 
     private readonly SiteStrata _strata = new(plan.Frame);
@@ -77,8 +78,8 @@ internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQu
     public AnalysisResult Finish(CoxState state) => CoxResult.Of(plan, state, $"stratified by {_strata.Names}");
 
     /// <summary>
-    /// Finds the event times of each stratum. Centring within strata leaves the likelihood as it is, and makes a term that is
-    /// constant in them exactly 0.
+    /// Finds the event times of each stratum. Centring within strata does not change the likelihood, and makes a term that is
+    /// constant within strata exactly 0.
     /// </summary>
     private CoxRows Arrange(SiteDesign design, ISiteData data)
     {

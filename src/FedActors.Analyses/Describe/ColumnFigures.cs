@@ -2,23 +2,28 @@ using FedActors.Analyses.Suppression;
 
 namespace FedActors.Analyses.Describe;
 
-/// <summary>One column's figures, of a site or of all sites. Null is withheld, or does not exist.</summary>
+/// <summary>One column's statistics for a site or for all sites. A null value is withheld or undefined.</summary>
 /// <param name="Counts">
-/// By level and group. The levels are followed by the missing values and the total. A column of zeros and ones has two
-/// levels, and any other numeric column has one.
+/// The counts by level and group. The levels are followed by the missing values and the total. A column of zeros and ones has
+/// two levels, and any other numeric column has one.
 /// </param>
-/// <param name="Values">By group: mean, standard deviation and the three quartiles. Empty for a column with levels.</param>
+/// <param name="Values">The mean, standard deviation and three quartiles of each group. Empty for a column with levels.</param>
 internal sealed record ColumnFigures(long?[][] Counts, double?[][] Values)
 {
     public const int Mean = 0, Deviation = 1, FirstQuartile = 2, ValueCount = 5;
 
-    /// <summary>Whether few rows carry the variance, so that mean and deviation would give their values away.</summary>
-    /// <param name="far">How many values lie more than half a standard deviation from the mean.</param>
+    /// <summary>
+    /// Whether a few rows dominate the variance, so that the mean and standard deviation would disclose their values.
+    /// </summary>
+    /// <param name="far">The number of values more than half a standard deviation from the mean.</param>
     public static bool IsDominated(long far, long present, int cellMin) =>
         CellSuppression.IsFew(far, cellMin) && 4 * far <= present;
 
-    /// <summary>A copy without what the threshold withholds, and without what would restore that by subtraction.</summary>
-    /// <param name="sizes">The groups' rows, after suppression.</param>
+    /// <summary>
+    /// Returns a copy without the values that the disclosure threshold withholds, or from which those could be recovered by
+    /// subtraction.
+    /// </summary>
+    /// <param name="sizes">The number of rows in each group, after suppression.</param>
     public ColumnFigures Protect(long?[] sizes, int cellMin)
     {
         long?[][] counts = [.. Counts.Select(row => row.Select((count, group) => sizes[group] is null ? null : count).ToArray())];
@@ -26,7 +31,8 @@ internal sealed record ColumnFigures(long?[][] Counts, double?[][] Values)
         double?[][] values = [.. Values.Select((own, group) => sizes[group] is null ? new double?[ValueCount] : [.. own])];
         if (values.Length > 1)
         {
-            // Means and deviations add up over the groups as counts do. The size stands in for an unknown number of values.
+            // Means and deviations can be recovered by subtraction, like counts. If the number of values is unknown, use the
+            // group size.
             long?[] present = [.. values.Select((own, group) => Counts[0][group] == 0 ? 0
                 : own[Mean] is null ? null : Counts[0][group] ?? sizes[group])];
             present[^1] = present.Contains(null) && present[^1] is { } all ? Math.Max(all, present[..^1].Sum()!.Value + 1)

@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Describe;
 
 /// <summary>
-/// One column's counts and sums. A site sends 0 for what it withholds and flags it, so that the total is withheld too.
+/// One column's counts and sums. For a withheld value, a site sends 0 and a flag, so that the total is withheld too.
 /// </summary>
 internal static class CountsRound
 {
@@ -44,7 +44,7 @@ internal static class CountsRound
         }
     }
 
-    /// <param name="pooled">Receives the cells whose other figures must come from further sums.</param>
+    /// <param name="pooled">Receives the cells whose remaining statistics need further rounds.</param>
     public static ColumnFigures Read(
         DescribePlan plan, DescribeState state, int column, SumReader total, List<DescribeCell> pooled)
     {

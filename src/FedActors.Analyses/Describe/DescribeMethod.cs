@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Describe;
 
-/// <summary>The descriptive table of a paper, for the rows that the study analyses.</summary>
+/// <summary>Computes descriptive statistics ("Table 1") of the rows that the study analyses.</summary>
 internal sealed class DescribeMethod : IAnalysisMethod
 {
     public string Kind => "describe";
@@ -43,7 +43,8 @@ internal sealed class DescribeMethod : IAnalysisMethod
 }
 
 /// <summary>
-/// The table's columns and groups. The groups are the levels of <see cref="By"/>, the rows that lack it, and all rows.
+/// The table's columns and groups. The groups are the levels of <see cref="By"/>, the rows in which it is missing, and all
+/// rows.
 /// </summary>
 internal sealed record DescribePlan(Study Study, IReadOnlyList<StudyColumn> Columns, StudyColumn? By)
 {

@@ -8,19 +8,21 @@ internal enum DescribeStep
     /// <summary>The counts and the sums.</summary>
     Counts,
 
-    /// <summary>The squares about each mean. A second pass keeps the digits of columns that lie far from zero.</summary>
+    /// <summary>
+    /// The squared deviations from each mean. A second pass preserves precision for columns whose values are far from zero.
+    /// </summary>
     Squares,
 
-    /// <summary>Counts at ever finer cuts, until the quartiles are known.</summary>
+    /// <summary>Counts at successively finer cut points, until the quartiles are known.</summary>
     Search,
 }
 
-/// <summary>The totals so far. The seed's threshold applies when they are published.</summary>
-/// <param name="Levels">For each column, as <see cref="ColumnFigures.Counts"/> has them.</param>
-/// <param name="Sites">How many sites have rows in each group.</param>
+/// <summary>The totals so far. The seed node applies the disclosure threshold when it publishes them.</summary>
+/// <param name="Levels">The number of levels of each column, as in <see cref="ColumnFigures.Counts"/>.</param>
+/// <param name="Sites">The number of sites that have rows in each group.</param>
 internal sealed record DescribeState(DescribeStep Step, int[] Levels, long[] Sites, long?[] Sizes, ColumnFigures[] Figures)
 {
-    /// <summary>The cells whose squares, or whose far values, are asked for next.</summary>
+    /// <summary>The cells for which the next query requests squared deviations or counts of far values.</summary>
     public DescribeCell[] Cells { get; init; } = [];
 
     public RankSearch[] Searches { get; init; } = [];

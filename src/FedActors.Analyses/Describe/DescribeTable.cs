@@ -2,7 +2,7 @@ using FedActors.Analyses.Suppression;
 
 namespace FedActors.Analyses.Describe;
 
-/// <summary>The published table: the totals under the seed's threshold, as figures and as text.</summary>
+/// <summary>The published table: the totals after the disclosure threshold is applied, as numbers and as text.</summary>
 internal sealed class DescribeTable
 {
     private const string Withheld = "*", None = "-";
@@ -47,7 +47,9 @@ internal sealed class DescribeTable
     private static string Count(long? count, long? rows) =>
         count is null ? Withheld : rows > 0 ? $"{count} ({100.0 * count / rows:F1}%)" : $"{count}";
 
-    /// <summary>Two significant digits of the standard deviation, and at least one decimal below 100.</summary>
+    /// <summary>
+    /// Returns a format that shows two significant digits of the standard deviation, and at least one decimal below 100.
+    /// </summary>
     private static string FormatOf(ColumnSummary[] summaries)
     {
         double scale = summaries.Select(own => own.StandardDeviation ?? own.UpperQuartile - own.LowerQuartile)

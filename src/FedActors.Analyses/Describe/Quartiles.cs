@@ -3,14 +3,16 @@ namespace FedActors.Analyses.Describe;
 /// <summary>Quartiles as R's type 7 defines them, and the search that finds them from counts.</summary>
 internal static class Quartiles
 {
-    /// <summary>A hundred intervals, and room for rounding at the ends.</summary>
+    /// <summary>The cut points of 100 intervals, plus a margin for rounding at the ends.</summary>
     public const int CutCount = 103;
 
-    // Seventeen decimal digits tell all float64 values apart. A value near zero could take more steps than it is worth.
+    // Seventeen decimal digits distinguish all float64 values. The step limit ends the search for a value near zero.
     private const long DigitsEnough = 10_000_000_000_000_000;
     private const int StepsMax = 12;
 
-    /// <summary>The ranks, from 0, that a quartile lies between; empty if either is among the few highest or lowest.</summary>
+    /// <summary>
+    /// Returns the zero-based ranks that enclose a quartile, or none if either rank is among the few highest or lowest.
+    /// </summary>
     /// <param name="quartile">1, 2 or 3.</param>
     public static long[] Ranks(long count, int quartile, int cellMin)
     {
@@ -25,7 +27,9 @@ internal static class Quartiles
             ? lower == upper ? lower : ((1 - share) * lower) + (share * upper) : null;
     }
 
-    /// <summary>The first cuts. By Cantelli's inequality, the quartiles lie within two standard deviations of the mean.</summary>
+    /// <summary>
+    /// Returns the initial cut points. By Cantelli's inequality, the quartiles lie within two standard deviations of the mean.
+    /// </summary>
     public static DecimalCuts Around(int column, int group, double mean, double deviation)
     {
         double reach = (2 * deviation) + (1e-9 * Math.Abs(mean));
@@ -33,9 +37,9 @@ internal static class Quartiles
         return new DecimalCuts(column, group, (long)Math.Floor((mean - reach) / Math.Pow(10, exponent)), exponent);
     }
 
-    /// <summary>Finds the value among the cuts, or two more of its digits.</summary>
-    /// <param name="below">How many values lie below each cut.</param>
-    /// <param name="upTo">The same, with the values that equal the cut.</param>
+    /// <summary>Finds the value among the cut points, or determines two more of its digits.</summary>
+    /// <param name="below">The number of values below each cut point.</param>
+    /// <param name="upTo">The number of values below or equal to each cut point.</param>
     public static RankSearch Refine(RankSearch search, ReadOnlySpan<long> below, ReadOnlySpan<long> upTo)
     {
         DecimalCuts cuts = search.Cuts;
@@ -47,10 +51,13 @@ internal static class Quartiles
     }
 }
 
-/// <summary>Consecutive multiples of a power of ten. Recorded values have few digits, so they soon equal a cut.</summary>
+/// <summary>
+/// Cut points at consecutive multiples of a power of ten. Recorded values have few digits, so the search soon hits them
+/// exactly.
+/// </summary>
 internal sealed record DecimalCuts(int Column, int Group, long First, int Exponent)
 {
-    // Parsing rounds as the table's reader does.
+    // Parse the decimal text, so that the value is rounded exactly as in the table reader.
     public double At(int position) => double.Parse($"{First + position}e{Exponent}", provider: null);
 
     /// <summary>The cuts that divide the interval before a cut into a hundred.</summary>

@@ -2,7 +2,7 @@ using FedActors.Analyses.Suppression;
 
 namespace FedActors.Analyses.Describe;
 
-/// <summary>A site's own figures, and which of them may leave.</summary>
+/// <summary>A site's statistics, and the rules for which of them it may disclose.</summary>
 internal sealed class SiteFigures
 {
     private readonly DescribePlan _plan;
@@ -20,12 +20,12 @@ internal sealed class SiteFigures
             .Select((size, group) => IsRefused(group) ? null : IsChecked(group) ? size : _sizes[group])];
     }
 
-    /// <summary>The rows of each group, as far as they may leave.</summary>
+    /// <summary>The number of rows in each group, or null if it is withheld.</summary>
     public long?[] Sizes { get; }
 
     public static SiteFigures Of(DescribePlan plan, ISiteData data) => data.Cached(plan, () => new SiteFigures(plan, data));
 
-    /// <summary>How many of the ascending values lie below a bound.</summary>
+    /// <summary>Returns the number of sorted values below a bound.</summary>
     public static int CountBelow(double[] sorted, double bound)
     {
         int low = 0;
@@ -45,11 +45,13 @@ internal sealed class SiteFigures
 
     public bool HasRows(int group) => _sizes[group] > 0;
 
-    /// <summary>Whether the group may be this site's alone. The site then sends finished figures, which need no search.</summary>
+    /// <summary>
+    /// Whether this site may be the only one with rows in the group. If so, it sends final statistics, which need no search.
+    /// </summary>
     public bool IsOwn(int group) => _plan.Study.Sites.Count == 1 || (group != _plan.All && _sizes[group] == _data.Rows);
 
     /// <summary>
-    /// Whether counts below any value may leave. They show single rows, unless masks mix them with other sites'.
+    /// Whether the site may disclose counts below arbitrary values. Such counts reveal single rows unless they are masked.
     /// </summary>
     public bool AllowsSearch(int group) => !HasRows(group) || (!IsChecked(group) && !IsRefused(group));
 
@@ -73,8 +75,8 @@ internal sealed class SiteFigures
         return groups[..^1].Select(own => own.ToArray()).Append([.. sorted.SkipWhile(double.IsNaN)]).ToArray();
     })[group];
 
-    /// <summary>The figures that may leave.</summary>
-    /// <param name="levels">How many levels the column has; 1 for numbers.</param>
+    /// <summary>Returns the statistics that the site may disclose.</summary>
+    /// <param name="levels">The number of levels of the column, or 1 for a numeric column.</param>
     public ColumnFigures Figures(int column, int levels) => _data.Cached((_plan, column, levels), () =>
     {
         double[] values = _data[_plan.Columns[column].Name].ToArray();
@@ -90,7 +92,7 @@ internal sealed class SiteFigures
                 (_, group) => IsRefused(group) ? new double?[ColumnFigures.ValueCount] : For(group).Values[group])]);
     });
 
-    // Without masks, or in a group that may be its alone, the seed sees this site's figures.
+    // The seed node sees this site's statistics if they are unmasked, or if no other site may have rows in the group.
     private bool IsChecked(int group) => _data.CellMin > 1 && (!_data.IsMasked || IsOwn(group));
 
     private bool IsRefused(int group) =>

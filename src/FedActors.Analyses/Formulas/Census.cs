@@ -40,7 +40,9 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
         ModelDisclosure.CheckSite(frame, data, LevelsOf(frame, sum.Integers("levels").ToArray()), sum);
     }
 
-    /// <summary>Applies the site's rules before a later round, in case the seed has skipped the first.</summary>
+    /// <summary>
+    /// Applies the site's disclosure rules before a later round, in case the seed node skipped the first round.
+    /// </summary>
     /// <exception cref="DisclosureException">The site's rows are too few for this model.</exception>
     public static void RequireAnswerable(ModelFrame frame, ISiteData data)
     {

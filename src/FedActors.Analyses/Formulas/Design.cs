@@ -2,16 +2,16 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Analyses.Formulas;
 
-/// <summary>What the first round has found out about a model's variables.</summary>
+/// <summary>The levels and centres of a model's variables, as determined in the first round.</summary>
 /// <param name="Levels">For each variable, the levels that have rows, with the reference first; empty for a number.</param>
-/// <param name="Centres">What is subtracted from each column of the design, so that sums of products keep their digits.</param>
+/// <param name="Centres">The value subtracted from each design column, so that sums of products keep their precision.</param>
 internal sealed record Coding(int[][] Levels, double[] Centres);
 
 /// <summary>A column of a design matrix: the product of its factors, and 1 if it has none.</summary>
-/// <param name="Name">As R names it.</param>
+/// <param name="Name">The column's name in R's notation.</param>
 internal sealed record DesignColumn(string Name, string Label, IReadOnlyList<DesignFactor> Factors);
 
-/// <summary>A variable's number, or the indicator of one of its levels.</summary>
+/// <summary>A numeric variable, or the indicator of one level of a category.</summary>
 internal readonly record struct DesignFactor(int Variable, int? Level);
 
 /// <summary>A design matrix with treatment contrasts, as R's <c>model.matrix</c> makes it.</summary>
@@ -32,7 +32,7 @@ internal sealed class Design(ModelFrame frame, Coding coding)
         .DistinctBy(each => each.Item.Column.Name)
         .ToDictionary(each => each.Item.Column.Name, each => each.Item.Levels![coding.Levels[each.Index][0]]);
 
-    /// <exception cref="AnalysisException">There are too many.</exception>
+    /// <exception cref="AnalysisException">The model has too many coefficients.</exception>
     public static List<DesignColumn> ColumnsOf(ModelFrame frame, int[][] levels)
     {
         List<DesignColumn> columns = frame is { HasIntercept: true, Time: null } ? [new("(Intercept)", "(Intercept)", [])] : [];
@@ -42,7 +42,7 @@ internal sealed class Design(ModelFrame frame, Coding coding)
             IEnumerable<DesignColumn> product = [new("", "", [])];
             foreach (int variable in term)
             {
-                // R omits the reference level if an earlier term contains the rest of this one.
+                // R omits the reference level if an earlier term contains the other variables of this term.
                 bool hasContrasts = term.Length == 1
                     || frame.Terms.Take(index).Any(earlier => term.All(each => each == variable || earlier.Contains(each)));
                 if (lacksConstant && frame.Variables[variable].Levels is not null)
@@ -85,7 +85,8 @@ internal sealed class Design(ModelFrame frame, Coding coding)
     });
 
     /// <summary>
-    /// The offset plus the centred columns times the coefficients; NaN for a row with a level that the fit lacked.
+    /// Returns the offset plus the centred columns times the coefficients, or NaN for a row whose level did not occur in the
+    /// fit.
     /// </summary>
     public double[] LinearPredictor(ISiteData data, IReadOnlyList<double> coefficients)
     {

@@ -35,7 +35,7 @@ internal sealed class Formula
     /// <summary>The outcome; in a survival model, the event.</summary>
     public FormulaNode Outcome { get; }
 
-    /// <summary>The value that the formula compares the outcome with; null if it does not.</summary>
+    /// <summary>The value that the formula compares the outcome with, or null if there is no comparison.</summary>
     public FormulaNode? Event { get; }
 
     /// <summary>The follow-up time; null unless this is a survival model.</summary>
@@ -50,7 +50,7 @@ internal sealed class Formula
     /// <summary>The columns before the tilde.</summary>
     public IEnumerable<FormulaNode> LeftColumns => (Time?.Columns ?? []).Concat(Outcome.Columns);
 
-    /// <exception cref="AnalysisException">The formula is wrong, or uses what is not supported.</exception>
+    /// <exception cref="AnalysisException">The formula is invalid or uses an unsupported feature.</exception>
     public static Formula Parse(string text, bool isSurvival = false) =>
         FormulaParser.Parse(text) is { Kind: NodeKind.Operator, Text: "~", Parts: [var left, var right] }
             ? new Formula(text, left, right, isSurvival)

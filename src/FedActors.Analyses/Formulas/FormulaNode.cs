@@ -4,7 +4,9 @@ internal enum NodeKind { Column, Number, Text, Dot, Call, Operator, Parentheses 
 
 /// <summary>A part of a formula's syntax tree.</summary>
 /// <param name="Text">The name, operator or literal.</param>
-/// <param name="Position">Its first character in the formula, from 1; for an operator, that of the operator.</param>
+/// <param name="Position">
+/// The one-based position of the node's first character in the formula. For an operation, the position of its operator.
+/// </param>
 internal sealed record FormulaNode(NodeKind Kind, string Text, int Position, params IReadOnlyList<FormulaNode> Parts)
 {
     /// <summary>The name before <c>=</c>, if this is a named argument.</summary>
@@ -12,7 +14,7 @@ internal sealed record FormulaNode(NodeKind Kind, string Text, int Position, par
 
     public double Number => double.Parse(Text, provider: null);
 
-    /// <summary>The columns that it reads, from left to right.</summary>
+    /// <summary>The columns that the expression reads, from left to right.</summary>
     public IEnumerable<FormulaNode> Columns => Descendants.Where(node => node.Kind == NodeKind.Column);
 
     public IEnumerable<FormulaNode> Descendants => Parts.SelectMany(part => part.Descendants).Prepend(this);
@@ -26,7 +28,7 @@ internal sealed record FormulaNode(NodeKind Kind, string Text, int Position, par
 
     public AnalysisException Error(string problem) => ErrorAt(Position, problem);
 
-    /// <summary>The same, with each column spelled as the study spells it.</summary>
+    /// <summary>Returns a copy in which each column name has the study's spelling.</summary>
     public FormulaNode Resolve(Study study)
     {
         if (Kind != NodeKind.Column)

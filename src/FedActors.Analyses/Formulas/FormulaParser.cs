@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Formulas;
 
-/// <summary>Reads a formula into a tree, with R's precedence of operators. It does not decide what is supported.</summary>
+/// <summary>
+/// Parses a formula into a syntax tree, with R's operator precedence. It does not check which features are supported.
+/// </summary>
 internal sealed class FormulaParser
 {
     public const int LengthMax = 4000;

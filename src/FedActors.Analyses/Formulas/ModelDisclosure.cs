@@ -1,8 +1,8 @@
 namespace FedActors.Analyses.Formulas;
 
 /// <summary>
-/// The disclosure rules of a model. No term and no outcome may set a few rows apart, because the sums would describe those rows.
-/// The rules apply at a site if its part of the sums can be told, and otherwise to the masked totals.
+/// The disclosure rules of a model. No term or outcome may single out a few rows, because the sums would describe those rows.
+/// The rules apply at a site if its contribution to the sums is identifiable, and otherwise to the masked totals.
 /// </summary>
 internal static class ModelDisclosure
 {

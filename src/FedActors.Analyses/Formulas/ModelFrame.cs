@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Formulas;
 /// <summary>A formula applied to a study's columns.</summary>
 internal sealed class ModelFrame
 {
-    /// <exception cref="AnalysisException">The formula does not fit the columns.</exception>
+    /// <exception cref="AnalysisException">The formula does not match the columns.</exception>
     public ModelFrame(Formula formula, Study study, OutcomeKind kind, string? eventLevel = null)
     {
         (Formula, Study, Response) = (formula, study, new Response(formula, study, kind, eventLevel));
@@ -40,7 +40,9 @@ internal sealed class ModelFrame
     /// <summary>For each term, the positions of its variables.</summary>
     public IReadOnlyList<int[]> Terms { get; }
 
-    /// <summary>Also true of a survival model, whose baseline hazard takes the intercept's place.</summary>
+    /// <summary>
+    /// Whether the model has an intercept. True for a survival model, whose baseline hazard acts as the intercept.
+    /// </summary>
     public bool HasIntercept { get; }
 
     public IReadOnlyList<Variable> Offsets { get; }
@@ -49,7 +51,7 @@ internal sealed class ModelFrame
 
     public string OutcomeLabel => Response.Label;
 
-    /// <summary>Whether sums of products of such values stay within what an answer can hold.</summary>
+    /// <summary>Whether a value is small enough for sums of its products to fit in an answer.</summary>
     public static bool IsUsable(double value) => Math.Abs(value) < 1e30;
 
     public static string Undefined(Variable variable) => $"{variable.Name} cannot be computed for every row: "

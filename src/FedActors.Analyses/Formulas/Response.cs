@@ -5,7 +5,7 @@ internal enum OutcomeKind { Binary, Count, Number }
 /// <summary>A model's outcome as a number. An event is 1 and its absence 0.</summary>
 internal sealed class Response
 {
-    // The number or the level's position that is the event; null if the values are used as they are.
+    // The number or level index that represents the event, or null if the values are used unchanged.
     private readonly double? _event;
 
     public Response(Formula formula, Study study, OutcomeKind kind, string? eventLevel)
@@ -42,13 +42,13 @@ internal sealed class Response
 
     public OutcomeKind Kind { get; }
 
-    /// <summary>The name for readers, such as "status = dead".</summary>
+    /// <summary>The display name, such as "status = dead".</summary>
     public string Label { get; }
 
     /// <summary>The value that counts as the event; null if the outcome is used as it is.</summary>
     public string? Event { get; }
 
-    /// <summary>What is wrong if <see cref="Allows"/> fails for a row.</summary>
+    /// <summary>The error message for a row that <see cref="Allows"/> rejects.</summary>
     public string Problem => Kind switch
     {
         OutcomeKind.Binary => $"{Label} has values other than 0 and 1. If it has two codes, such as 1 and 2, state the event: "

@@ -1,7 +1,8 @@
 namespace FedActors.Analyses.Formulas;
 
 /// <summary>
-/// The cross-table of a term's columns, before any arithmetic. A number counts as 0, 1 or other, because it may be an indicator.
+/// The contingency table of a term's untransformed columns. A number is classified as 0, 1 or other, because it may be an
+/// indicator.
 /// </summary>
 internal sealed class TermCells
 {
@@ -25,7 +26,7 @@ internal sealed class TermCells
     /// <summary>The tables of the outcome and of each term.</summary>
     public static List<TermCells> Of(ModelFrame frame) =>
     [
-        // Few censored rows disclose nothing, since a survival model has no sum over them alone.
+        // A small number of censored rows discloses nothing, because a survival model has no sum over only those rows.
         new($"the outcome {frame.OutcomeLabel}",
             new Axis(data => frame.Outcome(data), null, IgnoresZero: frame.Time is not null)),
         .. frame.Terms.Select(term => Array.ConvertAll(term, index => frame.Variables[index])).Select(variables => new TermCells(
@@ -52,7 +53,8 @@ internal sealed class TermCells
     }
 
     /// <summary>
-    /// Whether a cell has few rows. Of a number that is no indicator, only the rows where it is not 0 form a cell.
+    /// Whether any cell is below the disclosure threshold. For a number that is not an indicator, only the non-zero rows form a
+    /// cell.
     /// </summary>
     public bool HasFew(ReadOnlySpan<long> counts, int cellMin)
     {
@@ -81,7 +83,7 @@ internal sealed class TermCells
         return cells.AsSpan().ContainsAnyInRange(1, cellMin - 1);
     }
 
-    /// <summary>Whether this is a single number that differs from one value in few rows.</summary>
+    /// <summary>Whether the term is a single numeric column that has the same value in all but a few rows.</summary>
     public bool IsNearlyConstant(ISiteData data)
     {
         if (_axes is not [{ Levels: null, IgnoresZero: false } axis])
@@ -89,7 +91,7 @@ internal sealed class TermCells
             return false;
         }
 
-        // If such a value exists, it is among the first rows.
+        // If one value is that common, it occurs among the first rows.
         ReadOnlySpan<double> values = axis.Read(data);
         foreach (double candidate in values[..Math.Min(values.Length, data.CellMin)])
         {

@@ -6,7 +6,7 @@ namespace FedActors.Analyses.Formulas;
 internal static class TermEstimates
 {
     /// <summary>An estimate with its Wald interval and test.</summary>
-    /// <param name="degreesOfFreedom">For Student's t; null for the normal distribution.</param>
+    /// <param name="degreesOfFreedom">The degrees of freedom for Student's t, or null for the normal distribution.</param>
     public static TermEstimate Wald(
         DesignColumn column, double estimate, double error, bool hasRatio, double? degreesOfFreedom = null)
     {
@@ -26,7 +26,7 @@ internal static class TermEstimates
         };
     }
 
-    /// <summary>A column that earlier columns explain.</summary>
+    /// <summary>Returns the row for a column that is collinear with earlier columns.</summary>
     public static TermEstimate Collinear(DesignColumn column) =>
         new(column.Name, null, null) { Label = column.Label, Note = "collinear" };
 

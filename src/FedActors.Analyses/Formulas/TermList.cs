@@ -13,7 +13,7 @@ internal sealed class TermList
     private readonly IReadOnlyList<string> _otherColumns;
     private readonly bool _isSurvival;
 
-    /// <param name="otherColumns">What the dot stands for.</param>
+    /// <param name="otherColumns">The columns that "." in the formula expands to.</param>
     public TermList(FormulaNode right, IReadOnlyList<string> otherColumns, bool isSurvival)
     {
         (_otherColumns, _isSurvival) = (otherColumns, isSurvival);
@@ -85,7 +85,7 @@ internal sealed class TermList
 
     private static List<BigInteger> Power(FormulaNode node, List<BigInteger> terms)
     {
-        // R reads x^2 as x, which is never what its author meant.
+        // R interprets x^2 as x, which is never what the user intended.
         if (node.Parts is not [{ Kind: NodeKind.Parentheses or NodeKind.Dot },
             { Kind: NodeKind.Number, Number: 2 or 3 or 4 or 5 }]
             || (terms.Count == 1 && !node.Descendants.Any(part => part.Kind == NodeKind.Dot)))

@@ -28,7 +28,9 @@ internal static class Transform
         }
     }
 
-    /// <summary>The value for a column's value; not finite where it is undefined.</summary>
+    /// <summary>
+    /// Compiles the expression to a function of the column's value. The result is not finite if the expression is undefined.
+    /// </summary>
     public static Func<double, double> Compile(FormulaNode node)
     {
         if (node.Kind == NodeKind.Number)
@@ -62,7 +64,7 @@ internal static class Transform
         };
     }
 
-    /// <summary>What the expression requires of its column, for messages.</summary>
+    /// <summary>Describes the values that the expression accepts, for error messages.</summary>
     public static string Requirement(FormulaNode expression) => expression.Descendants.FirstOrDefault(IsNonlinear)?.Text switch
     {
         "log" or "log2" or "log10" => "a logarithm needs values above 0",

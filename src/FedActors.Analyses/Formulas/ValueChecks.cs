@@ -1,13 +1,16 @@
 namespace FedActors.Analyses.Formulas;
 
 /// <summary>
-/// Finds values that a formula cannot use. A site sends a flag and no count, so that it says nothing about single rows.
+/// Finds values that a formula cannot use. A site sends a flag instead of a count, so that it discloses nothing about single
+/// rows.
 /// </summary>
 internal static class ValueChecks
 {
     public static SumLayout AddTo(SumLayout layout, ModelFrame frame) => layout.Fixed("unusable", ChecksOf(frame).Count);
 
-    /// <summary>Whether the site's values are usable. If not, the answer has the flag and should have nothing else.</summary>
+    /// <summary>
+    /// Whether the site's values are usable. If not, this sets the flag, and the caller must write nothing else to the answer.
+    /// </summary>
     public static bool Pass(ModelFrame frame, ISiteData data, SumWriter sum)
     {
         int failed = ChecksOf(frame).FindIndex(check => !check.Passes(data));

@@ -26,18 +26,18 @@ internal sealed class Variable
 
     public FormulaNode Node { get; }
 
-    /// <summary>As R names it.</summary>
+    /// <summary>The variable's name in R's notation.</summary>
     public string Name { get; }
 
     public StudyColumn Column { get; }
 
-    /// <summary>Null for a number.</summary>
+    /// <summary>The levels of a category, or null for a numeric variable.</summary>
     public IReadOnlyList<string>? Levels { get; }
 
     /// <summary>The position of the reference level, if the formula states one.</summary>
     public int? Reference { get; }
 
-    /// <summary>The name for readers.</summary>
+    /// <summary>The display name.</summary>
     public string Label => Levels is not null ? Column.Name
         : Node.Kind == NodeKind.Column ? Column.Name + (Column.Unit is { } unit ? $" ({unit})" : "")
         : (Node.IsCall("I") ? Node.Parts[0].ToString() : Name).Replace("`", "");
@@ -47,7 +47,7 @@ internal sealed class Variable
 
     public static bool IsFactor(FormulaNode node) => node.IsCall("factor", "as.factor", "relevel");
 
-    /// <summary>NaN if the text is no number.</summary>
+    /// <summary>Parses a number, or returns NaN if the text is not a number.</summary>
     public static double NumberOf(string text) =>
         double.TryParse(text, NumberStyles.Float, provider: null, out double number) ? number : double.NaN;
 

@@ -6,7 +6,7 @@ namespace FedActors.Analyses.Glm;
 /// The columns that the sites multiply. Cross products square the condition number, so a column that earlier ones nearly
 /// explain, such as the square of a year, is replaced by its residual. That gives the accuracy of a QR decomposition.
 /// </summary>
-/// <param name="Additions">The multiples of earlier design columns that are added to each column; mostly none.</param>
+/// <param name="Additions">The multiples of earlier design columns that are added to each column. Usually empty.</param>
 internal sealed record Basis(double[][] Additions)
 {
     private int Size => Additions.Length;
@@ -40,7 +40,7 @@ internal sealed record Basis(double[][] Additions)
         return result;
     }
 
-    /// <summary>The packed matrix of the sum of squared design coefficients, from a column on.</summary>
+    /// <summary>Returns the packed matrix of the sum of squared design coefficients, starting at the given column.</summary>
     public double[] Squares(int first)
     {
         var packed = new double[SymmetricSystem.PackedLength(Size)];
@@ -64,9 +64,10 @@ internal sealed record Basis(double[][] Additions)
         ? new([.. Additions.Select(row => row.Select((factor, earlier) => dropped[earlier] ? 0 : factor).ToArray())]) : this;
 
     /// <summary>
-    /// Replaces each column that the system leaves out, unless it is dropped, by its residual on the others before it.
+    /// Replaces each column that the system omits as nearly singular, except dropped columns, by its residual on the earlier
+    /// columns.
     /// </summary>
-    /// <param name="coefficients">Converted in place; may be empty.</param>
+    /// <param name="coefficients">The coefficients, which are converted in place. May be empty.</param>
     /// <param name="other">A packed matrix that is converted in place; may be empty.</param>
     public Basis Improve(
         double[] information, SymmetricSystem system, bool[] dropped, Span<double> coefficients, Span<double> other)
@@ -100,7 +101,7 @@ internal sealed record Basis(double[][] Additions)
     private double At(int column, int design) =>
         design == column ? 1 : design < Additions[column].Length ? Additions[column][design] : 0;
 
-    // The cross products after a multiple of an earlier column is subtracted from a column.
+    // Updates the cross products for subtracting a multiple of an earlier column from a column.
     private void Subtract(Span<double> packed, int column, int earlier, double slope)
     {
         double before = packed[SymmetricSystem.At(column, earlier)];

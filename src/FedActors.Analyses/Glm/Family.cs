@@ -3,7 +3,7 @@ using MathNet.Numerics;
 
 namespace FedActors.Analyses.Glm;
 
-/// <summary>One row at a linear predictor.</summary>
+/// <summary>The fit of one row at a given linear predictor.</summary>
 /// <param name="Residual">The outcome minus its fitted mean.</param>
 /// <param name="Weight">The variance at that mean.</param>
 internal readonly record struct RowFit(double Residual, double Weight, double Deviance);
@@ -31,7 +31,7 @@ internal abstract record Family(string Name, string Title, string LinkName, stri
     /// <summary>The mean that the iterations start from, as in R.</summary>
     public abstract double StartingMean(double outcome);
 
-    /// <summary>A step for a lone intercept that converges from any start, given Newton's step.</summary>
+    /// <summary>Converts a Newton step of an intercept-only model into a step that converges from any starting point.</summary>
     public abstract double InterceptStep(double newton);
 
     /// <summary>A row's log-likelihood if its mean equals its outcome. The gaussian family does not use it.</summary>
@@ -49,7 +49,7 @@ internal abstract record Family(string Name, string Title, string LinkName, stri
 
         public override RowFit Fit(double outcome, double predictor)
         {
-            // From the smaller probability, which keeps its digits.
+            // Compute from the smaller probability, which has full precision.
             double odds = Math.Exp(-Math.Abs(predictor)), larger = 1 / (1 + odds), smaller = odds * larger;
             bool isLikely = (predictor > 0) == (outcome == 1);
             return new(((2 * outcome) - 1) * (isLikely ? smaller : larger), Math.Max(smaller * larger, WeightMin),

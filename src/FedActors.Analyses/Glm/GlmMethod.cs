@@ -2,7 +2,7 @@ using FedActors.Analyses.Formulas;
 
 namespace FedActors.Analyses.Glm;
 
-/// <summary>Generalised linear models that equal the fit to all sites' rows together.</summary>
+/// <summary>Fits generalised linear models, with the same result as a fit to the pooled rows of all sites.</summary>
 internal sealed class GlmMethod : IPredictiveMethod
 {
     public string Kind => "glm";

@@ -17,12 +17,12 @@ internal enum GlmStage
     Done,
 }
 
-/// <param name="Coefficients">Where to evaluate the model, in the basis.</param>
-/// <param name="NullIntercept">Where to evaluate the model without terms; null once that has converged.</param>
+/// <param name="Coefficients">The coefficients at which to evaluate the model, expressed in the basis.</param>
+/// <param name="NullIntercept">The intercept at which to evaluate the null model, or null once that model has converged.</param>
 internal sealed record GlmQuery(
     GlmStage Stage, Coding? Coding = null, Basis? Basis = null, double[]? Coefficients = null, double? NullIntercept = null);
 
-/// <summary>What the seed keeps between rounds. Vectors and packed matrices are in <see cref="Basis"/>.</summary>
+/// <summary>The seed node's state between rounds. Vectors and packed matrices are expressed in <see cref="Basis"/>.</summary>
 internal sealed record GlmState(GlmStage Stage)
 {
     public Census? Census { get; init; }
@@ -35,7 +35,7 @@ internal sealed record GlmState(GlmStage Stage)
     /// <summary>The diagonal of the first information matrix, which is that of the centred design.</summary>
     public double[]? Squares { get; init; }
 
-    /// <summary>The information at the starting means. Unlike later ones, it gives weight to every row.</summary>
+    /// <summary>The information matrix at the starting means. Unlike later matrices, it gives weight to every row.</summary>
     public double[]? StartInformation { get; init; }
 
     public double[]? Coefficients { get; init; }
@@ -53,13 +53,13 @@ internal sealed record GlmState(GlmStage Stage)
 }
 
 /// <param name="Objective">The deviance plus the penalty.</param>
-/// <param name="Decrement">The score times the step: how much a Newton step is expected to lower the objective.</param>
+/// <param name="Decrement">The score times the step, which is the expected decrease of the objective in a Newton step.</param>
 internal sealed record GlmPoint(double[] Coefficients, double Objective, double Decrement);
 
 /// <summary>The model with only the intercept and the offset, which is fitted in the same rounds.</summary>
 internal sealed record NullModel(double Intercept, double Deviance = 0, bool HasConverged = false);
 
-/// <param name="Information">With the penalty.</param>
+/// <param name="Information">The information matrix, including the penalty.</param>
 /// <param name="Divergence">The direction in which the coefficients grow without bound; null if they have converged.</param>
 internal sealed record GlmFit(double Deviance, double Pearson, double[] Information, double[]? Divergence)
 {
@@ -67,7 +67,7 @@ internal sealed record GlmFit(double Deviance, double Pearson, double[] Informat
     public double[]? Meat { get; init; }
 }
 
-/// <param name="Coefficients">Of the centred columns; 0 for a collinear one.</param>
+/// <param name="Coefficients">The coefficients of the centred columns, with 0 for a collinear column.</param>
 internal sealed record GlmModel(Coding Coding, double[] Coefficients);
 
 [JsonSourceGenerationOptions(

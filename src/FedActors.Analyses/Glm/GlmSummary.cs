@@ -76,7 +76,7 @@ internal sealed class GlmSummary
         })];
     }
 
-    // An estimate is not finite if it still moves, or if the separated rows held nearly all information about it.
+    // An estimate is not finite if it is still changing, or if the separated rows held nearly all of its information.
     private bool Diverges(double[] function, double variance, SymmetricSystem start) => Fit.Divergence is { } direction
         && PackedMatrix.Dot(function, start.Solve(function)) is var startVariance
         && (variance > VarianceGrowthMax * startVariance

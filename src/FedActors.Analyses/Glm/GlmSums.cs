@@ -48,7 +48,7 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
         }
     }
 
-    // With the working response in place of the residual, the first solution is the coefficients themselves.
+    // Using the working response instead of the residual makes the first solution the coefficients instead of a step.
     private void Start(ReadOnlySpan<double> outcomes, ReadOnlySpan<double> offsets)
     {
         for (int row = 0; row < outcomes.Length; row++)

@@ -2,18 +2,18 @@ using FedActors.Analyses.Numerics;
 
 namespace FedActors.Analyses.Glm;
 
-/// <summary>The seed's decision after one round of sums.</summary>
+/// <summary>Computes the seed node's next state from one round of sums.</summary>
 internal sealed class NewtonRound
 {
     private const int IterationsMax = 100;
 
-    // If the earlier columns leave less of a column's squares, the normal equations lose too many digits.
+    // If the earlier columns leave a smaller share of a column's sum of squares, the normal equations lose too much precision.
     private const double PivotMin = 1e-7;
 
     // The square of the tolerance of R's glm.
     private const double CollinearShare = 1e-22;
 
-    // A step of about 3e-7 standard errors. It is still taken, so the estimates are far closer than that.
+    // Corresponds to a step of about 3e-7 standard errors. That step is still taken, so the final error is much smaller.
     private const double ConvergedDecrement = 1e-13;
 
     private readonly GlmOptions _options;
@@ -111,7 +111,7 @@ internal sealed class NewtonRound
             };
         }
 
-        // Where weights are near 0, Newton's step can be astronomically long.
+        // If weights are near 0, a Newton step can be extremely long.
         double movementMax = (100.0 * _state.Census!.Rows) + (4 * PackedMatrix.Form(_state.StartInformation!, at));
         double share = IsLinear || movement <= movementMax ? 1 : Math.Sqrt(movementMax / movement);
         return _state with { Coefficients = PackedMatrix.Add(at, share, step), Previous = point };
@@ -124,7 +124,7 @@ internal sealed class NewtonRound
         return MoveTo(converted) with { Basis = basis, StartInformation = start };
     }
 
-    // A move that is no step, so the next round accepts it.
+    // Jumps to new coefficients without a Newton step. The next round always accepts them.
     private GlmState MoveTo(double[] coefficients) =>
         _state with { Coefficients = coefficients, Previous = new GlmPoint(coefficients, double.MaxValue, double.MaxValue) };
 
@@ -133,7 +133,8 @@ internal sealed class NewtonRound
         point.Decrement <= ConvergedDecrement * (IsLinear ? _objective / _state.Census!.Rows : 1)
         || ((IsLinear || Math.Max(point.Decrement, movement) < 1e-4) && point.Decrement > _state.Previous?.Decrement / 10);
 
-    // Halves a step that has raised the objective. A start that is worse than the null model is replaced by that.
+    // Halves a step that increased the objective. If the starting point is worse than the null model, restarts from the null
+    // model.
     private GlmState? Retreat()
     {
         if (_state.Previous is { } previous)

@@ -4,7 +4,7 @@ using FedActors.Analyses.Survival;
 
 namespace FedActors.Analyses.KaplanMeier;
 
-/// <summary>The published curves, tables and test, under the seed's threshold.</summary>
+/// <summary>The published curves, tables and test, after the seed node has applied the disclosure threshold.</summary>
 internal sealed class CurveResult
 {
     private const string Withheld = "*";
@@ -44,7 +44,7 @@ internal sealed class CurveResult
 
     private bool HasTest => _statistics.ContainsKey("logRankPValue");
 
-    /// <summary>The least number from this value on that is one of these digits times a power of ten.</summary>
+    /// <summary>Rounds a value up to the nearest product of one of the digits and a power of ten.</summary>
     public static double RoundUp(double value, int[] digits)
     {
         int exponent = (int)Math.Floor(Math.Log10(value));
@@ -54,7 +54,7 @@ internal sealed class CurveResult
 
     public AnalysisResult Result()
     {
-        // The stated times come first, because what is published earlier restricts the rest.
+        // Publish the requested times first, because each published value restricts the later ones.
         ResultTable[] atTimes = _plan.Times.Length == 0 ? [] : [AtTimes()];
         var curves = _groups.Where(group => group.Estimate is not null)
             .Select(group => (Group: group, Points: group.Estimate!.Curve())).ToList();
@@ -148,6 +148,6 @@ internal sealed class CurveResult
         }
     }
 
-    /// <param name="Estimate">Null if the curve is withheld.</param>
+    /// <param name="Estimate">The group's curve, or null if it is withheld.</param>
     private sealed record Group(string Label, long? Rows, long? Events, double Expected, ProductLimit? Estimate);
 }

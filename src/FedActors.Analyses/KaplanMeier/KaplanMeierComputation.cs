@@ -5,10 +5,13 @@ using FedActors.Analyses.Survival;
 
 namespace FedActors.Analyses.KaplanMeier;
 
-/// <summary>Two rounds: how long the grid must be, then the events and censorings of each group in each interval.</summary>
+/// <summary>
+/// Computes the curves in two rounds. The first determines the grid's length, and the second counts each group's events and
+/// censorings per interval.
+/// </summary>
 internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<CurveState, CurveQuery>
 {
-    /// <summary>On a longer grid most intervals hold single rows, so it needs the sites' permission even under masks.</summary>
+    /// <summary>On a longer grid most intervals hold single rows, so the sites' permission is required even with masks.</summary>
     public const int IntervalsWithoutPermission = 500;
 
     private int TestedGroups => plan.Strata is null ? 0 : plan.Groups.Count;
@@ -107,10 +110,10 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
     }
 }
 
-/// <param name="Grid">Null in the first round.</param>
+/// <param name="Grid">The time grid, or null in the first round.</param>
 internal sealed record CurveQuery(TimeGrid? Grid, int Intervals);
 
-/// <param name="Tables">One for each group, once the counts are in.</param>
+/// <param name="Tables">The life table of each group, or null until the counts have been received.</param>
 /// <param name="Stratified">The sites' sums of the stratified test, if the formula has strata.</param>
 internal sealed record CurveState(CurveQuery Query, LifeTable[]? Tables, LogRank? Stratified, string? StrataWarning = null);
 

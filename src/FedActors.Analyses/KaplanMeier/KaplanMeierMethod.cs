@@ -64,8 +64,8 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         : throw new AnalysisException($"expected times of 0 or more, found {times.Min()}.") { Setting = "times" };
 }
 
-/// <param name="Strata">Of the log-rank test; null if it has none.</param>
-/// <param name="Grid">Null if the settings state none.</param>
+/// <param name="Strata">The strata of the log-rank test, or null if it is not stratified.</param>
+/// <param name="Grid">The configured time grid, or null if none is set.</param>
 internal sealed record CurvePlan(
     ModelFrame Frame, Crossing Groups, SiteStrata? Strata, TimeGrid? Grid, double[] Times, bool IsLogLog)
 {

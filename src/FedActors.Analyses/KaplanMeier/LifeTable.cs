@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.KaplanMeier;
 
-/// <summary>The events and censorings of one group, in the grid's intervals that have any.</summary>
+/// <summary>The events and censorings of one group in the non-empty intervals of the grid.</summary>
 internal sealed record LifeTable(int[] Intervals, long[] Events, long[] Censored)
 {
     [JsonIgnore]

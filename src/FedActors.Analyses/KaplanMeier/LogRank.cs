@@ -4,7 +4,7 @@ namespace FedActors.Analyses.KaplanMeier;
 
 /// <summary>The sums of the log-rank test, which add up over strata.</summary>
 /// <param name="Expected">Each group's expected events if all groups had the same hazard.</param>
-/// <param name="Covariance">Of observed less expected events, packed.</param>
+/// <param name="Covariance">The packed covariance matrix of observed minus expected events.</param>
 internal sealed record LogRank(double[] Expected, double[] Covariance)
 {
     public static LogRank Empty(int groups) => new(new double[groups], new double[SymmetricSystem.PackedLength(groups)]);
@@ -35,7 +35,9 @@ internal sealed record LogRank(double[] Expected, double[] Covariance)
         }
     }
 
-    /// <returns>No degree of freedom if no two groups are at risk at the time of an event.</returns>
+    /// <returns>
+    /// The test statistic and degrees of freedom. The latter is 0 if no two groups are at risk at any event time.
+    /// </returns>
     public (double ChiSquared, int DegreesOfFreedom) Test(IEnumerable<long> observed)
     {
         double[] excess = [.. observed.Zip(Expected, (events, expected) => events - expected)];

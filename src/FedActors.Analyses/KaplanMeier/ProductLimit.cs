@@ -5,8 +5,8 @@ using FedActors.Analyses.Survival;
 namespace FedActors.Analyses.KaplanMeier;
 
 /// <summary>
-/// One group's Kaplan-Meier estimate, and the part of it that may be published. A step of the curve gives its events away, so the
-/// published values lie at least the threshold's number of events apart. Earlier requests have priority.
+/// One group's Kaplan-Meier estimate and its publishable part. A step of the curve discloses its events, so published values
+/// are separated by at least the disclosure threshold's number of events. Earlier requests have priority.
 /// </summary>
 internal sealed class ProductLimit
 {
@@ -32,7 +32,8 @@ internal sealed class ProductLimit
     }
 
     /// <summary>
-    /// The median and its limits; null where the curve or its band stays above one half while enough rows are at risk.
+    /// The median and its confidence limits. Each is null if the corresponding curve stays above 0.5 while enough rows are at
+    /// risk.
     /// </summary>
     public Interval? Median => MedianOf(point => point.Survival) is { } median
         ? new Interval(median, MedianOf(point => point.Lower), MedianOf(point => point.Upper)) : null;
@@ -50,7 +51,9 @@ internal sealed class ProductLimit
         ? new SurvivalPoint(time, 1, null, null) { StandardError = 0, Lower = 1, Upper = 1 }
         : at <= Last && _events.Admit(_eventsSoFar[at]) ? _points[at] : null;
 
-    /// <summary>The points that may be published. Without a threshold these are all, with their counts.</summary>
+    /// <summary>
+    /// Returns the points that may be published. Without a disclosure threshold, returns all points with their counts.
+    /// </summary>
     public List<SurvivalPoint> Curve()
     {
         int last = Last;
@@ -70,7 +73,7 @@ internal sealed class ProductLimit
         return survival == 0 ? point : point with { StandardError = survival * error, Lower = Limit(-1), Upper = Limit(1) };
     }
 
-    // As in R, a curve that rests on one half has its median in the middle of that stretch.
+    // As in R, if the curve equals 0.5 over an interval, the median is the midpoint of that interval.
     private double? MedianOf(Func<SurvivalPoint, double?> curve)
     {
         const double Tolerance = 1.4901161193847656e-8;

@@ -1,33 +1,35 @@
 namespace FedActors.Analyses.Methods;
 
-/// <summary>The settings in an analysis's section of the run's file. Each is a list of texts; a single value is a list of one.</summary>
+/// <summary>
+/// The settings in an analysis's section of the run file. Each is a list of strings; a single value is a one-element list.
+/// </summary>
 public sealed class AnalysisSettings(IReadOnlyDictionary<string, IReadOnlyList<string>> values)
 {
     internal IEnumerable<string> Names => values.Keys;
 
-    /// <summary>Whether the file states the setting.</summary>
+    /// <summary>Whether the run file contains the setting.</summary>
     public bool Has(string name) => values.ContainsKey(name);
 
-    /// <summary>A list of texts; empty if it is not set.</summary>
+    /// <summary>Returns a setting as a list of strings, which is empty if the setting is absent.</summary>
     public IReadOnlyList<string> Texts(string name) => values.GetValueOrDefault(name, []);
 
-    /// <summary>A list of finite numbers; empty if it is not set.</summary>
+    /// <summary>Returns a setting as a list of finite numbers, which is empty if the setting is absent.</summary>
     public IReadOnlyList<double> Numbers(string name) => [.. Texts(name).Select(text => ToNumber(name, text))];
 
-    /// <summary>A text. Without a fallback the setting is required.</summary>
+    /// <summary>Returns a setting as a string. The setting is required if there is no fallback.</summary>
     public string Text(string name, string? fallback = null) => !Has(name) ? fallback ?? throw Missing(name)
         : values[name] is [var text] ? text : throw Wrong(name, $"expected one value, found {values[name].Count}.");
 
-    /// <summary>A finite number. Without a fallback the setting is required.</summary>
+    /// <summary>Returns a setting as a finite number. The setting is required if there is no fallback.</summary>
     public double Number(string name, double? fallback = null) =>
         Has(name) ? ToNumber(name, Text(name)) : fallback ?? throw Missing(name);
 
-    /// <summary>A whole number within bounds. Without a fallback the setting is required.</summary>
+    /// <summary>Returns a setting as an integer within the bounds. The setting is required if there is no fallback.</summary>
     public int WholeNumber(string name, int min, int max, int? fallback = null) =>
         Number(name, fallback) is var number && double.IsInteger(number) && number >= min && number <= max ? (int)number
         : throw Wrong(name, $"expected a whole number from {min} to {max}, found {number}.");
 
-    /// <summary>True or false, also as on, off, yes or no.</summary>
+    /// <summary>Returns a setting as a Boolean. Accepts true, false, on, off, yes and no.</summary>
     public bool Flag(string name, bool fallback = false) => !Has(name) ? fallback : Text(name) switch
     {
         "true" or "on" or "yes" => true,
@@ -35,7 +37,7 @@ public sealed class AnalysisSettings(IReadOnlyDictionary<string, IReadOnlyList<s
         var text => throw Wrong(name, $"expected true or false, found \"{text}\"."),
     };
 
-    /// <summary>One of some words. Without a fallback the setting is required.</summary>
+    /// <summary>Returns a setting that must be one of the choices. The setting is required if there is no fallback.</summary>
     public string Choice(string name, IReadOnlyList<string> choices, string? fallback = null) =>
         !Has(name) && fallback is null ? throw Wrong(name, $"it is required; choose one of {string.Join(", ", choices)}.")
         : Text(name, fallback) is var text && choices.Contains(text) ? text

@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Methods;
 /// <summary>A method whose result is a model, so that it can be validated on rows that it was not fitted to.</summary>
 internal interface IPredictiveMethod : IAnalysisMethod
 {
-    /// <summary>What the model predicts with these settings.</summary>
+    /// <summary>Returns the kind of value that the model predicts with these settings.</summary>
     PredictionKind KindOfPrediction(AnalysisSettings settings);
 
     /// <summary>Applies a fitted model to a site's rows.</summary>

@@ -37,26 +37,28 @@ internal sealed class FittedModel
 
     public ModelFrame Frame => Design.Frame;
 
-    /// <summary>Of the design's centred columns.</summary>
+    /// <summary>The coefficients of the centred design columns.</summary>
     public double[] Coefficients { get; }
 
-    /// <summary>Null for a Cox model.</summary>
+    /// <summary>The GLM family, or null for a Cox model.</summary>
     public Family? Family { get; }
 
-    /// <summary>Null for a GLM.</summary>
+    /// <summary>The Cox model, or null for a GLM.</summary>
     public CoxModel? Cox { get; }
 
-    /// <summary>Its schema has the columns that a prediction needs, with the levels that the model was fitted to.</summary>
+    /// <summary>
+    /// The model card. Its schema lists the columns that a prediction needs and the levels that occurred in the fit.
+    /// </summary>
     public ModelCard Card { get; }
 
     public Schema Schema => Card.Schema!;
 
-    /// <summary>What a prediction is, as a phrase.</summary>
+    /// <summary>A phrase that describes the predicted value.</summary>
     public string Meaning => Family is null ? "the log hazard ratio against a row with mean numbers and reference levels"
         : Family == Family.Binomial ? $"the probability of {Frame.OutcomeLabel}{(Frame.Response.Event is null ? " = 1" : "")}"
         : $"the mean of {Frame.OutcomeLabel}";
 
-    /// <summary>A change in the linear predictor that is clearly noticeable.</summary>
+    /// <summary>The typical scale of the linear predictor, used to decide whether a change is significant.</summary>
     public double Scale =>
         Family == Family.Gaussian ? Math.Sqrt(Result.Statistics!["nullDeviance"] / Result.Statistics["rows"]) : 1;
 
@@ -66,7 +68,7 @@ internal sealed class FittedModel
         return analysis.Kind == "glm" ? GlmOptions.Read(settings).FrameIn(study) : CoxMethod.FrameOf(settings, study);
     }
 
-    /// <summary>How the cells of a study's column are read.</summary>
+    /// <summary>Returns the schema column that parses the cells of a study column.</summary>
     public static SchemaColumn ReadingOf(StudyColumn column, IReadOnlyList<string>? levels) => levels is null
         ? new(column.Name, column.IsDate ? ColumnKind.Date : ColumnKind.Number) { Unit = column.Unit }
         : new(column.Name, Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category) { Categories = levels };

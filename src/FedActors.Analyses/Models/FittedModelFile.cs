@@ -2,7 +2,7 @@ using FedActors.Analyses.Formulas;
 
 namespace FedActors.Analyses.Models;
 
-/// <summary>What a fitted model's file holds in its note <c>fedactors.analysis</c>.</summary>
+/// <summary>The contents of the metadata entry <c>fedactors.analysis</c> in a fitted model's file.</summary>
 /// <param name="Columns">The study's columns that the formula reads.</param>
 internal sealed record FittedNote(AnalysisSpec Analysis, IReadOnlyList<StudyColumn> Columns, AnalysisResult Result);
 
@@ -26,7 +26,7 @@ internal static class FittedModelFile
     /// <summary>
     /// A file for each model of a study: <c>model.safetensors</c>, or <c>model-NAME.safetensors</c> if there are several.
     /// </summary>
-    /// <param name="missingWords">What stood for a missing value in the tables, beside the usual words.</param>
+    /// <param name="missingWords">Additional strings that represented a missing value in the tables.</param>
     public static IReadOnlyList<(string FileName, byte[] Bytes)> All(
         StudyPlan plan, StudyResult result, string? run = null, IReadOnlyList<string>? missingWords = null)
     {
@@ -42,7 +42,7 @@ internal static class FittedModelFile
             .Select(fit => new FittedModel(NoteOf(fit.First, result.Study, fit.Second), run, missingWords ?? [])),
     ];
 
-    /// <summary>The fitted model in a file; null if the file has another kind of model.</summary>
+    /// <summary>Reads the fitted model from a file, or returns null if the file holds another kind of model.</summary>
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public static FittedModel? Open(string path)
     {
@@ -85,7 +85,7 @@ internal static class FittedModelFile
             .. frame.Variables.Select(variable => variable.Column),
             .. frame.Formula.LeftColumns.Concat(frame.Formula.Right.Columns).Select(column => study.Column(column.Text))];
 
-        // A column that only another analysis has made a category must accept any number.
+        // A column that is a category only in another analysis must accept any number.
         bool NeedsLevels(StudyColumn column) => (column == frame.Response.Variable.Column && frame.Response.Event is not null)
             || frame.Strata.Contains(column)
             || frame.Variables.Any(variable => variable.Column == column && variable.Levels is not null);

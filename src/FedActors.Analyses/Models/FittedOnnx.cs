@@ -75,7 +75,7 @@ internal sealed class FittedOnnx
         return parts.Aggregate((sum, part) => Node("Add", sum, part));
     }
 
-    // The number, or the position of the level among the study's; NaN if it is missing or unknown.
+    // Adds an input that yields the number or the study's level index, or NaN if the value is missing or unknown.
     private string Input(SchemaColumn column)
     {
         if (column.HasCategories)

@@ -2,7 +2,10 @@ using FedActors.Analyses.Formulas;
 
 namespace FedActors.Analyses.Models;
 
-/// <summary>Applies a fitted model to a table, in float64. It fills in nothing: the model was fitted to complete rows.</summary>
+/// <summary>
+/// Applies a fitted model to a table, in float64. Missing values are not imputed, because the model was fitted to complete
+/// rows.
+/// </summary>
 internal sealed class FittedPredictor : IPredictor
 {
     private const int BlockRows = 1024, WordsNamedMax = 5;
@@ -15,7 +18,7 @@ internal sealed class FittedPredictor : IPredictor
     private readonly ScoreCounts? _counts;
     private long _emptyRows;
 
-    /// <param name="kept">Columns whose cells are copied beside the predictions.</param>
+    /// <param name="kept">The columns to copy to the output next to the predictions.</param>
     /// <exception cref="MalformedInputException">The table lacks a column.</exception>
     public FittedPredictor(FittedModel model, Table table, IReadOnlyList<string> kept)
     {
@@ -40,7 +43,7 @@ internal sealed class FittedPredictor : IPredictor
 
     public bool IsFloat64 => true;
 
-    /// <summary>The times at which a Cox model gives the survival. Its baseline must reach them.</summary>
+    /// <summary>The times at which a Cox model predicts survival. They must be within the range of its baseline.</summary>
     public IReadOnlyList<double> Times { get; init; } = [];
 
     public IReadOnlyList<string> FurtherScores => _model.Cox is null ? [] : ["hazardRatio", .. Times.Select(time => $"S({time})")];
@@ -101,7 +104,7 @@ internal sealed class FittedPredictor : IPredictor
             + ColumnAdvice.HowToMap(encoder.Column.Name, words, encoder.Column.Categories)];
     }
 
-    // Another unit shows as a mean of another size that also moves the predictions far.
+    // Suspect a different unit if the column's mean has a different magnitude and also shifts the predictions substantially.
     private string? OtherUnit(DesignColumn column, int index)
     {
         double fitted = _model.Design.Coding.Centres[index];

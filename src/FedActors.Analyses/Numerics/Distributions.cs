@@ -3,7 +3,9 @@ using MathNet.Numerics.Distributions;
 
 namespace FedActors.Analyses.Numerics;
 
-/// <summary>Tail probabilities and critical values. Tails are computed directly, so that small p-values keep their digits.</summary>
+/// <summary>
+/// Tail probabilities and critical values. Tails are computed directly, so that small p-values keep their precision.
+/// </summary>
 internal static class Distributions
 {
     /// <summary>The normal quantile of a two-sided 95 % interval.</summary>

@@ -8,7 +8,7 @@ namespace FedActors.Analyses.Numerics;
 internal sealed record PairCounts(double[] Concordant, double[] Comparable)
 {
     /// <summary>Counts in O(n log n).</summary>
-    /// <param name="weights">How many identical rows each entry stands for; empty for one each.</param>
+    /// <param name="weights">The number of identical rows that each entry represents, or empty for one each.</param>
     public static PairCounts Of(
         ReadOnlySpan<double> times, ReadOnlySpan<double> events, ReadOnlySpan<double> risks,
         ReadOnlySpan<double> weights = default)
@@ -29,7 +29,9 @@ internal sealed record PairCounts(double[] Concordant, double[] Comparable)
         return counts;
     }
 
-    /// <summary>Forwards each row meets the earlier events; backwards each event meets the rows that outlive it.</summary>
+    /// <summary>
+    /// A forward sweep pairs each row with the earlier events. A backward sweep pairs each event with the rows that outlive it.
+    /// </summary>
     private void Sweep(int[] order, int[] steps, int[] ranks, double[] sizes, bool isForward)
     {
         var tree = new double[order.Length + 1];
@@ -56,7 +58,7 @@ internal sealed record PairCounts(double[] Concordant, double[] Comparable)
         }
     }
 
-    // A Fenwick tree's sum over the ranks below this one.
+    // Returns the Fenwick tree's sum over the ranks below the given rank.
     private static double Below(double[] tree, int rank)
     {
         double sum = 0;

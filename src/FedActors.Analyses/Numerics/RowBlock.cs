@@ -3,8 +3,8 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Analyses.Numerics;
 
 /// <summary>
-/// Some rows of a matrix, column by column, few enough to stay in the processor's cache. Its sums always use four lanes and
-/// fused multiply-add in a fixed order, so their bits do not depend on the processor or on threads.
+/// A block of matrix rows in column-major order, small enough for the processor's cache. Sums always use four lanes and fused
+/// multiply-add in a fixed order, so the results do not depend on the processor or the number of threads.
 /// </summary>
 internal sealed class RowBlock(int columns)
 {
@@ -108,7 +108,7 @@ internal sealed class RowBlock(int columns)
         return halves[0] + halves[1];
     }
 
-    // Zeros cancel what an earlier block has left behind the last row.
+    // Zero padding cancels the stale values that an earlier block left after the last row.
     private ReadOnlySpan<double> Pad(ReadOnlySpan<double> vector)
     {
         vector[..Rows].CopyTo(_padded);

@@ -1,8 +1,8 @@
 namespace FedActors.Analyses.Numerics;
 
 /// <summary>
-/// The Cholesky factor of a positive semi-definite matrix, such as a model's information. A column that the earlier columns
-/// explain is left out, so that of collinear terms the last is dropped, as in R.
+/// The Cholesky factor of a positive semi-definite matrix, such as an information matrix. A column that is collinear with
+/// earlier columns is dropped, as in R.
 /// </summary>
 internal sealed class SymmetricSystem
 {
@@ -10,8 +10,10 @@ internal sealed class SymmetricSystem
     private readonly bool[] _isDropped;
 
     /// <param name="packed">The lower triangle, row by row; see <see cref="At"/>.</param>
-    /// <param name="tolerance">A column is dropped if the earlier ones leave at most this share of its diagonal element.</param>
-    /// <param name="dropped">Columns to leave out in any case; empty for none.</param>
+    /// <param name="tolerance">
+    /// A column is dropped if the earlier columns leave at most this share of its diagonal element unexplained.
+    /// </param>
+    /// <param name="dropped">The columns to drop unconditionally. May be empty.</param>
     public SymmetricSystem(ReadOnlySpan<double> packed, int size, double tolerance = 1e-11, ReadOnlySpan<bool> dropped = default)
     {
         Invariant.Require(packed.Length == PackedLength(size));

@@ -3,9 +3,11 @@ namespace FedActors.Analyses.Primitive;
 /// <summary>The settings or the data do not allow an analysis. The message gives the cause and the fix.</summary>
 public sealed class AnalysisException(string message) : Exception(message)
 {
-    /// <summary>The setting to correct, such as <c>formula</c>; null if it is none in particular.</summary>
+    /// <summary>The setting to correct, such as <c>formula</c>, or null if no single setting is at fault.</summary>
     public string? Setting { get; init; }
 }
 
-/// <summary>A site refuses to answer. The message leaves the site, so it must say nothing about single rows.</summary>
+/// <summary>
+/// Thrown if a site refuses to answer. The message leaves the site, so it must disclose nothing about single rows.
+/// </summary>
 public sealed class DisclosureException(string message) : Exception(message);

@@ -1,32 +1,32 @@
 namespace FedActors.Analyses.Primitive;
 
 /// <summary>
-/// A computation over the rows of all sites: send a query, receive the exact sum of the answers, choose the next query. Masks,
-/// the journal and fail-over need no code here, provided that every method is a pure function of its arguments.
+/// A computation over the rows of all sites: send a query, receive the exact sum of the answers, choose the next query.
+/// Masking, the journal and failover need no code here, provided that every method is a pure function of its arguments.
 /// </summary>
-/// <typeparam name="TState">What the seed keeps between rounds. It is stored as JSON after each round.</typeparam>
-/// <typeparam name="TQuery">What the sites receive, as JSON.</typeparam>
+/// <typeparam name="TState">The seed node's state between rounds. It is stored as JSON after each round.</typeparam>
+/// <typeparam name="TQuery">The query that the sites receive, as JSON.</typeparam>
 public interface IComputation<TState, TQuery>
     where TQuery : class
 {
-    /// <summary>At the seed: the state before the first query.</summary>
+    /// <summary>Returns the state before the first query. Runs on the seed node.</summary>
     TState Start();
 
-    /// <summary>At the seed: the next query; null if the computation has finished.</summary>
+    /// <summary>Returns the next query, or null if the computation has finished. Runs on the seed node.</summary>
     TQuery? Ask(TState state);
 
-    /// <summary>At both: the fields of an answer to that query.</summary>
+    /// <summary>Returns the fields of an answer to the query. Runs on the seed node and at the sites.</summary>
     SumLayout Layout(TQuery query);
 
-    /// <summary>At a site: adds the site's part to the fields, which start at zero.</summary>
+    /// <summary>Adds the site's contribution to the fields, which start at zero. Runs at each site.</summary>
     /// <exception cref="DisclosureException">The answer would disclose too much.</exception>
     void Answer(TQuery query, ISiteData data, SumWriter sum);
 
-    /// <summary>At the seed: the next state, from the sum of all sites' answers.</summary>
+    /// <summary>Returns the next state, given the sum of all sites' answers. Runs on the seed node.</summary>
     /// <exception cref="AnalysisException">The data do not allow the analysis.</exception>
     TState Update(TState state, SumReader total);
 
-    /// <summary>At the seed: the result of a finished state.</summary>
+    /// <summary>Returns the result of a finished state. Runs on the seed node.</summary>
     AnalysisResult Finish(TState state);
 }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Primitive;
 
-/// <summary>Runs a computation on rows that are at hand, without rounds: a site's own fit, for example.</summary>
+/// <summary>Runs a computation on local rows without network rounds, for example to fit a site's own model.</summary>
 internal static class LocalComputation
 {
     public static AnalysisResult Run(Computation computation, params IReadOnlyList<ISiteData> sites)

@@ -1,7 +1,9 @@
 namespace FedActors.Analyses.Primitive;
 
-/// <summary>Runs computations in the same rounds until the last has finished. A finished one has null in the query.</summary>
-/// <param name="combine">Makes one result of theirs.</param>
+/// <summary>
+/// Runs several computations in shared rounds until all have finished. A finished computation has a null entry in the query.
+/// </summary>
+/// <param name="combine">Combines the results of the computations into one.</param>
 internal sealed class Lockstep(IReadOnlyList<Computation> parts, Func<AnalysisResult[], AnalysisResult> combine)
     : IComputation<JsonElement[], JsonElement?[]>, IReportsProgress<JsonElement[]>
 {

@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Primitive;
 
-/// <summary>What the seed and all sites know before the first query.</summary>
+/// <summary>The information that the seed node and all sites share before the first query.</summary>
 /// <param name="Columns">The columns that the analyses need, as the sites have agreed on them.</param>
 /// <param name="Sites">The names of the sites, in ordinal order. Each of them answers every query.</param>
 public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<string> Sites)
@@ -18,15 +18,15 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     public bool IsMasked { get; init; }
 
     /// <summary>
-    /// Those of <see cref="Sites"/> that are regions; null for none. All sites of a region have its position, so what they write there
-    /// is added up.
+    /// The entries of <see cref="Sites"/> that are regions, or null if there are none. All sites of a region use the region's
+    /// index, so their values at that index are summed.
     /// </summary>
     public IReadOnlyList<string>? Regions { get; init; }
 
     /// <summary>The run's random seed.</summary>
     public ulong Seed { get; init; }
 
-    /// <summary>What a reader should know about how the sites' columns were combined; null for nothing.</summary>
+    /// <summary>Notes on how the sites' columns were combined, or null if there are none.</summary>
     public IReadOnlyList<string>? Notes { get; init; }
 
     /// <summary>The seed node's store for large parts of a computation's state; null at a site.</summary>
@@ -39,10 +39,10 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     internal int AnswerBudget => Query.AnswerLengthMax / Math.Max(1, SideBySide);
 
     /// <summary>A column by its name, in any of the spellings that tables may use.</summary>
-    /// <exception cref="AnalysisException">There is none.</exception>
+    /// <exception cref="AnalysisException">There is no such column.</exception>
     public StudyColumn Column(string name) => Find(name) ?? throw new AnalysisException($"there is no column \"{name}\".");
 
-    /// <summary>The same; null if there is none.</summary>
+    /// <summary>Returns a column by its name in any accepted spelling, or null if there is none.</summary>
     public StudyColumn? Find(string name) => Columns.FirstOrDefault(column => column.Name == name)
         ?? Columns.FirstOrDefault(column => Wording.Key(column.Name) == Wording.Key(name));
 }
@@ -52,23 +52,30 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
 /// <param name="Levels">A category's levels, the reference level first; null for numbers.</param>
 public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = null)
 {
-    /// <summary>The unit of its numbers; null if the tables state none.</summary>
+    /// <summary>The unit of the column's values, or null if the tables give none.</summary>
     public string? Unit { get; init; }
 
-    /// <summary>Whether its numbers are dates, as days since 1970-01-01.</summary>
+    /// <summary>Whether the values are dates, stored as days since 1970-01-01.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDate { get; init; }
 
-    /// <summary>Whether it only organises the rows, as folds and groups do. The dot of a formula skips it.</summary>
+    /// <summary>
+    /// Whether the column only organises the rows, as fold and group columns do. The "." in a formula excludes it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAuxiliary { get; init; }
 
-    /// <summary>Whether the tables hold numbers, and it has levels only because an analysis uses it as a category.</summary>
+    /// <summary>
+    /// Whether the column is numeric in the tables, and has levels only because an analysis uses it as a category.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HoldsNumbers { get; init; }
 
-    /// <summary>This column, to form groups by. Many different numbers are more likely a measurement than codes.</summary>
-    /// <exception cref="AnalysisException">It has such numbers.</exception>
+    /// <summary>
+    /// Returns this column if it can define groups. A column with many distinct numbers is probably a measurement and is
+    /// rejected.
+    /// </summary>
+    /// <exception cref="AnalysisException">The column has too many distinct numbers.</exception>
     internal StudyColumn AsGroups(string setting) =>
         Levels is not null && (!HoldsNumbers || Levels.Count <= 20 || Name == Study.SiteColumn) ? this
         : throw new AnalysisException($"\"{Name}\" has too many different numbers to form groups. If they are codes, add it to "

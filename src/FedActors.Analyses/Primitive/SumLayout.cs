@@ -1,17 +1,19 @@
 namespace FedActors.Analyses.Primitive;
 
-/// <summary>The named fields of an answer, which travels as one vector of int64.</summary>
+/// <summary>The named fields of an answer, which is sent as one vector of int64.</summary>
 public sealed class SumLayout
 {
     private readonly List<AnswerField> _fields = [];
     private readonly Dictionary<string, AnswerField> _byName = new(StringComparer.Ordinal);
 
-    /// <summary>How many int64 values an answer has.</summary>
+    /// <summary>The number of int64 values in an answer.</summary>
     public int Length { get; private set; }
 
     internal IReadOnlyList<AnswerField> Fields => _fields;
 
-    /// <summary>Adds numbers of rows. Without masks, a site refuses to send one that is below its disclosure threshold.</summary>
+    /// <summary>
+    /// Adds a field of row counts. Without masks, a site refuses to send a count below its disclosure threshold.
+    /// </summary>
     public SumLayout Count(string name, int length = 1) => Add(name, FieldKind.Count, length);
 
     /// <summary>Adds integers that the threshold does not apply to, such as fixed-point values. Sums wrap at 2^64.</summary>
@@ -20,7 +22,7 @@ public sealed class SumLayout
     /// <summary>Adds float64 values, which are summed without rounding. Each takes 15 integers and must be below 2^256.</summary>
     public SumLayout Exact(string name, int length = 1) => Add(name, FieldKind.Exact, length);
 
-    /// <summary>Adds the fields of another computation; <c>Part(name)</c> of a writer or reader finds them again.</summary>
+    /// <summary>Adds the fields of another computation. Access them through <c>Part(name)</c> of a writer or reader.</summary>
     public SumLayout Part(string name, SumLayout part)
     {
         ArgumentNullException.ThrowIfNull(part);
@@ -61,6 +63,6 @@ public sealed class SumLayout
 
 internal enum FieldKind { Count, Fixed, Exact }
 
-/// <param name="Offset">Where its integers begin in the answer.</param>
-/// <param name="Length">How many values it has.</param>
+/// <param name="Offset">The index of the field's first integer in the answer.</param>
+/// <param name="Length">The number of values in the field.</param>
 internal sealed record AnswerField(string Name, FieldKind Kind, int Offset, int Length);

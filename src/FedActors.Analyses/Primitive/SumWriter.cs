@@ -42,7 +42,7 @@ public sealed class SumWriter
         return _integers.AsMemory(field.Offset, field.Length);
     }
 
-    /// <summary>The answer as it travels.</summary>
+    /// <summary>Encodes the answer for sending.</summary>
     /// <exception cref="DisclosureException">A value cannot be summed, or an unmasked count is below the threshold.</exception>
     internal long[] Encode(ISiteData data)
     {
@@ -60,7 +60,8 @@ public sealed class SumWriter
             for (int i = 0; i < values.Length; i++)
             {
                 WideSum.Add(answer.AsSpan(field.Offset + (i * WideSum.Length), WideSum.Length), Math.Abs(values[i]) < ValueMax
-                    ? values[i] : throw new DisclosureException($"\"{field.Name}\" has a value that is too large or no number"));
+                    ? values[i] : throw new DisclosureException($"\"{field.Name}\" has a value that is too large or not a "
+                        + "number"));
             }
         }
 

@@ -1,13 +1,15 @@
 namespace FedActors.Analyses.Results;
 
-/// <summary>What one analysis has found. Screens, <c>--json</c>, the report and the CSV files all show this.</summary>
-/// <param name="Title">Its heading, such as "Logistic regression of disease".</param>
+/// <summary>
+/// The result of one analysis. The console output, <c>--json</c>, the report and the CSV files are all rendered from it.
+/// </summary>
+/// <param name="Title">The heading, such as "Logistic regression of disease".</param>
 public sealed record AnalysisResult(string Title)
 {
-    /// <summary>The analysis's name in the run's file. The study sets it.</summary>
+    /// <summary>The analysis's name in the run file. Set by the study.</summary>
     public string? Name { get; init; }
 
-    /// <summary>The method's kind. The study sets it.</summary>
+    /// <summary>The method's kind. Set by the study.</summary>
     public string? Kind { get; init; }
 
     /// <summary>The model's formula, if it has one.</summary>
@@ -19,7 +21,7 @@ public sealed record AnalysisResult(string Title)
     /// <summary>The coefficients of a model.</summary>
     public IReadOnlyList<TermEstimate>? Terms { get; init; }
 
-    /// <summary>What <see cref="TermEstimate.Ratio"/> is, such as "odds ratio"; null if terms have none.</summary>
+    /// <summary>The name of <see cref="TermEstimate.Ratio"/>, such as "odds ratio", or null if the terms have no ratio.</summary>
     public string? RatioName { get; init; }
 
     /// <summary>The reference level of each category in the model, by column.</summary>
@@ -31,7 +33,7 @@ public sealed record AnalysisResult(string Title)
     /// <summary>Further tables.</summary>
     public IReadOnlyList<ResultTable>? Tables { get; init; }
 
-    /// <summary>What a reader must know before using the result, as sentences.</summary>
+    /// <summary>Warnings about the result, as complete sentences.</summary>
     public IReadOnlyList<string>? Warnings { get; init; }
 
     /// <summary>Kaplan-Meier curves, one for each group.</summary>
@@ -51,16 +53,16 @@ public sealed record AnalysisResult(string Title)
     internal JsonElement? Model { get; init; }
 }
 
-/// <summary>A coefficient. A figure that does not exist is null, and <see cref="Note"/> says why.</summary>
-/// <param name="Name">As R names it: <c>(Intercept)</c>, <c>age</c>, <c>sexmale</c>, <c>age:sexmale</c>.</param>
-/// <param name="Estimate">On the scale of the linear predictor.</param>
-/// <param name="StandardError">On the same scale.</param>
+/// <summary>A coefficient. An undefined value is null, and <see cref="Note"/> gives the reason.</summary>
+/// <param name="Name">The name in R's notation: <c>(Intercept)</c>, <c>age</c>, <c>sexmale</c>, <c>age:sexmale</c>.</param>
+/// <param name="Estimate">The estimate, on the scale of the linear predictor.</param>
+/// <param name="StandardError">The standard error, on the scale of the linear predictor.</param>
 public sealed record TermEstimate(
     string Name,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] double? Estimate,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] double? StandardError)
 {
-    /// <summary>The name for readers, such as "sex: male vs female".</summary>
+    /// <summary>The display name, such as "sex: male vs female".</summary>
     public string? Label { get; init; }
 
     /// <summary>The lower bound of the 95 % confidence interval.</summary>
@@ -89,9 +91,9 @@ public sealed record TermEstimate(
 public sealed record Interval(double Estimate, double? Lower = null, double? Upper = null);
 
 /// <summary>A table of formatted cells. The first column names the rows.</summary>
-/// <param name="Title">Its caption.</param>
+/// <param name="Title">The caption.</param>
 /// <param name="Header">The heading of each column.</param>
-/// <param name="Rows">Each has one cell for each heading.</param>
+/// <param name="Rows">The rows, each with one cell per heading.</param>
 public sealed record ResultTable(string Title, IReadOnlyList<string> Header, IReadOnlyList<IReadOnlyList<string>> Rows)
 {
     /// <summary>A footnote.</summary>

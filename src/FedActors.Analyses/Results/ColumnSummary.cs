@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Results;
 
 /// <summary>One column in one group of a descriptive table. A figure is null if the disclosure threshold withholds it.</summary>
-/// <param name="Group">Null for all rows.</param>
+/// <param name="Group">The group, or null for all rows.</param>
 internal sealed record ColumnSummary(string Column, string? Group, long? Rows, long? Missing)
 {
     public double? Mean { get; init; }
@@ -14,6 +14,6 @@ internal sealed record ColumnSummary(string Column, string? Group, long? Rows, l
 
     public double? UpperQuartile { get; init; }
 
-    /// <summary>The rows of each level of a category.</summary>
+    /// <summary>The number of rows with each level of a category.</summary>
     public IReadOnlyDictionary<string, long?>? Counts { get; init; }
 }

@@ -1,20 +1,22 @@
 namespace FedActors.Analyses.Results;
 
 /// <summary>The Kaplan-Meier estimate of one group.</summary>
-/// <param name="Points">Ascending in time. The curve is 1 before the first, and constant between them.</param>
+/// <param name="Points">
+/// The points in ascending order of time. The curve is 1 before the first point and constant between points.
+/// </param>
 internal sealed record SurvivalCurve(string Group, long Rows, long? Events, IReadOnlyList<SurvivalPoint> Points)
 {
     /// <summary>The median survival time; null if the curve does not reach one half.</summary>
     public Interval? Median { get; init; }
 
-    /// <summary>The numbers at risk at a few times from 0 on, which are the same for all groups.</summary>
+    /// <summary>The numbers at risk at a few times starting at 0. All groups use the same times.</summary>
     public IReadOnlyList<RiskCount> AtRisk { get; init; } = [];
 }
 
-/// <param name="Rows">Null if the disclosure threshold withholds it.</param>
+/// <param name="Rows">The number at risk, or null if the disclosure threshold withholds it.</param>
 internal sealed record RiskCount(double Time, long? Rows);
 
-/// <summary>A time of the grid. A count is null if the disclosure threshold withholds it.</summary>
+/// <summary>The estimate at one time of the grid. A count is null if the disclosure threshold withholds it.</summary>
 internal sealed record SurvivalPoint(double Time, double Survival, long? AtRisk, long? Events)
 {
     public double? StandardError { get; init; }

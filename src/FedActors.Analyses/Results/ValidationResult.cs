@@ -1,24 +1,24 @@
 namespace FedActors.Analyses.Results;
 
 /// <summary>A model's performance on rows that it was not fitted to.</summary>
-/// <param name="Scheme">Such as "5-fold cross-validation".</param>
+/// <param name="Scheme">The validation scheme, such as "5-fold cross-validation".</param>
 internal sealed record ValidationResult(string Scheme, HeldOutScores All)
 {
-    /// <summary>The same for each site, as far as its policy allows.</summary>
+    /// <summary>The scores of each site, as far as its policy allows.</summary>
     public IReadOnlyList<HeldOutScores>? Sites { get; init; }
 
     public IReadOnlyList<RocPoint>? Roc { get; init; }
 
     public IReadOnlyList<CalibrationPoint>? Calibration { get; init; }
 
-    /// <summary>How far the AUC of all rows can be from its exact value, because it is computed from bins; null if unknown.</summary>
+    /// <summary>An upper bound of the binning error in the pooled AUC, or null if it is unknown.</summary>
     public double? AucErrorMax { get; init; }
 
     public IReadOnlyList<string>? Notes { get; init; }
 }
 
 /// <summary>The scores of held-out predictions. A score is null if it does not apply or is withheld.</summary>
-/// <param name="Site">Null for all sites.</param>
+/// <param name="Site">The site, or null for the pooled scores.</param>
 internal sealed record HeldOutScores(string? Site, long? Rows)
 {
     public long? Events { get; init; }

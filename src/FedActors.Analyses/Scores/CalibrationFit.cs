@@ -9,7 +9,7 @@ namespace FedActors.Analyses.Scores;
 /// <param name="Next">The intercept and slope to evaluate; null if the fit has ended.</param>
 internal sealed record CalibrationFit(bool HasSlope, double[]? Next)
 {
-    /// <summary>The deviance, the score and the packed information.</summary>
+    /// <summary>The number of values in an answer: the deviance, the score and the packed information matrix.</summary>
     public const int Length = 6;
 
     private const int RoundsMax = 25;
@@ -22,7 +22,7 @@ internal sealed record CalibrationFit(bool HasSlope, double[]? Next)
 
     public double Deviance { get; init; }
 
-    /// <summary>Null if there is no finite estimate.</summary>
+    /// <summary>The estimate, or null if there is no finite estimate.</summary>
     public Interval? Result { get; init; }
 
     public static CalibrationFit Start(bool hasSlope) => new(hasSlope, [0, 1]);
@@ -55,7 +55,7 @@ internal sealed record CalibrationFit(bool HasSlope, double[]? Next)
             return next with { Result = ScoreIntervals.Normal(at[wanted] + step[wanted], information.Inverse()[wanted][wanted]) };
         }
 
-        // An overconfident model can make the first steps diverge. From slope 0 they do not.
+        // The first steps can diverge for an overconfident model. Restarting from slope 0 avoids that.
         bool isWorse = Best is not null && sums[0] > Deviance * (1 + 1e-10);
         double scale = Math.Min(1, StepMax / step.Max(Math.Abs));
         return next.Rounds == RoundsMax ? next

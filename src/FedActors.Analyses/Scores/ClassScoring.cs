@@ -2,16 +2,16 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 
 namespace FedActors.Analyses.Scores;
 
-/// <param name="Sizes">The rows of each class; null before the first round.</param>
+/// <param name="Sizes">The number of rows in each class, or null before the first round.</param>
 /// <param name="Losses">The sums of the squared errors, the log losses, the squares of both, and the correct rows.</param>
-/// <param name="Ranks">One table for two classes; else one for each class against the rest.</param>
-/// <param name="Fits">Calibration slope and intercept; none for several classes.</param>
+/// <param name="Ranks">One table for two classes; otherwise one table for each class against the rest.</param>
+/// <param name="Fits">The fits of the calibration slope and intercept. Empty for more than two classes.</param>
 internal sealed record ClassScoringState(long[]? Sizes, double[] Losses, RankTable[] Ranks, CalibrationFit[] Fits);
 
 internal sealed record ClassScoringQuery(bool IsFirst, RankQuery?[] Ranks, double[]?[] Fits);
 
 /// <summary>Scores held-out probabilities of two or more classes.</summary>
-/// <param name="cellMin">The threshold for what is published.</param>
+/// <param name="cellMin">The disclosure threshold for published values.</param>
 internal sealed class ClassScoring(PredictionTarget target, int cellMin, Func<ISiteData, HeldOut> heldOut)
     : IComputation<ClassScoringState, ClassScoringQuery>
 {

@@ -2,18 +2,18 @@ using FedActors.Analyses.Numerics;
 
 namespace FedActors.Analyses.Scores;
 
-/// <summary>What a model predicts.</summary>
+/// <summary>The kind and shape of a model's predictions.</summary>
 /// <param name="Classes">The number of classes for <see cref="PredictionKind.Classes"/>; otherwise 0.</param>
 internal sealed record PredictionTarget(PredictionKind Kind, int Classes = 0)
 {
-    /// <summary>How many values a prediction has.</summary>
+    /// <summary>The number of values in one prediction.</summary>
     public int Width => Math.Max(1, Classes);
 }
 
 /// <summary>A site's predictions for rows that the predicting model was not fitted to.</summary>
 /// <param name="Values"><see cref="PredictionTarget.Width"/> values for each row.</param>
 /// <param name="Times">The follow-up times of a survival model; otherwise empty.</param>
-/// <param name="Folds">Which model has predicted each row.</param>
+/// <param name="Folds">The fold whose model predicted each row.</param>
 internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[] Outcomes, double[] Times, int[] Folds)
 {
     // The spacing of float64 at 1, at which R also clips probabilities.
@@ -21,16 +21,16 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
 
     public int Rows => Outcomes.Length;
 
-    /// <summary>Whether all values are numbers whose fourth powers a sum can hold.</summary>
+    /// <summary>Whether all values are finite and small enough for their fourth powers to fit in a sum.</summary>
     public bool IsUsable => Values.Concat(Outcomes).All(value => Math.Abs(value) < 1e16);
 
     /// <summary>Whether rows are left out because they have no prediction.</summary>
     public bool HasGaps { get; private init; }
 
-    /// <summary>The fewest rows that a cell of an answer may rest on; 1 if masks hide the site's part.</summary>
+    /// <summary>The minimum number of rows in a cell of an answer, or 1 if masks hide the site's contribution.</summary>
     public int CellMin { get; init; } = 1;
 
-    /// <summary>The rows of each class, or the events; empty for numbers.</summary>
+    /// <summary>The number of rows in each class, or the number of events. Empty for a numeric outcome.</summary>
     public IEnumerable<int> ClassSizes => Target.Kind switch
     {
         PredictionKind.Mean => [],
@@ -46,7 +46,7 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
         [.. folds.SelectMany(fold => fold.Times ?? [])],
         [.. folds.SelectMany((fold, at) => Enumerable.Repeat(at, fold.Outcomes.Length))]);
 
-    /// <summary>A model gives NaN for a level that it has not seen, or if it has diverged.</summary>
+    /// <summary>Whether a row has a prediction. A model returns NaN for an unseen level or if it has diverged.</summary>
     public bool HasPrediction(int row) => double.IsFinite(Values[row * Target.Width]);
 
     public HeldOut Predictable() => Only([.. Enumerable.Range(0, Rows).Where(HasPrediction)]);
@@ -65,9 +65,7 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
 
     public double LogLoss(int row) => -Math.Log(Math.Max(ProbabilityMin, Probability(row, (int)Outcomes[row])));
 
-    /// <summary>
-    /// The row's part of the Brier score or the mean squared error. With several classes it is summed over them.
-    /// </summary>
+    /// <summary>Returns the row's contribution to the Brier score or mean squared error, summed over the classes.</summary>
     public double SquaredError(int row)
     {
         double sum = 0;
@@ -81,7 +79,7 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
         return sum;
     }
 
-    /// <summary>1 if the most probable class is the row's own, else 0.</summary>
+    /// <summary>Returns 1 if the most probable class is the row's true class, otherwise 0.</summary>
     public double Correct(int row)
     {
         int best = 0;
@@ -93,7 +91,7 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
         return best == Outcomes[row] ? 1 : 0;
     }
 
-    /// <summary>Pairs are formed within folds, because the risks of different fits have no common origin.</summary>
+    /// <summary>Counts pairs within each fold, because the risks of different fits are not comparable.</summary>
     public PairCounts Pairs()
     {
         var all = new PairCounts(new double[Rows], new double[Rows]);
@@ -108,7 +106,9 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
         return all;
     }
 
-    /// <summary>Replaces each value by the mean of at least <see cref="CellMin"/> neighbours, so that no bin has fewer.</summary>
+    /// <summary>
+    /// Replaces each value by the mean of at least <see cref="CellMin"/> neighbouring values, so that no bin has fewer rows.
+    /// </summary>
     public double[] Coarsened(double[] values)
     {
         if (CellMin == 1)

@@ -2,25 +2,25 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 
 namespace FedActors.Analyses.Scores;
 
-/// <param name="Scoring">How many sites score their rows.</param>
-/// <param name="Absent">How many have held-out rows that count in no score.</param>
-/// <param name="Unlisted">How many of the scoring sites withhold their own scores.</param>
-/// <param name="Coarse">How many of them replace predictions by the means of small groups.</param>
-/// <param name="WithGaps">How many have held-out rows without a prediction.</param>
+/// <param name="Scoring">The number of sites that score their rows.</param>
+/// <param name="Absent">The number of sites whose held-out rows are excluded from all scores.</param>
+/// <param name="Unlisted">The number of scoring sites that withhold their per-site scores.</param>
+/// <param name="Coarse">The number of scoring sites that replace predictions by the means of small groups.</param>
+/// <param name="WithGaps">The number of sites that have held-out rows without a prediction.</param>
 internal sealed record ScoringSites(long Scoring, long Absent, long Unlisted, long Coarse, long WithGaps, HeldOutScores[] Own);
 
-/// <param name="Sites">Null before the first round.</param>
+/// <param name="Sites">The participating sites, or null before the first round.</param>
 internal sealed record HeldOutState(ScoringSites? Sites, JsonElement Pooled);
 
-/// <param name="Pooled">Null in the first round.</param>
-/// <param name="IsExposed">Whether so few sites score that masks do not hide their parts.</param>
+/// <param name="Pooled">The query for the pooled scores, or null in the first round.</param>
+/// <param name="IsExposed">Whether so few sites score their rows that masks do not hide their contributions.</param>
 internal sealed record HeldOutQuery(JsonElement? Pooled, bool IsExposed);
 
 /// <summary>
-/// Scores held-out predictions of any model. The first round asks which sites take part, and for their own scores; the others
-/// score the rows of all sites together.
+/// Scores the held-out predictions of any model. The first round collects the participating sites and their per-site scores.
+/// Later rounds compute the pooled scores.
 /// </summary>
-/// <param name="heldOut">A site's predictions. It is called only at sites, once for each query or more.</param>
+/// <param name="heldOut">Returns a site's predictions. Called only at sites, at least once per query.</param>
 internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<ISiteData, HeldOut> heldOut)
     : IComputation<HeldOutState, HeldOutQuery>
 {
@@ -124,14 +124,18 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         return isAllowed ? all with { CellMin = cellMin } : HeldOut.None(target);
     }
 
-    /// <summary>The bins stay at the site, so they need no threshold; the figures do.</summary>
+    /// <summary>
+    /// Computes the site's scores. The bins stay at the site, so the disclosure threshold applies only to the final figures.
+    /// </summary>
     private HeldOutScores OwnScores(HeldOut rows, int cellMin)
     {
         var local = new SiteData(0, new Dictionary<string, double[]>());
         return rows.IsUsable ? LocalComputation.Run(Scorer(cellMin, _ => rows), local).Validation![0].All : Diverged;
     }
 
-    /// <summary>The scores of several sites in one slot would add up to nonsense.</summary>
+    /// <summary>
+    /// Whether the site is a region. A region has no per-site scores, because summing its sites' scores would be meaningless.
+    /// </summary>
     private bool IsRegion(string site) => study.Regions?.Contains(site) == true;
 
     private bool IsExposed(ScoringSites sites) => study.IsMasked && sites.Scoring < MaskedSitesMin;

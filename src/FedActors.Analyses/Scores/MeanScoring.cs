@@ -1,17 +1,19 @@
 namespace FedActors.Analyses.Scores;
 
-/// <summary>What the second round centres its sums on, and the spread of the predictions. All 0 in the first round.</summary>
+/// <summary>
+/// The centres for the second round's sums, and the standard deviation of the predictions. All are 0 in the first round.
+/// </summary>
 internal sealed record MeanScoringQuery(bool IsFirst, double Outcome, double Prediction, double Deviation);
 
-/// <param name="Result">Null until the second round has ended.</param>
+/// <param name="Result">The result, or null until the second round has ended.</param>
 internal sealed record MeanScoringState(MeanScoringQuery Next, ValidationResult? Result);
 
 /// <summary>Scores held-out predictions of a number or a count, in two rounds.</summary>
-/// <param name="cellMin">The threshold for what is published.</param>
+/// <param name="cellMin">The disclosure threshold for published values.</param>
 internal sealed class MeanScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
     : IComputation<MeanScoringState, MeanScoringQuery>
 {
-    // Bands of the prediction, 0.1 of its standard deviation wide.
+    // The number of prediction bands, each 0.1 standard deviations wide.
     private const int Bands = 60;
 
     // Sums over the rows. P and Y are the centred prediction and outcome, and E is the error.

@@ -3,15 +3,16 @@ using FedActors.Analyses.Numerics;
 namespace FedActors.Analyses.Scores;
 
 /// <summary>
-/// Tells a site whether the federated model predicts its rows better than a model fitted to them alone. Both predict the same
-/// held-out rows, so the intervals are those of paired differences. The result never leaves the site.
+/// Compares the federated model with a model fitted to one site's rows alone. Both predict the same held-out rows, so the
+/// intervals are for paired differences. The result never leaves the site.
 /// </summary>
 internal static class OwnModelComparison
 {
     private const string Title = "The federated model against this site's own";
 
     /// <summary>
-    /// Computes the comparison and keeps it at the site. Nothing here may fail, because a failure would be seen.
+    /// Computes the comparison and stores it at the site. This must not throw, because a failure would be visible outside the
+    /// site.
     /// </summary>
     /// <param name="groups">The group of each held-out row; rows of a group count as one unit in the intervals.</param>
     /// <param name="own">Fits the site's own model to each training fold and predicts the same rows. It may add warnings.</param>
@@ -46,7 +47,7 @@ internal static class OwnModelComparison
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The site's disk is its own matter; the answer must be the same either way.
+            // Ignore a failure to store the result: it must not affect the site's answer.
         }
     }
 
@@ -94,8 +95,8 @@ internal static class OwnModelComparison
 
     private static AnalysisResult Without(string reason) => new(Title) { Method = reason };
 
-    /// <param name="Direction">1 if more is better, else -1.</param>
-    /// <param name="Influence">Each row's part of the error, scaled so that the squares add up to the variance.</param>
+    /// <param name="Direction">1 if higher values are better, otherwise -1.</param>
+    /// <param name="Influence">Each row's contribution to the error, scaled so that the squares sum to the variance.</param>
     private sealed record Measure(string Key, string Label, int Direction, double Value, double[] Influence)
     {
         public static IEnumerable<Measure> All(HeldOut rows) => (rows.Target.Kind switch

@@ -1,17 +1,17 @@
 namespace FedActors.Analyses.Scores;
 
-/// <summary>Which bins a round splits. They all have the width 2^<paramref name="Shift"/>, and get 2^Bits parts each.</summary>
+/// <summary>The bins that a round splits. Each has the width 2^<paramref name="Shift"/> and is split into 2^Bits parts.</summary>
 internal sealed record RankQuery(long[] Starts, int Shift, int Bits)
 {
     public int Length => 2 * (Starts.Length << Bits);
 }
 
 /// <summary>
-/// The cases and non-cases of all sites by bins of the predicted probability; only occupied bins, ascending. Pairs within a bin
-/// count half, so bins that hold both are split in further rounds.
+/// The cases and non-cases of all sites in ascending, non-empty bins of the predicted probability. Pairs within a bin count
+/// half, so bins that contain both cases and non-cases are split in further rounds.
 /// </summary>
 /// <param name="Shifts">The width of each bin as a power of 2.</param>
-/// <param name="Next">Null if the table is final.</param>
+/// <param name="Next">The next query, or null if the table is final.</param>
 internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long[] Others, RankQuery? Next)
 {
     private const int KeyBits = 32, FirstBits = 14;
@@ -20,7 +20,7 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
     // Half of all bins lie within this distance of the logit 0.
     private const double LogitScale = 4;
 
-    /// <param name="tables">How many tables share an answer.</param>
+    /// <param name="tables">The number of tables that share an answer.</param>
     public static RankTable Start(int tables) =>
         new([], [], [], [], new RankQuery([0], KeyBits, Math.Max(8, FirstBits - int.Log2(tables))));
 
@@ -42,7 +42,8 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
     }
 
     /// <param name="cellMin">
-    /// A bin with fewer rows is not split, because the query would tell the sites where those rows lie.
+    /// The disclosure threshold. A bin with fewer rows is not split, because the query would reveal the position of those rows
+    /// to the sites.
     /// </param>
     public RankTable Update(long[] counts, int cellMin)
     {
@@ -64,7 +65,7 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
         return bits >= 2 && table.ErrorMax() > ErrorWanted ? table with { Next = new RankQuery(mixed, shift, bits) } : table;
     }
 
-    /// <summary>How far the AUC can be from that of the exact probabilities. Rows in the finest bins count as ties.</summary>
+    /// <summary>Returns an upper bound of the AUC's binning error. Rows in the finest bins count as ties.</summary>
     public double ErrorMax() =>
         Enumerable.Range(0, Starts.Length).Sum(at => Shifts[at] > 1 ? (double)Cases[at] * Others[at] : 0)
         / 2 / Math.Max(1, Cases.Sum()) / Math.Max(1, Others.Sum());

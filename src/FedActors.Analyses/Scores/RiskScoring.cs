@@ -3,13 +3,13 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 
 namespace FedActors.Analyses.Scores;
 
-/// <param name="Result">Null until the round has ended.</param>
+/// <param name="Result">The result, or null until the round has ended.</param>
 internal sealed record RiskScoringState(HeldOutScores? Result);
 
 /// <summary>
 /// Harrell's concordance of held-out risks, with the infinitesimal jackknife variance of R's <c>concordance</c>.
 /// </summary>
-/// <param name="cellMin">The threshold for what is published.</param>
+/// <param name="cellMin">The disclosure threshold for published values.</param>
 internal sealed class RiskScoring(int cellMin, Func<ISiteData, HeldOut> heldOut) : IComputation<RiskScoringState, string>
 {
     public const string FewEvents = "There are too few events for the concordance.";

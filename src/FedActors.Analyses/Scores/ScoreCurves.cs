@@ -3,11 +3,11 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 namespace FedActors.Analyses.Scores;
 
 /// <summary>Rows with neighbouring predictions.</summary>
-/// <param name="Cases">Those with the outcome; 0 for numbers.</param>
-/// <param name="Predicted">The sum of their predictions.</param>
+/// <param name="Cases">The number of rows with the outcome, or 0 for a numeric outcome.</param>
+/// <param name="Predicted">The sum of the rows' predictions.</param>
 internal readonly record struct ScoreBand(long Rows, long Cases, double Predicted)
 {
-    /// <summary>For numbers: the sum of the outcomes less their overall mean, and of the squares of that.</summary>
+    /// <summary>For a numeric outcome, the sum and the sum of squares of the deviations from the overall mean.</summary>
     public (double Sum, double Squares) Observed { get; init; }
 
     public static ScoreBand operator +(ScoreBand left, ScoreBand right) =>
@@ -17,13 +17,15 @@ internal readonly record struct ScoreBand(long Rows, long Cases, double Predicte
         };
 }
 
-/// <summary>ROC and calibration curves in which no step rests on fewer cases or non-cases than the threshold.</summary>
+/// <summary>
+/// ROC and calibration curves in which every step has at least as many cases and non-cases as the disclosure threshold.
+/// </summary>
 internal static class ScoreCurves
 {
     public const int CalibrationGroups = 10;
     private const int RocPointsMax = 200;
 
-    /// <summary>Both curves are made of the same bands, so that comparing them shows no smaller group.</summary>
+    /// <summary>Builds both curves from the same bands, so that comparing them reveals no smaller group.</summary>
     public static (RocPoint[] Roc, CalibrationPoint[] Calibration) Of(RankTable table, int cellMin)
     {
         double cases = table.Cases.Sum(), others = table.Others.Sum();

@@ -14,7 +14,7 @@ internal static class ScoreIntervals
             : new(estimate);
     }
 
-    /// <summary>The mean of a value of each row.</summary>
+    /// <summary>Returns the mean of a per-row value, with its interval.</summary>
     public static Interval Mean(double sum, double squares, long rows, double min = double.NegativeInfinity) =>
         Normal(sum / rows, rows < 2 ? double.NaN : (squares - (sum * sum / rows)) / (rows - 1) / rows, min);
 
@@ -27,7 +27,9 @@ internal static class ScoreIntervals
         return new(count / rows, count == 0 ? 0 : centre - half, count == rows ? 1 : centre + half);
     }
 
-    /// <summary>Four decimals. All digits of a ratio would show its numerator and denominator, which are counts.</summary>
+    /// <summary>
+    /// Rounds to four decimals. A ratio at full precision would reveal its numerator and denominator, which are counts.
+    /// </summary>
     public static Interval? Rounded(Interval? score) => score is null ? null : new(
         Math.Round(score.Estimate, 4), score.Lower is { } lower ? Math.Round(lower, 4) : null,
         score.Upper is { } upper ? Math.Round(upper, 4) : null);

@@ -3,14 +3,14 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 namespace FedActors.Analyses.Scores;
 
 /// <summary>
-/// Carries each site's own scores in a sum: a site writes the bits of its figures into a slot that all others leave at zero.
+/// Transports per-site scores in a sum: each site writes the bits of its scores into a slot that all other sites leave at zero.
 /// </summary>
 internal static class ScoresBySite
 {
     /// <summary>The note, rows and events, and three values for each score.</summary>
     public const int SlotLength = 3 + (9 * 3);
 
-    // A site that sends nothing has the first.
+    // The first note applies to a site that leaves its slot at zero.
     private static readonly string?[] Notes =
     [
         "The site does not release its own scores.", null, HeldOutScoring.TooFew.Note, ClassScoring.FewOfAClass,
@@ -46,8 +46,12 @@ internal static class ScoresBySite
             };
     }
 
-    /// <summary>Withholds more, if the total less the published sites would give away what the others have withheld.</summary>
-    /// <param name="unlisted">How many sites count in the total although their policy withholds their own scores.</param>
+    /// <summary>
+    /// Withholds further sites' scores if subtracting the published scores from the total would reveal withheld ones.
+    /// </summary>
+    /// <param name="unlisted">
+    /// The number of sites that contribute to the total but whose policy withholds their per-site scores.
+    /// </param>
     public static HeldOutScores[] Protected(HeldOutScores[] sites, HeldOutScores all, long unlisted, int cellMin)
     {
         HeldOutScores[] shown = [.. sites];

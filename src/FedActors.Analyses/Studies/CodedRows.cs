@@ -42,11 +42,11 @@ internal sealed class CodedRows
 
     public bool HoldsBack { get; }
 
-    /// <summary>For each column of the study, how many rows are incomplete because they lack it.</summary>
+    /// <summary>The number of rows with a missing value in each column of the study.</summary>
     public long[] Missing { get; }
 
     /// <summary>
-    /// For each column of the study, whether a complete row has a value that is none of its levels, or no number.
+    /// For each column of the study, whether a complete row has a value that is not a listed level or not a number.
     /// </summary>
     public bool[] IsUnlisted { get; }
 
@@ -66,7 +66,7 @@ internal sealed class CodedRows
                 ? Array.ConvertAll(own.Values, share => 100 * share) : own.Values;
         }
 
-        // Among numbers, words such as "not measured" are missing values.
+        // In a numeric column, text such as "not measured" is a missing value.
         own = own.AsCategory();
         double[] levels = agreed.Levels is null
             ? [.. own.Words!.Select(word => Cells.Usual.IsMissingNumber(word) ? double.NaN : -1)]
@@ -76,7 +76,10 @@ internal sealed class CodedRows
         return values;
     }
 
-    /// <summary>The level of each word; -1 for none. Only a yes-or-no column may give its answers in other words.</summary>
+    /// <summary>
+    /// Returns the level index of each distinct value, or -1 if it has none. Only a yes/no column may use synonyms of the
+    /// levels.
+    /// </summary>
     private static double[] LevelsOf(ValueColumn own, IReadOnlyList<string> levels)
     {
         var index = new CategoryIndex(levels);

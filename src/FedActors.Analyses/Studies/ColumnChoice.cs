@@ -37,7 +37,9 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingCol
         ];
     }
 
-    /// <summary>The operator does not learn whether the column is absent or excluded.</summary>
+    /// <summary>
+    /// Creates the error for an unavailable column. The operator's message does not reveal whether it is absent or excluded.
+    /// </summary>
     private DataRequestException NotOffered(string name, string[] offered)
     {
         string near = Wording.Nearest(name, offered) is { } nearest ? $" Is it \"{nearest}\"?" : "";
@@ -55,6 +57,8 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingCol
     }
 }
 
-/// <summary>The column by which one process divides a table among sites. Only an analysis that names it reads it.</summary>
-/// <param name="NamesSites">Whether each of its values is a site of its own.</param>
+/// <summary>
+/// The column by which a single process divides a table among sites. An analysis reads it only if it names the column.
+/// </summary>
+/// <param name="NamesSites">Whether each distinct value is a separate site.</param>
 internal sealed record DividingColumn(string Name, bool NamesSites);

@@ -1,12 +1,13 @@
 namespace FedActors.Analyses.Studies;
 
 /// <summary>
-/// The first round of a study: how many rows are analysed, and why the others are not. Under masks the totals are exact and the seed
-/// applies the threshold. A count that is one site's own is checked at that site.
+/// The first round of a study, which counts the analysed and the excluded rows. With masks, the totals are exact and the seed
+/// node applies the disclosure threshold. A per-site count is checked at its site.
 /// </summary>
 internal static class ParticipantCount
 {
-    // What a site adds to its own slot for a count that it withholds. The other sites of its region cannot make that positive.
+    // The value that a site adds to its slot for a withheld count. The sum stays negative whatever the other sites of its
+    // region add.
     private const long Withheld = -(1L << 40);
 
     public static SumLayout Layout(Study study) => new SumLayout()
@@ -68,8 +69,9 @@ internal static class ParticipantCount
     }
 
     /// <summary>
-    /// The counts that may be published beside their total. The total minus those shown is the sum of the withheld ones, or a lower
-    /// bound of it if rows count twice. While that is small, the smallest count is withheld too.
+    /// Returns the counts that may be published with their total. The total minus the published counts is the sum of the
+    /// withheld counts, or a lower bound if rows count twice. While that difference is small, the smallest remaining count is
+    /// withheld too.
     /// </summary>
     internal static long?[] ShownBeside(IEnumerable<long?> counts, long? total, int cellMin)
     {

@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Studies;
 
-/// <summary>A site's half of a study. It computes only what its own copy of the plan describes, under its own rules.</summary>
+/// <summary>
+/// The site's side of a study. It computes only what the site's copy of the plan describes, under the site's rules.
+/// </summary>
 internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, StudyTable table, StudySite site) : IQueryAnswerer
 {
     private readonly Lock _gate = new();
@@ -30,7 +32,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
             }
             catch (JsonException)
             {
-                throw new QueryRefusedException("the query is not one of a study");
+                throw new QueryRefusedException("the query is not a valid study query");
             }
         }
     }

@@ -1,17 +1,19 @@
 namespace FedActors.Analyses.Studies;
 
-/// <summary>Builds the computations of a plan. The seed and every site build the same ones.</summary>
+/// <summary>Builds the computations of a plan. The seed node and every site build identical computations.</summary>
 internal static class StudyComputations
 {
-    /// <summary>Each site adds 1 here, so that the seed can tell that a total is complete.</summary>
+    /// <summary>The field to which each site adds 1, so that the seed node can check that a total is complete.</summary>
     public const string SitesField = "sites";
 
-    /// <exception cref="AnalysisException">The settings do not fit the study's columns.</exception>
+    /// <exception cref="AnalysisException">The settings do not match the study's columns.</exception>
     public static Computation Create(AnalysisSpec analysis, StudyPlan plan, MethodCatalogue methods, Study study) =>
         Validated.Wrap(StudyNeeds.MethodOf(analysis, methods), analysis, study, plan.Validation);
 
     /// <summary>The fields of a round in which the unfinished analyses run side by side.</summary>
-    /// <param name="layoutOf">The layout of the analysis at that position in the plan; null if it has finished.</param>
+    /// <param name="layoutOf">
+    /// Returns the layout of the analysis at an index of the plan, or null if that analysis has finished.
+    /// </param>
     public static SumLayout Layout(StudyPlan plan, Func<int, SumLayout?> layoutOf)
     {
         SumLayout layout = new SumLayout().Fixed(SitesField);

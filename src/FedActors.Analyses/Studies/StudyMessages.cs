@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Studies;
 
-/// <summary>What the seed stores between rounds.</summary>
-/// <param name="Participants">Null before the first round.</param>
+/// <summary>The state that the seed node stores between rounds.</summary>
+/// <param name="Participants">The participant counts, or null before the first round.</param>
 /// <param name="Analyses">The state of each analysis of the plan; empty before the first round.</param>
 internal sealed record StudyState(int Rounds, Participants? Participants, IReadOnlyList<JsonElement> Analyses)
 {
@@ -10,10 +10,10 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     public byte[][]? Pages { get; init; }
 }
 
-/// <summary>What a round asks of the sites.</summary>
+/// <summary>The query that a round sends to the sites.</summary>
 /// <param name="Analyses">The query of each analysis, null if it has finished; empty if the round counts the participants.</param>
-/// <param name="Analysed">The complete rows of all sites; null until they are counted.</param>
-/// <param name="Incomplete">The other rows; null also if that count is withheld.</param>
+/// <param name="Analysed">The number of complete rows of all sites, or null until they have been counted.</param>
+/// <param name="Incomplete">The number of incomplete rows, or null if it is withheld or has not been counted yet.</param>
 internal sealed record StudyQuery(JsonElement Study, IReadOnlyList<JsonElement?> Analyses, long? Analysed, long? Incomplete);
 
 [JsonSourceGenerationOptions(

@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Studies;
 
-/// <summary>Combines what the analyses of a plan ask of the sites.</summary>
+/// <summary>Combines the requirements of a plan's analyses.</summary>
 internal static class StudyNeeds
 {
     /// <returns>
@@ -33,7 +33,7 @@ internal static class StudyNeeds
     public static AnalysisNeeds Of(AnalysisSpec analysis, MethodCatalogue methods) =>
         MethodOf(analysis, methods).Needs(new AnalysisSettings(analysis.Settings));
 
-    /// <exception cref="AnalysisException">It is not installed.</exception>
+    /// <exception cref="AnalysisException">The method is not installed.</exception>
     public static IAnalysisMethod MethodOf(AnalysisSpec analysis, MethodCatalogue methods)
     {
         string[] kinds = [.. methods.Methods.Select(method => method.Kind)];

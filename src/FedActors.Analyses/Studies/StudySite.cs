@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Studies;
 
-/// <summary>A site's own name and rules in a study. None of them comes from a query.</summary>
+/// <summary>A site's name and rules in a study. They come from the site's configuration, never from a query.</summary>
 internal sealed record StudySite(string Name)
 {
     public int CellMin { get; init; } = 1;
@@ -15,16 +15,16 @@ internal sealed record StudySite(string Name)
     public Action<AnalysisResult>? Keep { get; init; }
 
     /// <summary>
-    /// Sees each query's study, and the analysed and incomplete rows of all sites once they are counted. It may throw
+    /// Called with each query's study and, once counted, the analysed and incomplete rows of all sites. It may throw
     /// <see cref="QueryRefusedException"/>.
     /// </summary>
     public Action<Study, long?, long?>? Admit { get; init; }
 
-    /// <summary>Sees each answer before it is masked, for the site's log.</summary>
+    /// <summary>Called with each answer before it is masked, for the site log.</summary>
     public Action<SumLayout, long[]>? Answered { get; init; }
 
     /// <summary>
-    /// Receives a method's unexpected exception, whose message may quote rows, and returns the words that may leave.
+    /// Converts a method's unexpected exception, whose message may quote rows, into text that may leave the site.
     /// </summary>
     public Func<Exception, string> Explain { get; init; } = error => error.GetType().Name;
 }

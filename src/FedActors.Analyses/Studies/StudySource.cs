@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace FedActors.Analyses.Studies;
 
-/// <summary>The seed's half of a study: it counts the participants, and then runs all analyses in the same rounds.</summary>
+/// <summary>The seed node's side of a study. It counts the participants and then runs all analyses in shared rounds.</summary>
 internal sealed class StudySource : IQuerySource
 {
     // Checkpoints are spaced so that they write at most this much per round on average.
@@ -16,7 +16,7 @@ internal sealed class StudySource : IQuerySource
     private readonly PageStore _pages = new();
     private Step? _lastStep;
 
-    /// <exception cref="AnalysisFailedException">The settings of an analysis do not fit the study's columns.</exception>
+    /// <exception cref="AnalysisFailedException">The settings of an analysis do not match the study's columns.</exception>
     /// <param name="inputs">Pages that the settings name by their key, such as a model to continue from.</param>
     public StudySource(StudyPlan plan, MethodCatalogue methods, Study study, params IEnumerable<byte[]> inputs)
     {
@@ -42,7 +42,7 @@ internal sealed class StudySource : IQuerySource
             ? new(1, ParticipantCount.Read(_study, sums), Each(i => _computations[i].Start()))
             : step.State with { Rounds = step.State.Rounds + 1, Analyses = Advance(step, sums) };
 
-        // Only an update can fail a run, so whatever the next call would throw is thrown here.
+        // Only Update can fail a run, so call Ask and Finish now to raise any exception that they would throw later.
         byte[] written = Write(next);
         _ = Ask(written) is null ? Finish(written) : null;
         return written;
@@ -74,7 +74,7 @@ internal sealed class StudySource : IQuerySource
             AnalysisResult result =
                 _computations[i].Finish(last.Analyses[i]) with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
             return IsWritable(result) ? result
-                : throw new AnalysisException("its result has a figure that is infinite or no number.");
+                : throw new AnalysisException("its result has a figure that is infinite or not a number.");
         });
         return JsonSerializer.SerializeToUtf8Bytes(
             new StudyResult(_study, last.Participants!, results), ResultJson.Default.StudyResult);
@@ -178,11 +178,11 @@ internal sealed class StudySource : IQuerySource
         }
     })];
 
-    /// <param name="Query">Null if all analyses have finished.</param>
+    /// <param name="Query">The next query, or null if all analyses have finished.</param>
     private sealed record Step(byte[] Bytes, StudyState State, JsonElement?[] Queries, SumLayout Layout, Query? Query);
 }
 
-/// <summary>An analysis of a study cannot go on.</summary>
+/// <summary>Thrown if an analysis of a study cannot continue.</summary>
 internal sealed class AnalysisFailedException(string analysis, AnalysisException cause)
     : MalformedInputException(
         $"analysis \"{analysis}\"", $"{(cause.Setting is { } setting ? $"{setting}: " : "")}{cause.Message}")

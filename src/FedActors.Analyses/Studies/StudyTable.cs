@@ -27,12 +27,12 @@ internal sealed class StudyTable
 
     public int AllRows => _lines.Length;
 
-    /// <summary>How many rows are complete.</summary>
+    /// <summary>The number of complete rows.</summary>
     public int Rows => CompleteRows.Length;
 
     public int Incomplete => AllRows - Rows;
 
-    /// <summary>The lines of the complete rows.</summary>
+    /// <summary>The line numbers of the complete rows.</summary>
     public long[] Lines => field ??= Array.ConvertAll(CompleteRows, row => _lines[row]);
 
     /// <summary>The fingerprints of the complete rows. The first use needs the <see cref="SiteRows"/> to be open.</summary>
@@ -80,7 +80,7 @@ internal sealed class StudyTable
         return [.. Enumerable.Range(0, rows).Where(row => !lacks[row])];
     }
 
-    /// <summary>The table without the complete rows that have none of these fingerprints.</summary>
+    /// <summary>Returns the table without the complete rows whose fingerprints are not in the set.</summary>
     public StudyTable Only(IReadOnlySet<ulong> fingerprints)
     {
         HashSet<int> dropped = [.. CompleteRows.Where((_, i) => !fingerprints.Contains(Fingerprints[i]))];
@@ -94,7 +94,7 @@ internal sealed class StudyTable
         return rest;
     }
 
-    /// <param name="rows">Positions among all rows, ascending.</param>
+    /// <param name="rows">The indices of the rows to keep, in ascending order.</param>
     public StudyTable Subset(int[] rows) => new(
         [.. Columns.Select(column => column.Subset(rows))], [.. IsRequired], Array.ConvertAll(rows, row => _lines[row]),
         Groups is { } groups ? Array.ConvertAll(rows, row => groups[row]) : null,

@@ -1,14 +1,15 @@
 namespace FedActors.Analyses.Suppression;
 
 /// <summary>
-/// Withholds the small counts of a table, and enough others that its totals do not restore them. This is the hypercube method:
-/// each withheld cell is a corner of a withheld rectangle, and the withheld cells of a line hold at least the threshold together.
+/// Withholds a table's small counts, and enough other counts that the totals do not reveal them. This is the hypercube method:
+/// each withheld cell is a corner of a withheld rectangle, and the withheld cells of a row or column sum to at least the
+/// threshold.
 /// </summary>
 internal static class CellSuppression
 {
     public static bool IsFew(long? count, int cellMin) => count > 0 && count < cellMin;
 
-    /// <summary>Protects counts whose last is their total.</summary>
+    /// <summary>Applies suppression to a list of counts whose last element is their total.</summary>
     public static long?[] OfLine(IEnumerable<long?> counts, int cellMin)
     {
         long?[][] table = [.. counts.Select(count => new[] { count })];
@@ -18,8 +19,8 @@ internal static class CellSuppression
 
     /// <summary>Sets the withheld cells to null. Cells that are null already are protected too.</summary>
     /// <param name="table">
-    /// Its last row holds the totals of the columns, which are withheld only if nothing else helps. If it has several columns,
-    /// the last holds the totals of the rows.
+    /// The table. Its last row holds the column totals, which are withheld only as a last resort. If there are several columns,
+    /// the last column holds the row totals.
     /// </param>
     public static void Apply(long?[][] table, int cellMin)
     {
@@ -37,7 +38,9 @@ internal static class CellSuppression
         }
     }
 
-    /// <summary>The smallest published count of a line whose withheld cells hold few rows together.</summary>
+    /// <summary>
+    /// Returns the smallest published cell of a row or column whose withheld cells sum to less than the threshold.
+    /// </summary>
     private static (int Row, int Column)? NextToWithhold(long?[][] table, (int Row, int Column)[] line, int cellMin)
     {
         long?[] counts = [.. line.Select(at => table[at.Row][at.Column])];

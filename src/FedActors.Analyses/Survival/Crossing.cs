@@ -15,7 +15,7 @@ internal sealed class Crossing
 
     public IReadOnlyList<StudyColumn> Columns { get; }
 
-    /// <summary>1 without columns.</summary>
+    /// <summary>The number of combinations, which is 1 if there are no columns.</summary>
     public int Count { get; }
 
     public string Names => string.Join(" and ", Columns.Select(column => column.Name));
@@ -36,7 +36,9 @@ internal sealed class Crossing
         return combinations;
     }
 
-    /// <summary>The levels of a combination, each with its column unless a word speaks for itself.</summary>
+    /// <summary>
+    /// Returns the label of a combination. Each level is prefixed with its column name unless the level is self-explanatory.
+    /// </summary>
     public string Label(int combination)
     {
         var parts = new Stack<string>();

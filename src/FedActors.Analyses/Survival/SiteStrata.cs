@@ -3,14 +3,14 @@ using FedActors.Analyses.Formulas;
 namespace FedActors.Analyses.Survival;
 
 /// <summary>
-/// A formula's strata when no time leaves a site. They then lie within sites, so the sites count how many of them share a
-/// stratum, and the result says if that has divided one.
+/// A formula's strata if event times never leave a site. Each stratum is then split by site, so the sites count how many of
+/// them have rows in each stratum, and the result warns about strata that were split.
 /// </summary>
 internal sealed class SiteStrata(ModelFrame frame)
 {
     private readonly Crossing _strata = new(frame.Strata);
 
-    /// <summary>Such as "site and sex".</summary>
+    /// <summary>The names of the stratifying columns, such as "site and sex".</summary>
     public string Names => string.Join(" and ", frame.Strata.Select(column => column.Name).Prepend(Study.SiteColumn).Distinct());
 
     public int[] Of(ISiteData data) => _strata.Of(data);
@@ -21,7 +21,7 @@ internal sealed class SiteStrata(ModelFrame frame)
     {
         foreach ((int stratum, int rows) in frame.Strata.Count == 0 ? [] : Of(data).CountBy(stratum => stratum))
         {
-            // Without masks a site does not name its rare levels.
+            // Without masks, a site does not disclose its rare levels.
             sum.Integers("strata")[stratum] = data.IsMasked || rows >= data.CellMin ? 1 : 0;
         }
     }

@@ -1,9 +1,11 @@
 namespace FedActors.Analyses.Survival;
 
-/// <summary>Intervals of equal width. A time counts as the end of its interval, so only 0 lies in interval 0.</summary>
+/// <summary>
+/// Time intervals of equal width. A time is rounded up to the end of its interval, so interval 0 contains only the time 0.
+/// </summary>
 internal sealed record TimeGrid(double Width)
 {
-    // One flag for each power of two that a site's longest time may lie below.
+    // A site reports its longest time only as a flag for the next power of two.
     private const int Magnitudes = 128, Bias = 64;
     private const long CountsMax = 1 << 21;
 
@@ -14,7 +16,7 @@ internal sealed record TimeGrid(double Width)
             $"expected a width above 0, in the unit of the time column, found {width}.") { Setting = "grid" };
 
     /// <summary>
-    /// Adds the field from which <see cref="ReadBound"/> learns how long the grid must be, without learning any time.
+    /// Adds the field from which <see cref="ReadBound"/> derives the grid's length without disclosing any exact time.
     /// </summary>
     public static SumLayout WithBound(SumLayout layout) => layout.Fixed("magnitude", Magnitudes);
 
@@ -35,8 +37,8 @@ internal sealed record TimeGrid(double Width)
 
     public double TimeOf(long interval) => double.Parse($"{interval * Width:G15}", provider: null);
 
-    /// <summary>How many intervals cover the times up to a bound.</summary>
-    /// <param name="countsEach">How many counts an answer has for each interval.</param>
+    /// <summary>Returns the number of intervals that cover the times up to a bound.</summary>
+    /// <param name="countsEach">The number of counts per interval in an answer.</param>
     public int Intervals(double bound, int countsEach) =>
         IntervalOf(bound) + 1 is var intervals && intervals * countsEach <= CountsMax
         ? (int)intervals : throw new AnalysisException(

@@ -1,13 +1,13 @@
 namespace FedActors.Analyses.Validation;
 
-/// <summary>The stages follow each other: the check, the fits, and the scores of their models.</summary>
+/// <summary>The state of the three consecutive stages: checking the folds, fitting the models, and scoring them.</summary>
 internal sealed record CrossValidationState(FoldCheck? Check, JsonElement[]? Fits, FoldScoring? Scoring);
 
-/// <param name="Models">Null for a fold whose fit has failed.</param>
-/// <param name="Notes">What is degenerate in the fits.</param>
+/// <param name="Models">The model of each fold, or null if its fit failed.</param>
+/// <param name="Notes">Notes on failed or degenerate fits.</param>
 internal sealed record FoldScoring(JsonElement?[] Models, string[] Notes, HeldOutState Scores);
 
-/// <summary>The check, if all are null.</summary>
+/// <summary>The query of the current stage. If all properties are null, it requests the fold check.</summary>
 internal sealed record CrossValidationQuery(JsonElement?[]? Fits, JsonElement?[]? Models, HeldOutQuery? Scores);
 
 /// <summary>Fits a model without each fold, all in the same rounds, and scores the predictions of the held-out rows.</summary>

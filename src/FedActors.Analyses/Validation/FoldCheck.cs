@@ -3,11 +3,11 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 namespace FedActors.Analyses.Validation;
 
 /// <summary>
-/// The round before any fold is fitted. The sums over all rows less those over a training fold are the sums over the held-out
-/// rows, so these must be no smaller a group than the threshold allows.
+/// The round before any fold is fitted. Subtracting a training fold's sums from the overall sums gives the sums of the held-out
+/// rows, so those rows must satisfy the disclosure threshold.
 /// </summary>
 /// <param name="Obstacle">Why the model cannot be validated; null if it can.</param>
-/// <param name="SplitsGroups">Whether given folds divide the rows of a group.</param>
+/// <param name="SplitsGroups">Whether user-supplied folds split the rows of a group.</param>
 internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
 {
     private const string SmallCells = "small cells", SingleFold = "single fold";
@@ -16,13 +16,13 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
         .Fixed("rows", scheme.Folds.Count).Fixed("sites", scheme.Folds.Count);
 
     /// <summary>
-    /// Whether sums can be attributed to the site: there are no masks, or a category may be the site in disguise.
+    /// Whether sums can be attributed to the site, because they are unmasked or a category may identify the site.
     /// </summary>
     public static bool HasOwnSums(Study study, AnalysisNeeds needs, ISiteData data) => !data.IsMasked || ColumnsOf(study, needs)
         .Any(column => column.Levels is not null && column.Name != needs.Outcome && data[column.Name] is [var first, ..] values
             && !values.ContainsAnyExcept(first));
 
-    /// <summary>Why a site answers for no fold; empty if it does.</summary>
+    /// <summary>Returns the reason why the site refuses all folds, or an empty string if it accepts them.</summary>
     public static string Objection(FoldScheme scheme, Study study, AnalysisNeeds needs, ISiteData data)
     {
         int[] folds = scheme.FoldsOf(data), sizes = [.. folds.CountBy(fold => fold).Select(fold => fold.Value)];
@@ -45,7 +45,7 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
         {
             sum.Integers("rows")[fold] = rows;
 
-            // A site that permits it may be alone in a fold, and so counts twice.
+            // A site that permits leave-one-site-out may be alone in a fold, so it counts as two sites.
             sum.Integers("sites")[fold] = data.Permits(SitePermissions.LeaveOneSiteOut) ? 2 : 1;
         }
     }

@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Validation;
 
 /// <summary>
-/// Divides a site's rows into folds by their content and the run's seed, so that the order of a file does not matter.
+/// Assigns a site's rows to folds based on their content and the run's random seed, so that the row order does not matter.
 /// </summary>
 internal static class FoldDraw
 {
@@ -24,7 +24,7 @@ internal static class FoldDraw
         var units = Enumerable.Range(0, contents.Length).GroupBy(row => groups[row]).Select(group => Unit([.. group]))
             .OrderBy(unit => unit.Stratum).ThenBy(unit => unit.Key).ToList();
 
-        // Each site begins with another fold, so that the remainders do not all fall into the first.
+        // Each site starts with a different fold, so that the remainders do not all fall into the first fold.
         int first = (int)(units.Aggregate(0UL, (sum, unit) => sum + unit.Key) % (ulong)count);
         int[] folds = new int[contents.Length], sizes = new int[count];
         foreach (int[] rows in units.Select(unit => unit.Rows))

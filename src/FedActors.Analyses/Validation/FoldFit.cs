@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Validation;
 
-/// <param name="Failure">Why the fit has no result; null if it has one or goes on.</param>
+/// <param name="Failure">The reason why the fit failed, or null if it succeeded or is still running.</param>
 internal sealed record FoldFitState(JsonElement Fit, string? Failure);
 
 internal sealed record FoldFitQuery(JsonElement Fit);
@@ -54,7 +54,7 @@ internal sealed class FoldFit(ValidatedModel model, FoldScheme scheme, int fold)
         }
     }
 
-    /// <summary>What is degenerate in a fit, such as "separation in chol"; null if nothing is.</summary>
+    /// <summary>Describes a fit's defects, such as "separation in chol", or returns null if it has none.</summary>
     public static string? Defects(AnalysisResult fit)
     {
         string[] defects =

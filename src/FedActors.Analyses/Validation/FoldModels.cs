@@ -5,14 +5,14 @@ namespace FedActors.Analyses.Validation;
 /// <param name="Folds">The model trained without each fold; null if that training has failed.</param>
 internal sealed record FoldModels(byte[] First, IReadOnlyList<FoldModel?> Folds, TrainingAlone Alone)
 {
-    /// <summary>The model's own tensors, without what a strategy shares beside them.</summary>
+    /// <summary>Serialises the model's tensors, excluding any extra state that a strategy shares with them.</summary>
     public static byte[] Pack(ModelVector model) =>
         MemoryMarshal.AsBytes(model.Values[..SharedLayout.ModelOf(model.Shape).Dimension]).ToArray();
 
     public static float[] Unpack(byte[] weights) => MemoryMarshal.Cast<byte, float>(weights).ToArray();
 }
 
-/// <param name="Rounds">How many rounds have made it.</param>
+/// <param name="Rounds">The number of rounds that the model was trained for.</param>
 internal sealed record FoldModel(byte[] Weights, int Rounds);
 
 /// <summary>

@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Validation;
 
 /// <summary>A way to divide the rows of a study into folds.</summary>
-/// <param name="Folds">What messages call each fold.</param>
+/// <param name="Folds">The name of each fold in messages.</param>
 /// <param name="Assign">The fold of each of a site's rows.</param>
 internal sealed record FoldScheme(string Name, IReadOnlyList<string> Folds, Func<ISiteData, int[]> Assign)
 {
@@ -10,7 +10,7 @@ internal sealed record FoldScheme(string Name, IReadOnlyList<string> Folds, Func
     /// <summary>Whether each fold is a site.</summary>
     public bool IsBySite { get; private init; }
 
-    /// <exception cref="AnalysisException">The plan does not fit the study.</exception>
+    /// <exception cref="AnalysisException">The plan does not match the study.</exception>
     public static IEnumerable<FoldScheme> All(ValidationPlan plan, Study study, AnalysisNeeds needs)
     {
         if (plan.FoldColumn is { } name)
@@ -34,7 +34,7 @@ internal sealed record FoldScheme(string Name, IReadOnlyList<string> Folds, Func
 
     public static int[] GroupsOf(ISiteData data) => Array.ConvertAll(data[Study.GroupColumn].ToArray(), group => (int)group);
 
-    /// <summary>The fold of each row, which is drawn only once.</summary>
+    /// <summary>Returns the fold of each row. The assignment is computed once and cached.</summary>
     public int[] FoldsOf(ISiteData data) => data.Cached(Assign, () => Assign(data));
 
     /// <summary>The rows that a fold holds out, or all the others.</summary>
@@ -55,7 +55,7 @@ internal sealed record FoldScheme(string Name, IReadOnlyList<string> Folds, Func
             : throw new DisclosureException("the site's policy does not permit leave-one-site-out validation"))
             { IsBySite = true };
 
-    /// <summary>Folds are balanced in an outcome that is a class or an event.</summary>
+    /// <summary>Returns the values to stratify the folds by, if the outcome is a class or an event.</summary>
     private static double[]? StrataOf(Study study, AnalysisNeeds needs, ISiteData data) =>
         needs.Outcome is { } name && study.Find(name) is { } outcome && data[outcome.Name].ToArray() is var values
         && (outcome.Levels is not null || values.Distinct().Take(3).Count() <= 2) ? values : null;

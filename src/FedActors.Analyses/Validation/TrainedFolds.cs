@@ -12,9 +12,10 @@ internal sealed class TrainedFolds
     private readonly ExampleSet _examples;
     private readonly int[] _groups, _folds;
 
-    /// <param name="groups">The group of each example; null if each is its own.</param>
+    /// <param name="groups">The group of each example, or null if the examples are not grouped.</param>
     /// <param name="heldOutMin">
-    /// If a fold would have fewer rows, the site holds none out: its updates with and without them would describe those rows.
+    /// The minimum size of a fold. Below it, the site holds out no rows, because comparing its updates with and without them
+    /// would disclose those rows.
     /// </param>
     public TrainedFolds(ModelSpec spec, ExampleSet examples, int[]? groups, FoldTerms terms, int heldOutMin = 1)
     {
@@ -33,7 +34,7 @@ internal sealed class TrainedFolds
 
     public PredictionTarget Target => TargetOf(_examples.ClassCount);
 
-    /// <param name="classes">0 for a number.</param>
+    /// <param name="classes">The number of classes, or 0 for a numeric label.</param>
     public static PredictionTarget TargetOf(int classes) => classes switch
     {
         0 => new(PredictionKind.Mean),

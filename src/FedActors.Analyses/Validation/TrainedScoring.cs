@@ -1,19 +1,22 @@
 namespace FedActors.Analyses.Validation;
 
-/// <summary>What a round that scores the folds of a trained model asks of the sites.</summary>
+/// <summary>The query of a round that scores the folds of a trained model.</summary>
 internal sealed record TrainedScoringQuery(IReadOnlyList<string> Sites, int CellMin, FoldModels Models, HeldOutQuery Scores);
 
-/// <summary>The seed's half of scoring the folds of a trained model. Its result is a <see cref="StudyResult"/> as JSON.</summary>
+/// <summary>
+/// The seed node's side of scoring the folds of a trained model. The result is a <see cref="StudyResult"/> as JSON.
+/// </summary>
 /// <param name="study">The sites that answer, their threshold and their masks; it has no columns.</param>
-/// <param name="notes">What a reader must know about the training of the folds.</param>
+/// <param name="notes">Notes on the training of the folds, for the result.</param>
 internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldModels models, IReadOnlyList<string> notes)
     : IQuerySource
 {
     private const string Basis = "The folds divide the training rows; test rows are in none.";
 
-    private readonly HeldOutScoring _scoring = new(target, study, _ => throw new InvariantBrokenException("A seed has no rows."));
+    private readonly HeldOutScoring _scoring = new(target, study, _ => throw new InvariantBrokenException(
+        "The seed node has no rows."));
 
-    /// <summary>The same for sites whose rows are all in this process.</summary>
+    /// <summary>Runs the scoring for sites whose rows are all in this process.</summary>
     public ValidationResult Run(IReadOnlyList<IQueryAnswerer> sites, CancellationToken cancellation)
     {
         byte[] state = Start();

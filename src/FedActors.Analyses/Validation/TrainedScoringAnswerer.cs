@@ -1,7 +1,9 @@
 namespace FedActors.Analyses.Validation;
 
-/// <summary>A site's half of <see cref="TrainedScoring"/>. It scores only the first models that it gets.</summary>
-/// <param name="rules">The site's threshold, masks and permissions, and where its private result goes; it has no rows.</param>
+/// <summary>The site's side of <see cref="TrainedScoring"/>. It scores only the first set of models that it receives.</summary>
+/// <param name="rules">
+/// The site's threshold, masking and permissions, and the destination of its private result. It has no rows.
+/// </param>
 /// <param name="isApproved">Whether the run's description covers the training that the comparison needs.</param>
 internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, SiteData rules, Func<FoldModels, bool> isApproved)
     : IQueryAnswerer
@@ -9,7 +11,7 @@ internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, Si
     private readonly Lock _gate = new();
     private (byte[] Models, HeldOut Rows)? _predicted;
 
-    /// <summary>Sees each answer before it is masked, for the site's log.</summary>
+    /// <summary>Called with each answer before it is masked, for the site log.</summary>
     public Action<SumLayout, long[]>? Answered { get; init; }
 
     public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)

@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Validation;
 
 /// <summary>A site's rows without its threshold, for sums that masks hide or that do not leave the site.</summary>
-/// <param name="staysAtSite">Whether nothing that is computed from them leaves, so that no permission is needed either.</param>
+/// <param name="staysAtSite">Whether all results stay at the site, so that no permission is needed either.</param>
 internal sealed class UncheckedRows(ISiteData rows, bool staysAtSite) : ISiteData
 {
     public int Rows => rows.Rows;
@@ -25,6 +25,6 @@ internal sealed class UncheckedRows(ISiteData rows, bool staysAtSite) : ISiteDat
 
     public void KeepPrivately(AnalysisResult result)
     {
-        // A fit to some of the rows is no result for the site.
+        // A fit to a subset of the rows is not stored as a result for the site.
     }
 }

@@ -6,7 +6,7 @@ namespace FedActors.Analyses.Validation;
 internal static class Validated
 {
     /// <summary>The method's computation, with the folds fitted beside it if the method predicts.</summary>
-    /// <exception cref="AnalysisException">The settings or the plan do not fit the study.</exception>
+    /// <exception cref="AnalysisException">The settings or the plan do not match the study.</exception>
     public static Computation Wrap(IAnalysisMethod method, AnalysisSpec spec, Study study, ValidationPlan? plan)
     {
         if (plan is null || method is not IPredictiveMethod predictive)
@@ -32,7 +32,9 @@ internal static class Validated
         };
     }
 
-    /// <summary>The fit's counts less those of the scored rows describe the rows that are not scored, which may be few.</summary>
+    /// <summary>
+    /// Withholds counts and curves if subtracting them from the fit's counts would describe a few unscored rows.
+    /// </summary>
     private static ValidationResult Protected(ValidationResult scheme, AnalysisResult fit, int cellMin)
     {
         long? Counted(string name) => fit.Statistics?.TryGetValue(name, out double count) == true ? (long)count : null;

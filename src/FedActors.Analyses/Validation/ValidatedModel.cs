@@ -15,15 +15,15 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
     public Computation Fit() => method.Create(_settings, study);
 
     /// <summary>
-    /// The rows outside a fold. The method's checks at the site see all rows in the model's own fit, and under masks need not see
-    /// these: a level whose rows all fall into one fold would make them refuse, although nothing more of the site shows.
+    /// Returns the rows outside a fold. The fit to all rows has already passed the site's disclosure checks. With masks, the
+    /// checks are skipped here: they would refuse a level whose rows are all in one fold, although nothing more is disclosed.
     /// </summary>
     public ISiteData Training(FoldScheme scheme, int fold, ISiteData data) => data.Cached((scheme.Assign, fold), () =>
         (FoldCheck.HasOwnSums(study, Needs, data) ? data : new UncheckedRows(data, staysAtSite: false))
         .Subset(scheme.RowsOf(data, fold, isHeldOut: false)));
 
     /// <summary>Predicts each fold by its model, and compares that privately with the site's own models.</summary>
-    /// <param name="models">Null for a fold that has no model; its rows are left out.</param>
+    /// <param name="models">The model of each fold. The rows of a fold whose model is null are excluded.</param>
     public HeldOut Predict(FoldScheme scheme, JsonElement?[] models, ISiteData data)
     {
         (int Fold, int[] Rows)[] folds = [.. Enumerable.Range(0, models.Length).Where(fold => models[fold] is not null)
@@ -42,7 +42,7 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
         return federated.Predictable();
     }
 
-    /// <summary>Nothing of this fit leaves the site, so it has no threshold.</summary>
+    /// <summary>Fits the site's own model. No disclosure threshold applies, because nothing leaves the site.</summary>
     private Predicted PredictAlone(FoldScheme scheme, int fold, ISiteData data, List<string> warnings)
     {
         Study alone = study with { CellMin = 1, IsMasked = false };

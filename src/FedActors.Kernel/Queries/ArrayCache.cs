@@ -1,8 +1,8 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// Hands out the same large array again for the same length. Boosted trees answer hundreds of queries with a few lengths, and a
-/// new array for each would cost more in page faults than it takes to fill. Not thread-safe.
+/// Reuses large arrays by length. Boosted trees answer hundreds of queries with a few lengths, and a new array for each would
+/// cost more in page faults than it takes to fill. Not thread-safe.
 /// </summary>
 internal sealed class ArrayCache<T>
     where T : unmanaged

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Queries;
 
-/// <summary>A site's half of a computation. The same query always gets the same answer.</summary>
+/// <summary>The site's side of a computation. The same query always gets the same answer.</summary>
 internal interface IQueryAnswerer
 {
     /// <returns>The answer. The next call may overwrite it.</returns>
@@ -8,5 +8,7 @@ internal interface IQueryAnswerer
     long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation);
 }
 
-/// <summary>A site does not answer a query. The message leaves the site, so it must say nothing about single rows.</summary>
+/// <summary>
+/// Thrown if a site refuses a query. The message leaves the site, so it must disclose nothing about single rows.
+/// </summary>
 internal sealed class QueryRefusedException(string message) : Exception(message);

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// The aggregator's half of a computation: it chooses each query from the exact sum of the sites' answers to the one before.
-/// State, queries and the result are opaque bytes. Every method is a pure function, so a new leader continues from the stored
+/// The aggregator's side of a computation. It chooses each query from the exact sum of the answers to the previous query. The
+/// state, queries and result are opaque bytes. Every method is a pure function, so a new leader can resume from the stored
 /// state.
 /// </summary>
 internal interface IQuerySource
@@ -39,13 +39,13 @@ internal interface IQuerySource
     Query Describe(byte[] query) => throw new NotSupportedException();
 }
 
-/// <summary>What one round asks of every site.</summary>
-/// <param name="AnswerLength">How many int64 values each answer has.</param>
+/// <summary>The query that one round sends to every site.</summary>
+/// <param name="AnswerLength">The number of int64 values in each answer.</param>
 internal sealed record Query(byte[] Body, int AnswerLength)
 {
-    /// <summary>The greatest <see cref="AnswerLength"/>: 64 MiB an answer.</summary>
+    /// <summary>The maximum <see cref="AnswerLength"/>, which is 64 MiB per answer.</summary>
     public const int AnswerLengthMax = 1 << 23;
 
-    /// <summary>What the round does, for progress displays, such as "glm: iteration 3".</summary>
+    /// <summary>A description of the round for progress displays, such as "glm: iteration 3".</summary>
     public string Purpose { get; init; } = "";
 }

@@ -3,21 +3,23 @@ using System.Buffers.Binary;
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// Queries, states and results in the form of a flat model, so that they are stored, fetched and audited as models are: the count
-/// of bytes, then the bytes, padded with zeros.
+/// Packs queries, states and results as flat models, so that they are stored, fetched and audited like models. The format is
+/// the byte count, then the bytes, padded with zeros.
 /// </summary>
 internal static class QueryBlob
 {
-    /// <summary>The greatest query, state or result.</summary>
+    /// <summary>The maximum size of a query, state or result, in bytes.</summary>
     public const int BytesMax = 1 << 28;
 
-    /// <summary>What the records of a computation have in place of a strategy's name.</summary>
+    /// <summary>The value that a computation's records have instead of a strategy name.</summary>
     public const string RecordKind = "query";
 
-    /// <summary>The same in a region, whose records name the parent's queries and neither a state nor a result.</summary>
+    /// <summary>
+    /// The record kind in a region, whose records refer to the parent run's queries and have no state or result.
+    /// </summary>
     public const string RegionRecordKind = "region-query";
 
-    /// <summary>Whether the record names blobs of a computation in place of models.</summary>
+    /// <summary>Whether the record refers to a computation's blobs instead of models.</summary>
     public static bool IsOfComputation(RoundRecord record) => record.Strategy is RecordKind or RegionRecordKind;
 
     /// <summary>Whether this is the last record of a computation. Its next model is then the result.</summary>
@@ -51,6 +53,6 @@ internal static class QueryBlob
         return bytes;
     }
 
-    /// <summary>The float32 places that so many bytes take.</summary>
+    /// <summary>Returns the number of float32 elements in a blob that holds the given number of bytes.</summary>
     public static int LengthFor(int bytes) => 1 + ((bytes + sizeof(float) - 1) / sizeof(float));
 }

@@ -1,10 +1,10 @@
 namespace FedActors.Core.Queries;
 
-/// <summary>Who answers the queries of a computation, and whether their answers are masked.</summary>
+/// <summary>The sites that answer the queries of a computation, and whether their answers are masked.</summary>
 /// <param name="Cohort">The sites in ascending order. Every round needs all of them.</param>
 internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMasked)
 {
-    /// <summary>The sites' names by slot, for messages; null for their numbers.</summary>
+    /// <summary>The sites' names by slot, for messages. If null, messages use the sites' numbers.</summary>
     public IReadOnlyList<string>? Names { get; init; }
 
     public string NameOf(int slot) => Names?[slot] ?? Cohort[slot].ToString();
@@ -12,7 +12,7 @@ internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMaske
     public IReadOnlyList<string> NamesOf(IEnumerable<ClientId> sites) =>
         [.. Enumerable.Range(0, Cohort.Count).Where(slot => sites.Contains(Cohort[slot])).Select(NameOf)];
 
-    /// <summary>Why no computation can run with these options, as a sentence; null if one can.</summary>
+    /// <summary>Returns a sentence that explains why the options are invalid, or null if they are valid.</summary>
     public string? Validate() =>
         Cohort.Count == 0 || Cohort.Zip(Cohort.Skip(1)).Any(pair => pair.First.Value >= pair.Second.Value)
             ? "The cohort of a computation must list one or more sites, each once and in ascending order."
@@ -21,7 +21,7 @@ internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMaske
                 + "answer from the sum. Add a site, or set aggregation.encryption = none."
         : null;
 
-    /// <summary>What the tasks say of a query, before keys are agreed.</summary>
+    /// <summary>Returns the description of a query that is sent in tasks, before key agreement.</summary>
     public QueryTask TaskOf(Query query) =>
         new(QueryBlob.LengthFor(query.Body.Length), query.AnswerLength + (IsMasked ? 1 : 0), IsMasked, Keys: null)
         {

@@ -1,24 +1,24 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// The schedule of a computation: every round asks the same sites and needs them all. The run waits for a missing site without a
-/// time limit, because sums over different sites would not belong together.
+/// The schedule of a computation: every round queries the same sites and needs all of them. The run waits indefinitely for a
+/// missing site, because sums over different sets of sites cannot be combined.
 /// </summary>
 internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(run)
 {
     private const string PolicyRefusal = "policy: ";
 
-    // A site gives this reason to a leader that has been replaced without knowing it. Such a leader must not end the run.
+    // A site returns this reason to a stale leader that has already been replaced. A stale leader must not end the run.
     private const string ChainRefusal = "policy: chain";
 
     private ClientId[] _reported = [];
     private int _failures;
     private string? _closeFailure;
 
-    // The query after the open round; it holds once that round is committed.
+    // The query that follows the open round. It takes effect when that round is committed.
     private QueryTask? _next;
 
-    // The last committed round, as long as its keys may serve the next.
+    // The last committed round, if the next round may reuse its keys.
     private RoundPlan? _keyed;
 
     /// <summary>The query of the next round.</summary>
@@ -65,7 +65,9 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
     public override void OnCommitted(Instant now, RoundPlan plan, RoundRecord record) =>
         (Query, _keyed, _failures) = (_next, plan.Slots.Count > 0 ? plan : _keyed, 0);
 
-    /// <summary>An attempt that only lost a site is no failure: the next one begins when that site is back.</summary>
+    /// <summary>
+    /// Handles a failed attempt. A disconnected site does not count as a failure: the next attempt starts when it reconnects.
+    /// </summary>
     public override void OnFailed(Instant now, RoundMachine failed)
     {
         string? final = _closeFailure ?? RefusalsOf(failed);
@@ -113,7 +115,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         : reason.StartsWith(PolicyRefusal, StringComparison.Ordinal) && reason != ChainRefusal ? reason
         : null;
 
-    /// <summary>The deadline only names the sites that have not answered.</summary>
+    /// <summary>Reports the sites that have not answered by the deadline. The round stays open.</summary>
     private void OnOverdue()
     {
         if (Run.Round is { Phase: RoundPhase.Collecting } open)

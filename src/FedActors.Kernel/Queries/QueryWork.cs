@@ -1,10 +1,10 @@
 namespace FedActors.Core.Queries;
 
-/// <summary>A site's work in a computation. Each int64 of its answer takes two float32 places of the update.</summary>
+/// <summary>A site's work in a computation. Each int64 of the answer occupies two float32 elements of the update.</summary>
 /// <param name="isMaskedLater">Whether only the masked answer leaves the site, so that the plain one needs no digest.</param>
 internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = false) : ISiteWork
 {
-    /// <summary>Begins the reason of a decline that another attempt would not change.</summary>
+    /// <summary>The prefix of the reason for a permanent refusal, which a retry would not change.</summary>
     public const string Refused = "refused: ";
 
     private readonly ArrayCache<float> _updates = new();
@@ -33,13 +33,15 @@ internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = fa
 
     public void Settle(RoundNumber round)
     {
-        // An answer depends on no earlier one.
+        // Answers do not depend on earlier answers, so there is no state to update.
     }
 
     public static LocalUpdate.Ready UpdateOf(ReadOnlySpan<long> answer) =>
         Ready(MemoryMarshal.Cast<long, float>(answer).ToArray(), Sha256Digest.Of(MemoryMarshal.AsBytes(answer)));
 
-    /// <remarks>The note claims one example, because a site's row count may leave only within the answer.</remarks>
+    /// <remarks>
+    /// The note always reports one example, because a site's row count may be disclosed only within the answer.
+    /// </remarks>
     public static UpdateNote NoteOf(Sha256Digest answer) => new(answer, Examples: 1, Steps: 0, null, null, null);
 
     private static LocalUpdate.Ready Ready(float[] values, Sha256Digest digest) => new(values, NoteOf(digest));
