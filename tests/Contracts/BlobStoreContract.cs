@@ -4,12 +4,12 @@ using FedActors.Core.Identity;
 
 namespace Contracts;
 
-/// <summary>What every blob store keeps.</summary>
+/// <summary>Contract tests for every blob store.</summary>
 public abstract class BlobStoreContract
 {
     protected abstract IBlobStore Blobs { get; }
 
-    /// <summary>The same blobs as another process sees them.</summary>
+    /// <summary>Opens the same store as another process would.</summary>
     protected abstract IBlobStore Another();
 
     [Theory]
@@ -131,7 +131,7 @@ public abstract class BlobStoreContract
             Blobs.Delete(Sha256Digest.Of(bytes));
         }
 
-        // Damage would be an exception; the contents are whole wherever they could be read.
+        // A damaged blob would throw. Any blob that can be read must be complete.
         void LookAgainAndAgain()
         {
             for (int i; (i = Volatile.Read(ref current)) < Count;)
@@ -155,7 +155,7 @@ public abstract class BlobStoreContract
         return bytes;
     }
 
-    /// <summary>The contents of a file; null where it was deleted before it was opened.</summary>
+    /// <summary>Returns a file's contents, or null if the file was deleted before it was opened.</summary>
     private static byte[]? Read(string path)
     {
         try

@@ -4,10 +4,10 @@ using FedActors.Core.Metrics;
 
 namespace Contracts;
 
-/// <summary>What every store of sites' reports keeps to.</summary>
+/// <summary>Contract tests for every store of site reports.</summary>
 public abstract class CentreReportsContract
 {
-    /// <summary>The store, empty.</summary>
+    /// <summary>The store under test, initially empty.</summary>
     protected abstract ICentreReports Reports { get; }
 
     [Fact]

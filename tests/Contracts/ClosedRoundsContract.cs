@@ -5,12 +5,12 @@ using FedActors.Core.Rounds;
 
 namespace Contracts;
 
-/// <summary>What a region's store keeps of the round whose sum goes up.</summary>
+/// <summary>Contract tests for how a region stores the round whose sum it sends to the parent run.</summary>
 public abstract class ClosedRoundsContract
 {
     protected abstract IClosedRounds ClosedOf(SeedIncarnation seed);
 
-    /// <summary>Lets that seed lead, whoever did.</summary>
+    /// <summary>Makes the given seed node the leader, replacing any current leader.</summary>
     protected abstract Epoch Lead(SeedIncarnation seed);
 
     [Fact]

@@ -3,27 +3,29 @@ using FedActors.Core.Files;
 
 namespace Contracts;
 
-/// <summary>This machine's disk, with room for so many bytes and flushes that fail when a test says so.</summary>
+/// <summary>The local disk with a configurable capacity and injectable flush failures.</summary>
 public sealed class FaultyDisk : IDisk
 {
-    /// <summary>The operating system's codes.</summary>
+    /// <summary>The errno values ENOSPC, EDQUOT and EIO.</summary>
     public const int NoSpace = 28, Quota = 122, Failed = 5;
 
     private readonly List<string> _flushed = [];
 
-    /// <summary>How many bytes may still be written.</summary>
+    /// <summary>The number of bytes that can still be written.</summary>
     public long Room { get; set; } = long.MaxValue;
 
-    /// <summary>What a write says that finds no room.</summary>
+    /// <summary>The error code of a write that exceeds the capacity.</summary>
     public int RoomError { get; set; } = NoSpace;
 
-    /// <summary>What the next flush of a file fails with; 0 where it succeeds. A second flush of that file would succeed, as the system's does.</summary>
+    /// <summary>
+    /// The error code of the next file flush, or 0 for success. As with a real fsync, a second flush of the file succeeds.
+    /// </summary>
     public int FlushError { get; set; }
 
-    /// <summary>What the next flush of a directory fails with.</summary>
+    /// <summary>The error code of the next directory flush.</summary>
     public int DirectoryError { get; set; }
 
-    /// <summary>What was flushed, in order, failures too.</summary>
+    /// <summary>The flushed paths in order, including failed flushes.</summary>
     public IReadOnlyList<string> Flushed => _flushed;
 
     public Stream Create(string path, UnixFileMode? mode) => new BoundedStream(this, (FileStream)LocalDisk.Instance.Create(path, mode));
@@ -55,7 +57,7 @@ public sealed class FaultyDisk : IDisk
         }
     }
 
-    /// <summary>Writes what there is room for, as the operating system does, and fails with the rest.</summary>
+    /// <summary>Writes as many bytes as fit and then fails, like the operating system.</summary>
     private sealed class BoundedStream(FaultyDisk disk, FileStream file) : Stream
     {
         public FileStream File => file;

@@ -4,20 +4,20 @@ using FedActors.Core.Leadership;
 
 namespace Contracts;
 
-/// <summary>What every lease keeps. Stores that run by real time give <see cref="Pass"/> a wait.</summary>
+/// <summary>Contract tests for every lease store. Stores that use real time implement <see cref="Pass"/> by waiting.</summary>
 public abstract class LeaseStoreContract
 {
     private const int Racers = 6, Epochs = 30;
 
     protected static TimeSpan Short { get; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The lease as one seed sees it.</summary>
+    /// <summary>The lease store of one seed node.</summary>
     protected abstract ILeaseStore Lease { get; }
 
-    /// <summary>The same lease as another seed sees it.</summary>
+    /// <summary>Opens the same lease store for another seed node.</summary>
     protected abstract ILeaseStore Another();
 
-    /// <summary>Lets at least that much of the store's time pass.</summary>
+    /// <summary>Advances the store's clock by at least the given time.</summary>
     protected abstract void Pass(TimeSpan time);
 
     [Fact]
@@ -185,7 +185,9 @@ public abstract class LeaseStoreContract
         Assert.All(won, one => Assert.Equal(one.OrderBy(win => win.Epoch), one));
     }
 
-    /// <summary>Runs the same work on threads that begin together; a store of one thread runs it one after another.</summary>
+    /// <summary>
+    /// Runs the work on threads that start together. A single-threaded store overrides this to run it sequentially.
+    /// </summary>
     protected virtual void RunAll(int count, Action<int> work)
     {
         using var gate = new Barrier(count);

@@ -3,7 +3,7 @@ using FedActors.Core.Rounds;
 
 namespace Contracts;
 
-/// <summary>What a journal keeps that holds many runs.</summary>
+/// <summary>Contract tests for journals that hold several runs.</summary>
 public abstract class ManyRunsContract : SharedJournalContract
 {
     [Fact]

@@ -6,12 +6,14 @@ using FedActors.Core.Vectors;
 
 namespace Contracts;
 
-/// <summary>What every model store keeps; stores under test keep three models besides the first.</summary>
+/// <summary>
+/// Contract tests for every model store. The store under test must retain three models in addition to the first.
+/// </summary>
 public abstract class ModelStoreContract
 {
     protected const int Kept = 3;
 
-    // The file lays "b" before "w", so that a store that forgets the shape is found out.
+    // The file stores "b" before "w", so this order detects a store that loses the shape.
     protected static ModelShape Shape { get; } = ModelShape.Of(("w", [2, 2]), ("b", [2]));
 
     protected abstract IModelStore Store { get; }

@@ -5,15 +5,15 @@ using FedActors.Core.Rounds;
 
 namespace Contracts;
 
-/// <summary>What every store of receipts keeps to.</summary>
+/// <summary>Contract tests for every receipt store.</summary>
 public abstract class ReceiptStoreContract
 {
     private static readonly RoundNumber Round = new(2);
 
-    /// <summary>The store, empty.</summary>
+    /// <summary>The store under test, initially empty.</summary>
     protected abstract IReceiptStore Receipts { get; }
 
-    /// <summary>The same store as a process sees it that has kept nothing there.</summary>
+    /// <summary>The same store, opened as by a process that has not written to it.</summary>
     protected virtual IReceiptStore Reopened => Receipts;
 
     [Fact]

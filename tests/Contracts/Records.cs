@@ -5,7 +5,7 @@ using FedActors.Core.Rounds;
 
 namespace Contracts;
 
-/// <summary>Records of a made-up run.</summary>
+/// <summary>Creates records for a fictitious run.</summary>
 public static class Records
 {
     public const string Run = "run";
@@ -35,10 +35,10 @@ public static class Records
 
     public const string Population = "patients";
 
-    /// <summary>A ledger entry of the made-up run.</summary>
+    /// <summary>Creates a privacy ledger entry for the run.</summary>
     public static PrivacyDraw Draw(long version, int round, Epoch epoch) => new(Population, version, Run, new RoundNumber(round), 1, epoch, 1.25, 0.1);
 
-    /// <summary>What a record says that names that entry.</summary>
+    /// <summary>Creates the charge with which a record refers to that ledger entry.</summary>
     public static PrivacyCharge Charge(long version) =>
         new(PrivacyMechanism.Central, Population, version, 0.5 * version, 1e-5, AccountantKind.Pld, 1.25, 0.1, 0.5, 0.45);
 

@@ -9,7 +9,7 @@ namespace Contracts;
 /// <content>What every journal keeps together with its privacy ledger.</content>
 public abstract partial class RoundJournalContract
 {
-    /// <summary>The privacy ledger as that seed writes it.</summary>
+    /// <summary>Returns the privacy ledger that the given seed node writes to.</summary>
     protected abstract IPrivacyLedgerStore LedgerOf(SeedIncarnation seed);
 
     [Fact]

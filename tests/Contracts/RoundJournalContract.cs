@@ -5,15 +5,15 @@ using FedActors.Core.Rounds;
 
 namespace Contracts;
 
-/// <summary>What every journal keeps.</summary>
+/// <summary>Contract tests for every journal.</summary>
 public abstract partial class RoundJournalContract
 {
     private const string Run = Records.Run;
 
-    /// <summary>The journal as that seed writes it.</summary>
+    /// <summary>Returns the journal that the given seed node writes to.</summary>
     protected abstract IRoundJournal JournalOf(SeedIncarnation seed);
 
-    /// <summary>Makes that seed the leader, whoever was before, with a new epoch.</summary>
+    /// <summary>Makes the given seed node the leader in a new epoch, replacing any current leader.</summary>
     protected abstract Epoch Lead(SeedIncarnation seed);
 
     [Fact]

@@ -5,14 +5,14 @@ using FedActors.Core.Rounds;
 
 namespace Contracts;
 
-/// <summary>What every run registry keeps.</summary>
+/// <summary>Contract tests for every run registry.</summary>
 public abstract class RunRegistryContract
 {
     protected abstract IRunRegistry Runs { get; }
 
     protected abstract IRoundJournal JournalOf(SeedIncarnation seed);
 
-    /// <summary>Makes that seed the leader.</summary>
+    /// <summary>Makes the given seed node the leader.</summary>
     protected abstract Epoch Lead(SeedIncarnation seed);
 
     [Fact]

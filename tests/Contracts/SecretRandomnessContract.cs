@@ -2,7 +2,7 @@ using FedActors.Core.Edges;
 
 namespace Contracts;
 
-/// <summary>What every source of secret bytes keeps.</summary>
+/// <summary>Contract tests for every source of secret random bytes.</summary>
 public abstract class SecretRandomnessContract
 {
     protected abstract ISecretRandomness Randomness { get; }
@@ -14,7 +14,7 @@ public abstract class SecretRandomnessContract
     [InlineData(100_003)]
     public void All_of_the_destination_is_filled_and_nothing_beside_it(int length)
     {
-        // A byte that stays what it was in each of eight fills was left out: by chance once in 2^64.
+        // A byte that is unchanged after eight fills was not written, except with a probability of 2^-64.
         byte[] changed = new byte[length];
         for (int i = 0; i < 8; i++)
         {

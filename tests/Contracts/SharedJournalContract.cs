@@ -3,7 +3,7 @@ using FedActors.Core.Rounds;
 
 namespace Contracts;
 
-/// <summary>What a journal keeps that several seeds write.</summary>
+/// <summary>Contract tests for journals that several seed nodes write to.</summary>
 public abstract class SharedJournalContract : RoundJournalContract
 {
     [Fact]

@@ -6,10 +6,10 @@ using FedActors.Core.Rounds;
 
 namespace Contracts;
 
-/// <summary>Receipts with real certificates, which nobody has issued.</summary>
+/// <summary>Creates receipts with valid self-signed certificates.</summary>
 internal static class SignedReceipts
 {
-    /// <summary>One for each accepted update of a record, as the record without a root says them.</summary>
+    /// <summary>Creates a receipt for each accepted update of a record that has no receipt root yet.</summary>
     public static SignedReceipt[] Of(RoundRecord record) => [.. record.Accepted.Select(update => Of(record, update))];
 
     private static SignedReceipt Of(RoundRecord record, AcceptedUpdate update)

@@ -4,7 +4,7 @@ using FedActors.Core.Identity;
 
 namespace Contracts;
 
-/// <summary>What every site registry keeps.</summary>
+/// <summary>Contract tests for every site registry.</summary>
 public abstract class SiteRegistryContract
 {
     private static readonly SiteName North = new("north", new ClientId(3)), South = new("south", new ClientId(1));

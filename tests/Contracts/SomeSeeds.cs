@@ -3,7 +3,7 @@ using FedActors.Core.Leadership;
 
 namespace Contracts;
 
-/// <summary>Made-up seeds and their claims.</summary>
+/// <summary>Fictitious seed nodes and their lease claims.</summary>
 public static class SomeSeeds
 {
     public static SeedIncarnation A { get; } = Named("seed-a");

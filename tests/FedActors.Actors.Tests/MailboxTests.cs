@@ -3,7 +3,7 @@ using FedActors.Core.Selection;
 
 namespace FedActors.Actors.Tests;
 
-/// <summary>What an executor can rely on, in the tree and as a stand-alone actor.</summary>
+/// <summary>Tests the mailbox guarantees that an executor relies on, both in the actor tree and as a stand-alone actor.</summary>
 public sealed class MailboxTests() : TestKit("akka { loglevel = OFF, stdout-loglevel = OFF, test.single-expect-default = 60s }")
 {
     private readonly WorkPool _work = new(1);

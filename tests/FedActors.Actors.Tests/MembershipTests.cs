@@ -1,6 +1,6 @@
 namespace FedActors.Actors.Tests;
 
-/// <summary>Runs outlive the leader, the cluster and the actor system.</summary>
+/// <summary>Tests that runs survive the loss of the leader, the cluster and the actor system.</summary>
 public sealed class MembershipTests : FederationKit
 {
     [Fact]

@@ -1,6 +1,6 @@
 namespace FedActors.Actors.Tests;
 
-/// <summary>What the <see cref="AggregatorActor"/> and the sites' <see cref="ClientActor"/>s do in a round.</summary>
+/// <summary>Tests the behaviour of <see cref="AggregatorActor"/> and the sites' <see cref="ClientActor"/>s in a round.</summary>
 public sealed class RoundTests : FederationKit
 {
     [Fact]
@@ -26,7 +26,7 @@ public sealed class RoundTests : FederationKit
         TestClient anna = run.Join(Node("anna"));
         run.Join(Node("ben"));
 
-        // On a stalled machine the deadline may pass before anybody has trained; the round is then attempted again.
+        // On a stalled machine the deadline may pass before any site has trained. The round is then retried.
         TestClient.Training task;
         while ((task = anna.ExpectTask()).Task is (1, _))
         {

@@ -1,6 +1,8 @@
 namespace FedActors.Actors.Tests;
 
-/// <summary>What users' actors learn through <see cref="AggregatorProxy"/> and <see cref="ClientSupervisor"/>.</summary>
+/// <summary>
+/// Tests the events that user actors receive through <see cref="AggregatorProxy"/> and <see cref="ClientSupervisor"/>.
+/// </summary>
 public sealed class SubscriptionTests : FederationKit
 {
     [Fact]
@@ -40,7 +42,7 @@ public sealed class SubscriptionTests : FederationKit
         anna.Train(update: 1);
         Assert.Equal(1, Next<ModelCommitted>().Round);
 
-        // The old leader commits round 2, which the subscriber's member does not hear of any more.
+        // The old leader commits round 2 after the subscriber's node has disconnected, so the node misses that event.
         node.Disconnect();
         anna.Train(update: 1);
         TestClient.Training third = anna.ExpectTask();
@@ -107,7 +109,7 @@ public sealed class SubscriptionTests : FederationKit
         done.Join(node).Train(update: 1);
         Eventually(() => done.HasEnded);
 
-        // The question waits until the node knows a leader.
+        // The request is buffered until the node knows a leader.
         node.Aggregator.Tell(new ListRuns());
         node.Connect(seed);
 

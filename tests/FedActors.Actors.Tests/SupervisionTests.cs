@@ -1,6 +1,6 @@
 namespace FedActors.Actors.Tests;
 
-/// <summary>What <c>/user/aggregator</c> and <c>/user/client</c> do when a child fails or is stopped.</summary>
+/// <summary>Tests how <c>/user/aggregator</c> and <c>/user/client</c> handle a child that fails or is stopped.</summary>
 public sealed class SupervisionTests : FederationKit
 {
     [Fact]

@@ -9,5 +9,5 @@ global using FedActors.Core.Identity;
 global using FedActors.Core.Protocol;
 global using FedActors.Core.Rounds;
 
-// Each test starts actor systems of its own, which would only wait for each other's processor time.
+// Each test starts several actor systems, so parallel tests would only compete for the processor.
 [assembly: CollectionBehavior(DisableTestParallelization = true)]

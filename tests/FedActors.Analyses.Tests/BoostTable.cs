@@ -12,7 +12,7 @@ internal sealed record BoostTable(StudyColumn[] Columns, double[][] Values)
     public Study Study => new(Columns, ["all"]) { IsMasked = true, Seed = 5 };
 
     /// <summary>Made-up rows with missing values, ties, infinities, a constant column and categories of several sizes.</summary>
-    /// <param name="classes">0 for a numeric label.</param>
+    /// <param name="classes">The number of classes, or 0 for a numeric label.</param>
     public static BoostTable Untidy(int seed, int rows, int classes)
     {
         var random = new Random(seed);

@@ -28,7 +28,9 @@ internal sealed record Cohort(Study Study, IReadOnlyList<ISiteData> Sites)
     }
 
     /// <summary>Divides the rows that are complete in the needed columns.</summary>
-    /// <param name="siteOf">The site of a row and its number; by default its column <c>site</c>.</param>
+    /// <param name="siteOf">
+    /// Returns the site of a row, given the row and its index. The default is the row's <c>site</c> column.
+    /// </param>
     public static Cohort Of(
         IEnumerable<Dictionary<string, string>> table, AnalysisNeeds needs,
         Func<Dictionary<string, string>, int, string>? siteOf = null, int cellMin = 1, bool isMasked = false)

@@ -3,7 +3,7 @@ using FedActors.Analyses.Glm;
 
 namespace FedActors.Analyses.Tests;
 
-/// <summary>Public tables against R's fits to their pooled rows.</summary>
+/// <summary>Compares fits to public tables with R's fits to the pooled rows.</summary>
 public sealed class GlmReferenceTests
 {
     [Theory]

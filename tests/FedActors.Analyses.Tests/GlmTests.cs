@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Tests;
 
 public sealed class GlmTests
 {
-    /// <summary>The estimate and the errors are those of the last term.</summary>
+    /// <summary>The expected estimate and standard errors are those of the last term.</summary>
     [Theory]
     [InlineData("gaussian", "y ~ x * a", -0.58353243779, 0.490250201, 0.424870156, 390.78100182, 2755.6)]
     [InlineData("gaussian", "y ~ stamp + b + x", 0.99303519903, 0.198195714, 0.183265988042, 386.08248495, 2755.6)]
@@ -43,7 +43,9 @@ public sealed class GlmTests
         Assert.Equal(1.38460563151, slope.Upper!.Value, 1e-9);
     }
 
-    /// <summary>LogisticRegression(C=1/3), Ridge(alpha=3) and PoissonRegressor(alpha=3/60).</summary>
+    /// <summary>
+    /// The references are scikit-learn's LogisticRegression(C=1/3), Ridge(alpha=3) and PoissonRegressor(alpha=3/60).
+    /// </summary>
     [Theory]
     [InlineData("binomial", "e", 0.19104115614707842)]
     [InlineData("gaussian", "e", 0.044656028890367294)]

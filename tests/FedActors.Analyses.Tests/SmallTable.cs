@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Tests;
 /// <summary>Sixty made-up rows at three sites. The tests' reference values are R's for the same rows.</summary>
 internal static class SmallTable
 {
-    /// <param name="extra">A further column, by the row's number.</param>
+    /// <param name="extra">Computes an additional column from the row index.</param>
     public static List<Dictionary<string, string>> Rows(Func<int, object>? extra = null) =>
         [.. Enumerable.Range(0, 60).Select(i => Row(i, extra?.Invoke(i) ?? i))];
 

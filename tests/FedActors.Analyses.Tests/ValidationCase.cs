@@ -4,7 +4,7 @@ using FedActors.Analyses.Studies;
 
 namespace FedActors.Analyses.Tests;
 
-/// <summary>Validates an analysis on a table in memory, and collects what the sites keep to themselves.</summary>
+/// <summary>Validates an analysis on an in-memory table, and collects the results that stay at the sites.</summary>
 internal sealed record ValidationCase(IReadOnlyList<Dictionary<string, string>> Table, string Formula)
 {
     public string Kind { get; init; } = "glm";

@@ -104,7 +104,7 @@ public sealed class ValidationDisclosureTests
         Assert.Equal(160, result.All.Rows);
         Assert.Contains(result.Notes!, note => note.Contains("1 of 3 sites are not scored", StringComparison.Ordinal));
 
-        // Masks do not hide the two others from each other, so they send coarse predictions.
+        // Masks do not hide the two remaining sites from each other, so they send coarsened predictions.
         Assert.Null(result.AucErrorMax);
         Assert.Equal(80, logistic.Kept[1].Statistics!["rows"]);
     }

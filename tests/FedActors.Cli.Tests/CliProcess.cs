@@ -2,13 +2,13 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Tests;
 
-/// <summary>The built command line, started as a process of its own as its users start it.</summary>
+/// <summary>Runs the built command-line program in a separate process, as a user would.</summary>
 internal sealed class CliProcess : IDisposable
 {
-    // A command that hangs must not hang the tests; nothing here takes a tenth of it.
+    // Stops a hanging command from hanging the tests. No command here needs a tenth of this time.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    // Below the 1.4 s after which the program leaves whatever it is doing.
+    // Less than the 1.4 s after which an interrupted program exits without finishing its clean-up.
     private static readonly TimeSpan PromptMax = TimeSpan.FromSeconds(1.2);
 
     private readonly Process _process;
@@ -38,14 +38,14 @@ internal sealed class CliProcess : IDisposable
     /// <summary>Starts a command and leaves it running.</summary>
     public static CliProcess Start(string directory, params string[] arguments) => new(directory, arguments);
 
-    /// <summary>Runs a command to its end.</summary>
+    /// <summary>Runs a command and waits for it to exit.</summary>
     public static CliOutcome Run(string directory, params string[] arguments)
     {
         using CliProcess process = Start(directory, arguments);
         return process.End(Patience);
     }
 
-    /// <summary>What Ctrl-C sends.</summary>
+    /// <summary>Sends SIGINT, like Ctrl-C.</summary>
     public void Interrupt()
     {
         using Process kill = Process.Start("kill", ["-INT", $"{_process.Id}"]);
@@ -53,10 +53,10 @@ internal sealed class CliProcess : IDisposable
     }
 
     /// <summary>
-    /// What Ctrl-C sends, and the end. The program gives itself two seconds; a machine with other work may take many more to let it run, so
-    /// that only a program that hangs fails here.
+    /// Sends SIGINT and waits for the process to exit. The program allows itself two seconds, but a busy machine may delay it,
+    /// so this fails only if the program hangs.
     /// </summary>
-    /// <param name="isPrompt">Whether it had the time to put everything in order; else it may have left things as they were.</param>
+    /// <param name="isPrompt">Whether the process exited soon enough to have finished its clean-up.</param>
     public CliOutcome InterruptToEnd(out bool isPrompt)
     {
         long began = Stopwatch.GetTimestamp();
@@ -66,7 +66,7 @@ internal sealed class CliProcess : IDisposable
         return outcome;
     }
 
-    /// <summary>Waits for the end; fails where it does not come in time.</summary>
+    /// <summary>Waits for the process to exit, and fails the test on timeout.</summary>
     public CliOutcome End(TimeSpan most)
     {
         Task<string> output = Output.ReadToEndAsync();
@@ -85,5 +85,5 @@ internal sealed class CliProcess : IDisposable
     }
 }
 
-/// <summary>How a command ended.</summary>
+/// <summary>The exit code and output of a command.</summary>
 internal sealed record CliOutcome(int Code, string Output, string Errors);

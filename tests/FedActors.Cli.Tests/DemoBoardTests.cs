@@ -44,7 +44,7 @@ public sealed class DemoBoardTests
         Hear("""{"event":"round","round":7,"model":"m7","run":"beside"}""");
         _board.KillSeed();
 
-        // The killed seed had committed two rounds more than it had logged.
+        // The killed seed node had committed two rounds more than it had logged.
         Hear("""{"event":"resumed","round":9,"run":"beside"}""");
         Assert.Contains("no round since", _board.Second.WhyNotSurvived("m7"), StringComparison.Ordinal);
         Hear("""{"event":"round","round":12,"model":"m12","run":"beside"}""");

@@ -25,7 +25,7 @@ public sealed class DisplayTests
         Assert.Contains("accuracy 50.0 %   loss 0.5000", screen.Text, StringComparison.Ordinal);
         Assert.Contains("members 7   updates 1/3   stragglers 2   dropouts 2   failed attempts 0", screen.Text, StringComparison.Ordinal);
 
-        // Seven events took seven seconds, which were two of eight rounds: six more take three times as long.
+        // Seven events took seven seconds and covered two of eight rounds, so the remaining six take three times as long.
         Assert.Contains("real 7.0 s   ETA 21.0 s", screen.Text, StringComparison.Ordinal);
         Assert.Contains("▁█", screen.Text, StringComparison.Ordinal);
     }

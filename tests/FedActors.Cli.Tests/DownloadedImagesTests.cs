@@ -4,7 +4,7 @@ using System.Text;
 
 namespace FedActors.Cli.Tests;
 
-/// <summary>A run that wants pictures which are not on the machine. Its mirror is a server of the test.</summary>
+/// <summary>Tests a run that needs to download images. The mirror is a server that the test starts.</summary>
 public sealed class DownloadedImagesTests : IDisposable
 {
     private readonly WorkDirectory _directory = new();
@@ -35,7 +35,7 @@ public sealed class DownloadedImagesTests : IDisposable
         Assert.Contains("use --data DIR", outcome.Errors);
     }
 
-    /// <summary>The answer of a server that has no such file ends the download at once.</summary>
+    /// <summary>Responds that the file does not exist, which ends the download immediately.</summary>
     private void Refuse()
     {
         try

@@ -17,7 +17,7 @@ public sealed class FittedTableTests
         Assert.Contains("accuracy", lines[0], StringComparison.Ordinal);
         Assert.Equal(isWhole, lines[0].Contains("members", StringComparison.Ordinal));
 
-        // A head, a rule and two rows: a figure that wraps makes more lines.
+        // A header, a separator and two rows. A wrapped value would add lines.
         Assert.Equal(4, lines.Length);
         Assert.Contains("12345", lines[3], StringComparison.Ordinal);
         Assert.Contains("40.1 %", lines[3], StringComparison.Ordinal);

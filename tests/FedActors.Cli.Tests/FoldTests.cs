@@ -9,7 +9,7 @@ public sealed class FoldTests : IDisposable
 
     public FoldTests()
     {
-        // Each person has four equal rows and a label that no column explains, so only a model that has seen them can know it.
+        // Each person has four identical rows and a random label, so only a model trained on that person can predict the label.
         var random = new Random(3);
         IEnumerable<string> persons = Enumerable.Range(0, 60).Select(person =>
         {

@@ -4,7 +4,7 @@ using FedActors.Cli.Commands;
 
 namespace FedActors.Cli.Tests;
 
-/// <summary>The launcher as a script: building is left to a stand-in for dotnet, so that no test builds the tree it runs in.</summary>
+/// <summary>Tests the launcher script with a fake dotnet, so that no test builds the tree that it runs in.</summary>
 public sealed class LauncherTests : IDisposable
 {
     private const string StandIn = """

@@ -62,7 +62,7 @@ public sealed class OutputPlaceTests : IDisposable
     [Fact]
     public void A_report_that_fails_at_the_end_costs_no_result()
     {
-        // The name of the file that is written first is taken by a link to nowhere: looking beforehand cannot tell.
+        // The first file to be written is a dangling symbolic link, which the check before the run cannot detect.
         Directory.CreateDirectory(_directory["report"]);
         File.CreateSymbolicLink(_directory["report/rounds.csv.partial"], _directory["gone/rounds.csv"]);
         CliOutcome run = CliProcess.Run(_directory.Path, "simulate", _directory.Configuration(2), "--report", "report", "--json");

@@ -3,7 +3,7 @@ using Sdcb.SimdCodecs.Png;
 
 namespace FedActors.Cli.Tests;
 
-/// <summary>Pictures in folders from the command line, with a model that needs no trainer.</summary>
+/// <summary>Tests image folders from the command line, with a model that needs no trainer process.</summary>
 public sealed class PictureCommandTests : IDisposable
 {
     private const int Side = 4, Each = 20;

@@ -27,7 +27,7 @@ public sealed class PrivacyCommandTests : IDisposable
         Assert.Contains("Poisson", outcome.Output, StringComparison.Ordinal);
         Assert.Contains("do not cover a run that selects exactly 100 sites", outcome.Output, StringComparison.Ordinal);
 
-        // z sqrt(d) = 2,498 centres would make noise and clip bound equal.
+        // With z sqrt(d) = 2,498 sites, the noise would equal the clipping bound.
         Assert.Matches("a cohort of 249[78] of 249[78][0-9] centres", outcome.Output);
     }
 
@@ -75,7 +75,7 @@ public sealed class PrivacyCommandTests : IDisposable
         JsonElement shares = plan.GetProperty("shares");
         Assert.Equal((8, 2), (shares.GetProperty("survivorsMin").GetInt32(), shares.GetProperty("colludersMax").GetInt32()));
 
-        // Six honest survivors together add the whole.
+        // The shares of six honest survivors add up to the full noise.
         Assert.Equal(3 / Math.Sqrt(6), shares.GetProperty("noiseMultiplier").GetDouble(), 1e-4);
         Assert.InRange(plan.GetProperty("epsilon").GetDouble(), 2.5, 3);
         Assert.InRange(plan.GetProperty("roundsWithinBudget").GetInt32(), 5, 25);

@@ -65,7 +65,7 @@ public sealed class ProvisionCommandTests : IDisposable
         Assert.Equal(("postgres://fed@db/fed", "[::1]:7444", "https://[::1]:7444", "try"), (seed.Store, seed.Listen, seed.Advertise, seed.Federation.Name));
         Assert.Equal("seed-1", SiteKit.Load(seed.Kit).Identity.Name);
 
-        // What names other files stays where it is, and the kit says where that is, as seen from the kit.
+        // A configuration that refers to other files is not copied. The kit refers to it by a relative path.
         _directory.Configuration(2);
         Assert.Equal(7, NodeReader.Read(ConfigurationLoader.Load(_directory["kits/hospital-a/node.conf"], [])).Federation.Run.RoundsMax);
         File.Delete(_directory["more.conf"]);
@@ -78,7 +78,7 @@ public sealed class ProvisionCommandTests : IDisposable
         Init();
         Done("issue --ca ca --role seed --name seed-1 --host localhost --to kits/seed-1");
         Done("issue --ca ca --role node --name hospital-a --seed https://localhost:7443 --to kits/hospital-a");
-        // Asked now: a kit that is open follows its files.
+        // Read the serial number now, because an open kit reloads its files.
         string before = SiteKit.Load(_directory["kits/hospital-a"]).Identity.SerialNumber;
         Done("renew --ca ca --name hospital-a --to kits/hospital-a");
         SiteKit renewed = SiteKit.Load(_directory["kits/hospital-a"]);

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace FedActors.Cli.Tests;
 
-/// <summary>One patient in 25 has the event, and the columns say little about it: what a user is told, and what finds the events.</summary>
+/// <summary>Tests the warnings and the remedies for a rare event: one patient in 25, with weakly predictive columns.</summary>
 public sealed class RareEventTests : IDisposable
 {
     private readonly WorkDirectory _directory = new();

@@ -5,10 +5,10 @@ using FedActors.Cli.Commands;
 
 namespace FedActors.Cli.Tests;
 
-/// <summary>What the README and the page that goes on from it show is what the program prints.</summary>
+/// <summary>Checks that the output shown in the README and the getting-started page matches the program's output.</summary>
 public sealed partial class ReadmeTests
 {
-    // Another processor may round sums of floats otherwise: more than this is another run.
+    // The tolerance, in percentage points, for different floating-point rounding on other processors.
     private const double AccuracyPoints = 1;
 
     private static string Root => Path.GetDirectoryName(Path.GetDirectoryName(Path.GetFullPath(ConfigurationFile.Require("hocon/reference.conf"))))!;

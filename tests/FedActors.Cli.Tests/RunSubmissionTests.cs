@@ -38,7 +38,7 @@ public sealed class RunSubmissionTests
 
     private static FederationOptions Run(string text) => FederationReader.ReadText($"data.source = declared, {text}", "run.conf");
 
-    /// <summary>Refuses newer settings with the configuration reader's own message.</summary>
+    /// <summary>Simulates an older seed node, which rejects newer settings with the configuration reader's message.</summary>
     private RunRow EarlierSeed(string settings)
     {
         ConfigSection data = new ConfigSection(HoconDocument.ParseText(settings, "the run's configuration")).Section("data");

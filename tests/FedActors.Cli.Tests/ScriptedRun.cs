@@ -9,7 +9,7 @@ using FedActors.Reports.Summaries;
 
 namespace FedActors.Cli.Tests;
 
-/// <summary>A run that is only told: its events are written down here, one real second apart.</summary>
+/// <summary>A fake run whose events are scripted by the test, one clock second apart.</summary>
 internal sealed class ScriptedRun
 {
     private readonly ScriptedClock _clock = new();
@@ -90,7 +90,7 @@ internal sealed class ScriptedRun
 
     private static Sha256Digest Digest => Sha256Digest.Of("scripted"u8);
 
-    /// <summary>A clock that stands still until it is set.</summary>
+    /// <summary>A clock that advances only when the test sets it.</summary>
     private sealed class ScriptedClock : TimeProvider
     {
         public long Seconds { get; set; } = 1000;

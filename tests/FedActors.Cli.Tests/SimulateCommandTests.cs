@@ -52,7 +52,8 @@ public sealed class SimulateCommandTests : IDisposable
         Assert.Equal(130, stopped.Code);
         Assert.Contains("fedactors simulate ", stopped.Errors, StringComparison.Ordinal);
 
-        // A report is whole or not there; where there was no time for one, what it was to be made of may lie beside its place.
+        // A report is either complete or absent. If there was no time to write it, its input files may remain next to its
+        // directory.
         int files = Directory.Exists(_directory["report"]) ? Directory.EnumerateFiles(_directory["report"]).Count() : 0;
         Assert.True(files == 6 || (!isPrompt && files == 0), $"The report has {files} files.");
         Assert.True(!isPrompt || Directory.EnumerateFileSystemEntries(_directory.Path).Count() == 1);

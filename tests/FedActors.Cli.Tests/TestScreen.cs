@@ -22,7 +22,7 @@ internal sealed class TestScreen : IDisposable
 
     public IAnsiConsole Console { get; }
 
-    /// <summary>All that was written, every frame of a live display among it.</summary>
+    /// <summary>All output, including every frame of a live display.</summary>
     public string Text => _writer.ToString();
 
     public void Dispose() => _writer.Dispose();

@@ -17,7 +17,7 @@ public sealed class TrainerTests : IDisposable
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Elsewhere a trainer that does not let go of Python's lock notices it later.");
         RequirePython();
 
-        // sum() never lets another thread of Python run.
+        // sum() holds the global interpreter lock, so no other Python thread can run.
         File.WriteAllText(_directory["train.py"], """
             import array, os, fedactors
             for task in fedactors.tasks({"w": array.array("f", [0.0])}, predict=lambda x: [[0.5, 0.5]] * len(x)):

@@ -7,7 +7,7 @@ internal sealed class WorkDirectory : IDisposable
 
     public string this[string relative] => System.IO.Path.Combine(Path, relative);
 
-    /// <summary>Thirty small centres; rounds as asked.</summary>
+    /// <summary>Writes a run file with 30 small sites and the given number of rounds.</summary>
     public string Configuration(int rounds, string more = "")
     {
         File.WriteAllText(this["try.conf"], $"name = try\nseed = 7\nrun {{ rounds = {rounds}, cohort = 5 }}\ndata {{ centres = 30 }}\n{more}\n");

@@ -14,13 +14,13 @@ internal static class AkkaMessages
             (4, sender is null ? null : Message((1, ByteString.CopyFromUtf8(sender)))),
             (5, null))))));
 
-    /// <summary>The bytes that were sent to an actor.</summary>
+    /// <summary>Returns the payload of a message to an actor.</summary>
     public static ReadOnlySpan<byte> ContentOf(byte[] message) => AkkaMessage.TryRead(message, out AkkaMessage read) ? read.Content.Bytes : default;
 
     /// <summary>The handshake of the member with that host.</summary>
     public static ByteString Handshake(string host) => Message((2, Message((2, Message((1, Message((1, ByteString.CopyFromUtf8("fedactors")), (2, ByteString.CopyFromUtf8(host)))))))));
 
-    /// <summary>A whole handshake, which Akka takes for that of the actor system with this number.</summary>
+    /// <summary>Builds a complete handshake, which Akka.NET accepts as coming from the actor system with the given UID.</summary>
     public static ByteString Handshake(string host, long process)
     {
         byte[] associate = [0x08, 1], port = [0x18, 1], uid = [0x11, .. BitConverter.GetBytes(process)];
@@ -40,7 +40,7 @@ internal static class AkkaMessages
             output.WriteString(manifest);
         });
 
-    /// <summary>A message of fields that are bytes; a fifth one without any is Akka's "no number".</summary>
+    /// <summary>Builds a message from byte fields. A null field 5 encodes Akka.NET's "no sequence number".</summary>
     public static ByteString Message(params (int Number, ByteString? Value)[] fields) => Write(output =>
     {
         foreach ((int number, ByteString? value) in fields)

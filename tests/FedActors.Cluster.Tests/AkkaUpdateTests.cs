@@ -8,7 +8,10 @@ using FedActors.Core;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>What this project uses of Akka beyond its public methods. An update of the packages that changes any of it fails here, and says what to look at.</summary>
+/// <summary>
+/// Checks the Akka.NET internals that this project depends on. If a package update changes one, the failure names the code to
+/// review.
+/// </summary>
 public sealed class AkkaUpdateTests
 {
     [Fact]

@@ -29,7 +29,7 @@ public sealed class AssociationTests
         Association sending = centre.Open(seed.Self);
         sending.Attend(new Listener());
 
-        // As Akka does: nothing for actors before the other side has heard the handshake.
+        // Like Akka.NET, send no actor messages until the peer has received the handshake.
         sending.Write(AkkaMessages.Handshake(centre.Self.Host));
         await heard.HasAsync(1);
         for (int i = 0; i < 1000; i++)
@@ -54,7 +54,7 @@ public sealed class AssociationTests
         Association association = port.Open(new MemberName(PeerRole.Seed, "one"));
         ByteString toUser = AkkaMessages.ToActor(ToSeed, new byte[400]);
 
-        // Akka.Cluster looks up the other's actor by its path each time.
+        // Akka.Cluster addresses the peer's actor by its path in every message.
         ByteString selection = AkkaMessages.Message((1, AkkaMessages.Payload(new byte[400], 5, "Akka.Cluster.GossipStatus, Akka.Cluster")));
         ByteString toCluster = AkkaMessages.ToActor("akka.fed://fedactors@seed.one:1/", selection.ToByteArray(), 6);
 

@@ -7,7 +7,7 @@ using Shared;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>Who is no member, whatever its program does.</summary>
+/// <summary>Tests which certificates prevent cluster membership, regardless of the node's behaviour.</summary>
 public sealed class CertificateTests
 {
     [Fact]

@@ -82,7 +82,7 @@ public sealed class FrameGuardTests
                 Assert.Equal(Centre, frame.Sender);
             }
 
-            // The whole way of a frame, also that of a refused one: what is thrown here would end the seed's process.
+            // Run the relay's whole path, also for refused frames. An exception here would crash the seed node.
             relay.Take(line, bytes);
         }
 

@@ -50,7 +50,7 @@ public sealed class GossipStateTests
         }
     }
 
-    /// <summary>A state in which a is up and b is leaving, and that authors have changed so often.</summary>
+    /// <summary>Builds a gossip state in which a is up and b is leaving, with the given vector clock.</summary>
     private static GossipState State(params (string Author, byte Count)[] clock)
     {
         byte[] state = ProtoBytes.With(ProtoBytes.With([], 1, A), 1, B), versions = [];

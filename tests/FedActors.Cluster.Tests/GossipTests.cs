@@ -2,12 +2,12 @@ using Akka.Cluster;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>What data centres tell seeds about the cluster.</summary>
+/// <summary>Tests how seed nodes handle cluster gossip from sites.</summary>
 public sealed class GossipTests
 {
     private const string Talkative = "akka.cluster { gossip-interval = 100ms, unreachable-nodes-reaper-interval = 100ms }\n";
 
-    // Akka's own judge, which takes everybody for gone whom a data centre cannot reach.
+    // Use Akka.NET's default failure detector, which marks every member that a site cannot reach as unreachable.
     private const string Suspicious = Talkative + """
         akka.cluster.failure-detector {
           implementation-class = "Akka.Remote.PhiAccrualFailureDetector, Akka.Remote"
@@ -39,7 +39,7 @@ public sealed class GossipTests
             liar.Cluster.Leave(other.Name.Address);
         }
 
-        // The liar has made it part of its gossip.
+        // Wait until the false state is part of the lying member's gossip.
         await liar.SeesAsync(state => state.Members.Any(member => member.Address == other.Name.Address && (member.Status != MemberStatus.Up || state.Unreachable.Contains(member))));
         late.Join(seed);
 

@@ -5,7 +5,7 @@ using FedActors.Network.Channels;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>A connection within the process, between a seed's relay and another member.</summary>
+/// <summary>An in-process connection between a seed node's relay and another member.</summary>
 internal sealed class LocalLine : IDisposable
 {
     private const int BytesMax = 1 << 22;
@@ -22,7 +22,7 @@ internal sealed class LocalLine : IDisposable
         _ = new ChannelPump(fromSeed, frame => Pass(frame, _down));
     }
 
-    /// <summary>Which frames are lost, by how many were there before them.</summary>
+    /// <summary>Selects the frames to drop, by their zero-based index.</summary>
     public Func<int, bool> Loses { get; set; } = _ => false;
 
     public static LocalLine Between(TestMember seed, TestMember centre) => Between(seed.Relay!, centre.Uplink!, centre.Name);

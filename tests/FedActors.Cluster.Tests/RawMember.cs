@@ -9,7 +9,7 @@ using FedActors.Network.Tests.Server;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>A data centre with a session like any other, and a program that writes to the cluster what a test wants.</summary>
+/// <summary>A node with an ordinary session that writes arbitrary frames to the cluster channel.</summary>
 internal sealed class RawMember : IClusterMembership, IAsyncDisposable
 {
     private readonly PeerTransport _transport;
@@ -23,10 +23,10 @@ internal sealed class RawMember : IClusterMembership, IAsyncDisposable
         _link.Start(new Idler());
     }
 
-    /// <summary>What became of its session.</summary>
+    /// <summary>The events of the node's session.</summary>
     public ConcurrentQueue<LinkEvent> Happened { get; } = new();
 
-    /// <summary>The reasons that it was told.</summary>
+    /// <summary>The refusal reasons that the node received.</summary>
     public ConcurrentQueue<string> Refusals { get; } = new();
 
     /// <summary>Writes bytes to the cluster's channel as one frame.</summary>
@@ -40,7 +40,7 @@ internal sealed class RawMember : IClusterMembership, IAsyncDisposable
 
     public void Leave(TimeSpan timeMax)
     {
-        // It is no member.
+        // This node never joins the cluster.
     }
 
     public async ValueTask DisposeAsync()
@@ -63,7 +63,7 @@ internal sealed class RawMember : IClusterMembership, IAsyncDisposable
 
         public void End()
         {
-            // The link dials again.
+            // The link reconnects by itself.
         }
     }
 

@@ -10,7 +10,7 @@ using Shared;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>A seed or a data centre as the programs have it, over real sessions.</summary>
+/// <summary>A seed node or node as the real programs set it up, with real sessions.</summary>
 internal sealed class RealMember : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -59,21 +59,21 @@ internal sealed class RealMember : IAsyncDisposable
 
     public System.Collections.Concurrent.ConcurrentQueue<string> Said { get; } = new();
 
-    /// <summary>What became of its sessions.</summary>
+    /// <summary>The events of the member's sessions.</summary>
     public System.Collections.Concurrent.ConcurrentQueue<LinkEvent> Happened { get; } = new();
 
     public static RealMember Seed(TestFederation federation, string name, SeedFixture server, TimeSpan? awayMax = null) => new(federation.Load(name), [server], awayMax);
 
     public static RealMember Centre(TestFederation federation, string name, params SeedFixture[] seeds) => new(federation.Load(name), seeds);
 
-    /// <summary>A data centre that takes part in no run.</summary>
+    /// <summary>Creates a node that takes part in no run.</summary>
     public static RealMember Idle(TestFederation federation, string name, params SeedFixture[] seeds) => new(federation.Load(name), seeds, hasSession: false);
 
-    /// <summary>A data centre that reaches its seed through an HTTP proxy.</summary>
+    /// <summary>Creates a node that connects to its seed node through an HTTP proxy.</summary>
     public static RealMember Behind(TunnelProxy proxy, TestFederation federation, string name, SeedFixture seed, bool hasSession) =>
         new(federation.Load(name), [seed], hasSession: hasSession, proxy: SeedProxy.Of(proxy.Address, _ => null));
 
-    /// <summary>Waits until the members that this one sees have these standings, seeds first.</summary>
+    /// <summary>Waits until this member sees the members with the given statuses, seed nodes first.</summary>
     public async Task SeesAsync(params string[] standings)
     {
         using var patience = new CancellationTokenSource(Patience);
@@ -84,15 +84,15 @@ internal sealed class RealMember : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until its log has that.</summary>
+    /// <summary>Waits until the member's log contains the text.</summary>
     public Task SaysAsync(string text) => Until(() => Said.Any(said => said.Contains(text, StringComparison.Ordinal)), $"{Name} to say '{text}'; it said: {string.Join(" ", Said)}");
 
-    /// <summary>Waits until a seed has refused it for that reason.</summary>
+    /// <summary>Waits until a seed node has refused this member for the given reason.</summary>
     public Task HearsAsync(string reason) => Until(
         () => Happened.Any(happened => happened is LinkEvent.Refused { Refusal: var refusal } && refusal.Reason == reason || happened is LinkEvent.GaveUp { Refusal: var last } && last.Reason == reason || happened is LinkEvent.Lost { Refusal: { } told } && told.Reason == reason),
         $"{Name} to hear {reason}; it heard {string.Join(" ", Happened)}");
 
-    /// <summary>Waits until something holds.</summary>
+    /// <summary>Waits until a condition is true.</summary>
     public static async Task Until(Func<bool> holds, string wanted)
     {
         using var patience = new CancellationTokenSource(Patience);

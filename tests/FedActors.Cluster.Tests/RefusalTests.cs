@@ -8,7 +8,7 @@ using Shared;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>What bad input gets: the reason on both sides, and nobody else notices.</summary>
+/// <summary>Tests that bad input is refused with a reason on both sides and does not affect other members.</summary>
 public sealed class RefusalTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -191,7 +191,7 @@ public sealed class RefusalTests
 
     private sealed record Unknown;
 
-    /// <summary>Says whether the numbers from 0 on have come, each once and in order.</summary>
+    /// <summary>Reports whether consecutive numbers from 0 arrive exactly once and in order.</summary>
     private sealed class Order : ReceiveActor
     {
         private int _next;

@@ -12,7 +12,7 @@ using Shared;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>The cluster over real sessions: mutual TLS, WebSockets, and seeds that change the lead.</summary>
+/// <summary>Tests the cluster over real sessions, with mutual TLS, WebSockets and leadership changes.</summary>
 public sealed class SessionTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -103,7 +103,7 @@ public sealed class SessionTests
 
         await first.Member.LeaveAsync(Patience);
 
-        // This question follows whatever the first seed has sent on the data centre's connection.
+        // This request arrives after everything that the first seed node has sent on the site's connection.
         await second.Member.System!.ActorSelection($"{centre.Name.Address}{AggregatorProxy.Path}").ResolveOne(Patience, Cancellation);
         Assert.Same(before, centre.Member.System);
     }
@@ -121,7 +121,7 @@ public sealed class SessionTests
         await Task.WhenAll(second.SeesAsync("up", "up", "up"), a.SeesAsync("up", "up", "up"));
         ActorSystem before = a.Member.System!;
 
-        // What is left of the first seed's process reaches nobody any more.
+        // Stop the first seed node's server, so that the rest of its process is isolated.
         await one.Server.StopAsync(cancellation: Cancellation);
         second.OfSeed.Lead();
         two.Sessions.Lead(two.Terms);

@@ -39,7 +39,7 @@ public sealed class StarTests
         centre.System.ActorSelection($"{seed.Name.Address}/user/ear").Tell("here");
         Assert.Equal("here", await atSeed.ReceiveAsync(Patience));
 
-        // As if opened while the data centre started anew, by a writer that Akka has replaced since.
+        // Simulates an association that was opened while the node restarted, by a writer that Akka.NET has since replaced.
         var stray = seed.Port.Open(centre.Name);
         stray.Write(AkkaMessages.Handshake(seed.Name.Host, seed.Cluster.SelfUniqueAddress.Uid));
         stray.Write(AkkaMessages.ToActor($"{centre.Name.Address}/user/ear", [7]));
@@ -99,7 +99,7 @@ public sealed class StarTests
         await away.SeesAsync(3);
         Assert.Equal(away.Cluster.SelfUniqueAddress, seed.Cluster.State.Members.Single(member => member.Address == away.Name.Address).UniqueAddress);
 
-        // The cluster went on without it once; it hears nevertheless that it has left.
+        // The cluster has continued without this member once. It must still receive the confirmation that it has left.
         await away.Cluster.LeaveAsync(Cancellation).WaitAsync(Patience, Cancellation);
         await seed.SeesAsync(2);
     }

@@ -7,7 +7,7 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>Members that have lost every seed that Akka would let them listen to.</summary>
+/// <summary>Tests members that have lost every seed node from which Akka.NET would accept gossip.</summary>
 public sealed class StrandedMemberTests
 {
     [Theory]
@@ -25,7 +25,7 @@ public sealed class StrandedMemberTests
             await SeesAsync(centre, status, status);
         }
 
-        // The next seed greets as one that has heard of the data centre from the first.
+        // The next seed node behaves as if the first had already reported the site to it.
         ActorSystem before = centre.System!;
         int process = Akka.Cluster.Cluster.Get(before).SelfUniqueAddress.Uid;
         ClusterMember? member = null;
@@ -52,7 +52,7 @@ public sealed class StrandedMemberTests
         var setup = new SeedSetup(relay, nextPort.Self, () => Volatile.Read(ref leads) ? nextPort.Self : first.Name, SeedSetup.AwayUsual);
         await using ClusterMember next = member = new ClusterMember(nextPort, setup, _ => { }) { IsUp = relay.Greet };
 
-        // A seed that knows of no lease waits for a silent data centre, so the next seed stays a joining one.
+        // A seed node that knows of no lease waits for an unresponsive site, so the next seed node stays in the Joining state.
         first.Cluster.Join(first.Name.Address);
         using var toFirst = LocalLine.Between(first.Relay!, uplink, port.Self);
         await SeesAsync(centre, "up", "up");

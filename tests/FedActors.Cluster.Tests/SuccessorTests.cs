@@ -7,7 +7,7 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>A member that starts anew has the address of its old actor system, which has to be removed first.</summary>
+/// <summary>A restarted member has the address of its old actor system, which must be removed first.</summary>
 public sealed class SuccessorTests
 {
     [Theory]
@@ -40,7 +40,9 @@ public sealed class SuccessorTests
         LocalLine Connect(TestMember member) => isSeed ? LocalLine.BetweenSeeds(port, relay, member.Port, member.Relay!) : LocalLine.Between(relay, member.Uplink!, member.Name);
     }
 
-    /// <summary>Asks until there is an answer: for a while, Akka drops what goes to the address of an actor system that has ended.</summary>
+    /// <summary>
+    /// Retries until there is a reply. Akka.NET briefly drops messages to the address of a terminated actor system.
+    /// </summary>
     private static async Task ReachAsync(ActorSystem from, MemberName to)
     {
         var questions = new List<Task>();

@@ -53,7 +53,7 @@ internal sealed class TestMember : IAsyncDisposable
 
     public static TestMember Centre(string name, string settings = "") => new(new MemberName(PeerRole.Node, name), settings);
 
-    /// <summary>The seed with the lease, as a seed knows it; the one that it has joined.</summary>
+    /// <summary>The leader according to this member: the seed node that it has joined.</summary>
     public MemberName? Leader { get; private set; }
 
     public void Join(TestMember seed)
@@ -62,10 +62,10 @@ internal sealed class TestMember : IAsyncDisposable
         Cluster.Join(seed.Name.Address);
     }
 
-    /// <summary>Waits until this member sees so many others, itself included, as Up.</summary>
+    /// <summary>Waits until this member sees the given number of members as Up, including itself.</summary>
     public Task SeesAsync(int up) => SeesAsync(state => state.Members.Count(member => member.Status == MemberStatus.Up) == up);
 
-    /// <summary>Waits until this member sees the cluster as a test wants it.</summary>
+    /// <summary>Waits until this member's view of the cluster satisfies the condition.</summary>
     public async Task SeesAsync(Func<ClusterEvent.CurrentClusterState, bool> holds, [System.Runtime.CompilerServices.CallerArgumentExpression(nameof(holds))] string wanted = "")
     {
         using var patience = new CancellationTokenSource(Patience);

@@ -6,7 +6,7 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>Seeds that take the lead from each other while they start may each begin a cluster.</summary>
+/// <summary>Seed nodes that exchange leadership during start-up may each form a separate cluster.</summary>
 public sealed class TwoClustersTests
 {
     [Fact]

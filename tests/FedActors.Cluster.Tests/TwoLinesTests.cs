@@ -8,10 +8,10 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Cluster.Tests;
 
-/// <summary>A member that changes its connection has two for a while.</summary>
+/// <summary>A member that switches connections briefly has two.</summary>
 public sealed class TwoLinesTests
 {
-    // Nothing is sent again by the clock: whatever is lost at a change has to come by the change itself.
+    // Disable timed retransmission, so that the switch itself must resend any lost messages.
     private static readonly AssociationOptions Patient = new() { RepeatAfter = TimeSpan.FromHours(1) };
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class TwoLinesTests
         LocalLine older = LocalLine.Between(atOne, uplink, centre.Self);
         using LocalLine newer = LocalLine.Between(atTwo, uplink, centre.Self);
 
-        // Each hears of the other's connection after its own.
+        // Each seed node learns of the other's connection to the site after making its own.
         using LocalLine seeds = LocalLine.BetweenSeeds(one, atOne, two, atTwo);
         await RealMember.Until(() => atOne.ConnectedMembers.Of(centre.Self) == two.Self && atTwo.ConnectedMembers.Of(centre.Self) == one.Self, "each seed to hear of the other's connection");
         older.Dispose();
@@ -85,7 +85,7 @@ public sealed class TwoLinesTests
         await ExchangeAsync(centre, two, 3);
     }
 
-    /// <summary>Opens an association and sends so many messages each way.</summary>
+    /// <summary>Opens an association and sends the given number of messages in each direction.</summary>
     private static async Task ExchangeAsync(AssociationTable centre, AssociationTable seed, int count)
     {
         (Association sending, Association answering, Heard atSeed, Heard atCentre) = await OpenAsync(centre, seed);

@@ -4,7 +4,9 @@ using FedActors.Core.Strategies;
 
 namespace FedActors.Core.Tests;
 
-/// <summary>Programs that were compiled against a release ask FedActors.Core for its types, wherever these are now.</summary>
+/// <summary>
+/// Programs compiled against an earlier release look for its types in FedActors.Core, so moved types must be forwarded.
+/// </summary>
 public sealed class TypeForwardTests
 {
     [Fact]

@@ -9,7 +9,7 @@ using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Clients that were written for Flower and NVFlare, at real nodes.</summary>
+/// <summary>Tests scripts written for Flower and NVFlare on real nodes.</summary>
 public sealed class AdapterClusterTests
 {
     private const int Sites = 3, Rounds = 3;
@@ -67,8 +67,8 @@ public sealed class AdapterClusterTests
         Assert.Equal(1, cluster.Seed().Until("run-ended").GetProperty("rounds").GetInt32());
     }
 
-    /// <summary>Writes the client, its first model and the run's file.</summary>
-    /// <returns>Their directory, and the settings of a node.</returns>
+    /// <summary>Writes the client script, its initial model and the run file.</summary>
+    /// <returns>The directory of those files, and the settings for a node.</returns>
     private static (string Directory, string[] Own) Prepare(Cluster cluster, string client, string settings)
     {
         string directory = Path.GetDirectoryName(cluster.RunFile)!, python = Python.With(AdaptedApps.ModuleOf(client));

@@ -3,23 +3,23 @@ using Contracts.Postgres;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>The leading seed dies while the sites agree on their columns.</summary>
+/// <summary>Tests a leader that is killed while the sites agree on their columns.</summary>
 public sealed class AgreeingSeedTests
 {
     private const int Sites = 3;
 
     private static readonly Lazy<string> Undisturbed = new(() => Train(new ClusterShape()));
 
-    /// <summary>What is said last before the seed is killed.</summary>
+    /// <summary>The last event that is logged before the seed node is killed.</summary>
     public enum Moment
     {
-        /// <summary>The sites agree on words, and begin to add up columns.</summary>
+        /// <summary>The sites have agreed on the levels and start to sum their columns.</summary>
         Agreed,
 
-        /// <summary>A site's part of the first sums is counted.</summary>
+        /// <summary>One site's contribution to the first sums has been counted.</summary>
         Counted,
 
-        /// <summary>All is added up, and the run is about to begin.</summary>
+        /// <summary>All sums are complete, and the run is about to start.</summary>
         AddedUp,
     }
 
@@ -42,7 +42,7 @@ public sealed class AgreeingSeedTests
             string kit = cluster.Operator();
             while (OperatorCommand.Ask("status", "--kit", kit).GetProperty("sessions").GetInt32() < Sites - 1)
             {
-                // The others start.
+                // Wait while the other nodes start.
             }
 
             first.Kill();

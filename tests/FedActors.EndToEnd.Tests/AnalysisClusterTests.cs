@@ -7,7 +7,7 @@ using FedActors.Storage.Audit;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Runs of analyses between a seed's process and nodes, as an operator starts and reads them.</summary>
+/// <summary>Tests runs of analyses on a seed node and nodes, as an operator starts them and reads their results.</summary>
 public sealed class AnalysisClusterTests
 {
     private const int Sites = 4;
@@ -18,7 +18,7 @@ public sealed class AnalysisClusterTests
 
     private static readonly string[] OwnRun = Analysis.Split('\n');
 
-    // Rounds then take long enough for a test to strike between two of them.
+    // With this latency, rounds are slow enough for a test to inject a fault between two of them.
     private static readonly TimeSpan Distance = TimeSpan.FromMilliseconds(100);
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class AnalysisClusterTests
         seed.End();
         cluster.Seed([.. OwnRun, "name=renamed"]).Until("leads");
 
-        // The seed's new study waits for its quorum, and no earlier result stands in for it.
+        // The seed node's new study is waiting for its quorum, and an earlier result must not be returned instead.
         Assert.NotEqual(0, CommandLine.Run(["results", "--kit", kit]));
         string directory = Path.Combine(Path.GetDirectoryName(cluster.RunFile)!, "fetched");
         Assert.Equal(Terms(result), Terms(OperatorCommand.Ask("results", "--run", "wards", "--to", directory, "--kit", kit)));

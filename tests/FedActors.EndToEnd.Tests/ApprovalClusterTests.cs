@@ -11,7 +11,7 @@ using Npgsql;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Sites decide on runs, and the operator's file alone says which data a run uses.</summary>
+/// <summary>Tests that sites approve runs, and that only the operator's run file selects a run's data.</summary>
 public sealed class ApprovalClusterTests
 {
     private const string Header = "age,ward,pressure,outcome";
@@ -147,7 +147,7 @@ public sealed class ApprovalClusterTests
         AwaitDetail(kit, "node-0 declines the run: the run selects too few rows at that site, or its rows differ by too few");
         Assert.True(node.IsRunning);
 
-        // The site repeats its decision until it learns of the next run, of which it says nothing.
+        // The site repeats its decision until it learns of the next run, for which it reports no decision.
         int decisions = seed.Said("decision").Length;
         Start("sixth");
         OperatorCommand.Run("stop", "--kit", kit, "--yes");

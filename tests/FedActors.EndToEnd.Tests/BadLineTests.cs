@@ -2,7 +2,7 @@ using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Nodes behind lines that are cut, silent or narrow.</summary>
+/// <summary>Tests nodes whose connections are cut, unresponsive or slow.</summary>
 public sealed class BadLineTests
 {
     private const int Parameters = 300_000, BodyBytes = 4 * Parameters;
@@ -10,8 +10,8 @@ public sealed class BadLineTests
     [Fact]
     public async Task Rounds_go_on_over_lines_that_are_cut_again_and_again()
     {
-        // No connection lives long enough for a whole model or update, and all are cut at random moments besides. What a reset finds on its way
-        // is lost, so the line is no faster than a seed reads.
+        // No connection lasts long enough for a whole model or update, and all are also cut at random times. A reset discards
+        // the bytes in flight, so the connection is limited to the seed node's read speed.
         using var cluster = new Cluster(Run(rounds: 8, uploadsMin: 2, deadline: 60), new ClusterShape { IsProxied = true });
         FaultyProxy line = cluster.Proxy();
         (line.CutUpAfter, line.CutDownAfter, line.CutsLeft, line.BytesPerSecond) = (BodyBytes / 2, BodyBytes / 2, -1, 2 * BodyBytes);
@@ -78,7 +78,7 @@ public sealed class BadLineTests
     {
         using var cluster = new Cluster(Run(rounds: 100_000, uploadsMin: 1, deadline: 3));
 
-        // Certificates and messages pass; no model does.
+        // Certificates and messages get through, but models do not.
         await using var line = new FaultyProxy(cluster.Port()) { PieceMax = 8_000 };
         Site seed = cluster.Seed();
         Site node = cluster.Node(0, $"node.seeds=[\"https://localhost:{line.Port}\"]");

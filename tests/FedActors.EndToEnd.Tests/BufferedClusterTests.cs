@@ -3,7 +3,7 @@ using FedActors.Storage;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Runs without rounds between real processes, in the clear and masked: four updates make a version.</summary>
+/// <summary>Tests asynchronous runs between real processes, unmasked and masked, with four updates per version.</summary>
 public sealed class BufferedClusterTests
 {
     private const int Nodes = 5, Versions = 20;

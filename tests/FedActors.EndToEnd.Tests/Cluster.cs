@@ -16,7 +16,9 @@ using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A federation on this machine: kits, one run that all describe alike, and the processes that were started; gone when disposed.</summary>
+/// <summary>
+/// A federation on this machine: its kits, a shared run file and the started processes. Disposing it removes all of them.
+/// </summary>
 internal sealed class Cluster : IDisposable
 {
     private readonly TestFederation _federation = new();
@@ -27,8 +29,8 @@ internal sealed class Cluster : IDisposable
     private readonly FaultyProxy[] _proxies;
     private string? _operator;
 
-    /// <param name="run">The run's file.</param>
-    /// <param name="shape">Its seeds; null for one with a store of its own.</param>
+    /// <param name="run">The contents of the run file.</param>
+    /// <param name="shape">The seed node setup, or null for one seed node with a private store.</param>
     public Cluster(string run, ClusterShape? shape = null)
     {
         (_run, _shape) = (run, shape ?? new ClusterShape());
@@ -43,57 +45,59 @@ internal sealed class Cluster : IDisposable
         }
     }
 
-    /// <summary>The directory of the project, where the README and the settings for everybody are.</summary>
+    /// <summary>The repository's root directory.</summary>
     public static string Root { get; } = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", ".."));
 
-    /// <summary>The run's file.</summary>
+    /// <summary>The path of the run file.</summary>
     public string RunFile => Path.Combine(_federation.Path, "run.conf");
 
-    /// <summary>What all processes say.</summary>
+    /// <summary>The combined log of all processes.</summary>
     public ClusterLog Log { get; } = new();
 
-    /// <summary>Where nodes and seeds dial that seed.</summary>
+    /// <summary>Returns the address at which nodes and other seed nodes connect to a seed node.</summary>
     public string Address(int seed) => $"https://localhost:{(_shape.IsProxied ? _proxies[seed - 1].Port : _ports[seed - 1])}";
 
-    /// <summary>What stands before that seed.</summary>
+    /// <summary>Returns the proxy in front of a seed node.</summary>
     public FaultyProxy Proxy(int seed = 1) => _proxies[seed - 1];
 
-    /// <summary>The port on which that seed listens.</summary>
+    /// <summary>Returns the port that a seed node listens on.</summary>
     public int Port(int seed = 1) => _ports[seed - 1];
 
-    /// <summary>Starts the only seed, or starts it again where it left off.</summary>
+    /// <summary>Starts or restarts the only seed node in this process.</summary>
     public Site Seed(params string[] settings) => Keep(HostedSite.Seed(Log, "seed-1", _federation.KitOf("seed-1"), settings));
 
-    /// <summary>The same as a process of its own, which can be killed.</summary>
+    /// <summary>Starts or restarts the only seed node in a separate process, which can be killed.</summary>
     public HostProcess SeedProcess(params string[] settings) => SeedOf(1, settings);
 
-    /// <summary>Starts the only seed with a bound that the runtime reads from a variable, such as its memory.</summary>
+    /// <summary>
+    /// Starts the only seed node with a resource limit, such as its heap size, set through an environment variable.
+    /// </summary>
     public HostProcess PoorSeed(string variable, string value) =>
         Keep(HostProcess.PoorSeed(Log, "seed-1", _federation.KitOf("seed-1"), new Dictionary<string, string> { [variable] = value }));
 
-    /// <summary>Starts the seed of that number, from 1, as a process, or starts it again.</summary>
+    /// <summary>Starts or restarts the seed node with the given one-based number in a separate process.</summary>
     public HostProcess SeedOf(int number, params string[] settings) =>
         Keep(HostProcess.Seed(Log, $"seed-{number}", _federation.KitOf($"seed-{number}"), settings));
 
-    /// <summary>Starts the node of that number, from 0, or starts it again.</summary>
+    /// <summary>Starts or restarts the node with the given zero-based number in this process.</summary>
     public Site Node(int number, params string[] settings) => Keep(HostedSite.Node(Log, $"node-{number}", NodeKit(number), settings));
 
-    /// <summary>The same in a program that has a trainer of its own.</summary>
+    /// <summary>Starts or restarts a node in this process with a custom trainer.</summary>
     public Site NodeWith(ITrainer trainer, int number, params string[] settings) =>
         Keep(HostedSite.Node(Log, $"node-{number}", NodeKit(number), settings, trainer));
 
-    /// <summary>The same as a process of its own, which can be killed.</summary>
+    /// <summary>Starts or restarts a node in a separate process, which can be killed.</summary>
     public HostProcess NodeProcess(int number, params string[] settings) => Keep(HostProcess.Node(Log, $"node-{number}", NodeKit(number), settings));
 
-    /// <summary>Another federation that is a region of this one, and has its own seed and nodes.</summary>
-    /// <param name="name">What it is called here.</param>
-    /// <param name="number">Its number here.</param>
-    /// <param name="run">Its run's file.</param>
-    /// <param name="shape">Its seeds; null for one with a store of its own.</param>
+    /// <summary>Creates a region of this federation, with its own seed nodes and nodes.</summary>
+    /// <param name="name">The region's name in this federation.</param>
+    /// <param name="number">The region's number in this federation.</param>
+    /// <param name="run">The contents of the region's run file.</param>
+    /// <param name="shape">The region's seed node setup, or null for one seed node with a private store.</param>
     public Cluster Region(string name, int number, string run, ClusterShape? shape = null) =>
         new(run, (shape ?? new ClusterShape()) with { Settings = $"upstream = \"{Address(1)}\", upstream-kit = \"{_federation.Node(name, number)}\"" });
 
-    /// <summary>Where the only seed keeps its rounds.</summary>
+    /// <summary>The address of the only seed node's store.</summary>
     public string Store => $"sqlite:{Path.Combine(KitOf("seed-1"), "store")}";
 
     /// <summary>The directory of an operator's kit.</summary>
@@ -103,16 +107,16 @@ internal sealed class Cluster : IDisposable
     /// <summary>The directory of a site's kit and state.</summary>
     public string KitOf(string name) => Path.Combine(_federation.Path, "kits", name);
 
-    /// <summary>The store, to look at.</summary>
+    /// <summary>Opens the store for inspection.</summary>
     public FederationStore OpenStore(bool isReadOnly = true) =>
         StoreFactory.Open(StoreAddress.Parse(_shape.Store ?? $"sqlite:{Path.Combine(KitOf("seed-1"), "store")}"), new StoreOptions { ReadOnly = isReadOnly });
 
-    /// <summary>What the same configuration gives within one process.</summary>
-    /// <param name="rounds">How many rounds; null for as many as the run says.</param>
-    /// <param name="settings">What the seed was told beside the run's file.</param>
+    /// <summary>Runs the same configuration in a single process, for comparison.</summary>
+    /// <param name="rounds">The number of rounds, or null for the run file's value.</param>
+    /// <param name="settings">The settings that the seed node received in addition to the run file.</param>
     public RunEnd InProcess(int? rounds = null, params string[] settings) => Play(rounds, settings, new MemoryJournal(), new MemoryModelStore(), out _, out _);
 
-    /// <summary>What the same configuration gives within one process centre by centre.</summary>
+    /// <summary>Runs the same configuration in a single process and returns the per-site scores.</summary>
     public CentresSummary Survey()
     {
         var journal = new MemoryJournal();
@@ -129,10 +133,10 @@ internal sealed class Cluster : IDisposable
         return InProcessFederation.Run(options, task, journal, models, new RunLog(() => 0), CancellationToken.None);
     }
 
-    /// <summary>Ends all processes; what they said is in the test's output, which is shown where it failed.</summary>
+    /// <summary>Stops all processes. Their logs are in the test's output, which is shown if the test fails.</summary>
     public void Dispose()
     {
-        // Those of this process take leave of one another, which takes each a moment.
+        // Stop the in-process sites in parallel, because each takes a moment to leave the cluster.
         Parallel.ForEach(_sites, new ParallelOptions { MaxDegreeOfParallelism = _sites.Count + 1 }, site => site.Dispose());
 
         foreach (FaultyProxy proxy in _proxies)
@@ -144,7 +148,7 @@ internal sealed class Cluster : IDisposable
         _federation.Dispose();
     }
 
-    /// <summary>The directory of that node's kit, which is made when it is first asked for.</summary>
+    /// <summary>Returns the directory of a node's kit, creating the kit on first use.</summary>
     private string NodeKit(int number)
     {
         string name = $"node-{number}", kit = KitOf(name);

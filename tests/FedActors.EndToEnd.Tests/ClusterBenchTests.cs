@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>The benchmarks of the cluster take minutes and a quiet machine; that they can still be run at all is tested here.</summary>
+/// <summary>Checks that the cluster benchmarks still run. The full benchmarks need several minutes and an idle machine.</summary>
 public sealed class ClusterBenchTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

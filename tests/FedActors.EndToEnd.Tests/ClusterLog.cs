@@ -4,13 +4,15 @@ using System.Text.Json;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>What all processes of a cluster say, in the order in which it is read, and what the test does to them.</summary>
+/// <summary>
+/// The log lines of all processes in a cluster, in the order in which they were read, interleaved with the test's actions.
+/// </summary>
 internal sealed class ClusterLog
 {
-    // Two cores are shared with whatever else builds or tests at the time: nothing here takes a tenth of it.
+    // Generous, because the cores may be shared with builds and other tests. No wait normally needs a tenth of this.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
-    // A test's report is read from its end.
+    // Only the last lines are shown in a test's output.
     private const int ShownMax = 3000;
 
     private readonly long _began = Stopwatch.GetTimestamp();
@@ -19,10 +21,10 @@ internal sealed class ClusterLog
     private readonly Lock _gate = new();
     private readonly AutoResetEvent _stirred = new(false);
 
-    /// <summary>How long it has run.</summary>
+    /// <summary>The time since the log was created.</summary>
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_began);
 
-    /// <summary>How many lines there are: what comes later comes after this.</summary>
+    /// <summary>The number of lines so far, which is the index of the next line.</summary>
     public int Count
     {
         get
@@ -34,7 +36,7 @@ internal sealed class ClusterLog
         }
     }
 
-    /// <summary>A site said something.</summary>
+    /// <summary>Adds a site's log line.</summary>
     public void Add(Site who, JsonElement json)
     {
         var line = new SaidLine(who, Elapsed, json);
@@ -47,7 +49,7 @@ internal sealed class ClusterLog
         _stirred.Set();
     }
 
-    /// <summary>The test did something, or a process said what is no line of the log.</summary>
+    /// <summary>Adds a note on a test action, or process output that is not a log line.</summary>
     public void Note(string what)
     {
         lock (_gate)
@@ -58,7 +60,7 @@ internal sealed class ClusterLog
         _stirred.Set();
     }
 
-    /// <summary>All lines so far that fit.</summary>
+    /// <summary>Returns all lines so far that match the predicate.</summary>
     public SaidLine[] All(Func<SaidLine, bool> fits)
     {
         lock (_gate)
@@ -67,11 +69,11 @@ internal sealed class ClusterLog
         }
     }
 
-    /// <summary>Waits for a line that fits; one test waits at a time.</summary>
-    /// <param name="wanted">What is waited for, in words.</param>
-    /// <param name="fits">Whether this is it.</param>
-    /// <param name="after">Lines before this one do not count.</param>
-    /// <param name="isHopeless">Whether it cannot come any more; null where it always may.</param>
+    /// <summary>Waits for a line that matches the predicate. Only one caller may wait at a time.</summary>
+    /// <param name="wanted">A description of the awaited line, for the failure message.</param>
+    /// <param name="fits">The predicate.</param>
+    /// <param name="after">The index of the first line to consider.</param>
+    /// <param name="isHopeless">Returns true if the line can no longer appear. May be null.</param>
     public SaidLine Until(string wanted, Func<SaidLine, bool> fits, int after = 0, Func<bool>? isHopeless = null)
     {
         long began = Stopwatch.GetTimestamp();
@@ -95,7 +97,7 @@ internal sealed class ClusterLog
         }
     }
 
-    /// <summary>Everything, for whoever has to find out what went wrong.</summary>
+    /// <summary>Returns the log as text, for diagnosing a failure.</summary>
     public override string ToString()
     {
         lock (_gate)

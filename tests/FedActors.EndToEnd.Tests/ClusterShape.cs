@@ -1,17 +1,17 @@
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>What a cluster is made of besides its nodes.</summary>
+/// <summary>The setup of a cluster's seed nodes and store.</summary>
 internal sealed record ClusterShape
 {
-    /// <summary>How many seeds; more than one need a store that they share.</summary>
+    /// <summary>The number of seed nodes. More than one requires a shared store.</summary>
     public int Seeds { get; init; } = 1;
 
-    /// <summary>The store's address; null for one of the seed's own.</summary>
+    /// <summary>The store's address, or null for a store that is private to the seed node.</summary>
     public string? Store { get; init; }
 
-    /// <summary>Whether everybody is told the address of a faulty proxy before each seed.</summary>
+    /// <summary>Whether all connections to a seed node go through a fault-injecting proxy.</summary>
     public bool IsProxied { get; init; }
 
-    /// <summary>Further settings of every seed.</summary>
+    /// <summary>Additional settings for every seed node.</summary>
     public string Settings { get; init; } = "";
 }

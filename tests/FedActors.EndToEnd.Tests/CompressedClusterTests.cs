@@ -1,6 +1,9 @@
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Compressed updates and steps between real processes that are killed on the way, with a model that is too long to travel within messages.</summary>
+/// <summary>
+/// Tests compressed updates and model steps between real processes that are killed during the run. The model is too large to be
+/// sent inline.
+/// </summary>
 public sealed class CompressedClusterTests
 {
     [Fact]

@@ -5,7 +5,7 @@ using FedActors.Storage;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>One seed leads several runs at once, and what happens to one of them does not affect the others.</summary>
+/// <summary>Tests that one seed node can lead several concurrent runs without one run affecting the others.</summary>
 public sealed class ConcurrentRunsTests
 {
     private const string Run = """
@@ -24,7 +24,7 @@ public sealed class ConcurrentRunsTests
         using var cluster = new Cluster(Run);
         string kit = cluster.Operator();
 
-        // The twin has the digests of the first run, so that each prunes models that the other needs too.
+        // The twin run produces the same model digests as the first, so each prunes models that the other still needs.
         (string Name, string Rate)[] runs = [("trial", "0.05"), ("twin", "0.05"), ("faster", "0.2")];
         HostProcess killed = cluster.SeedProcess(Long, "training.learning-rate=0.05");
         killed.Until("leads");
@@ -191,6 +191,6 @@ public sealed class ConcurrentRunsTests
 
     private static JsonElement End(Site seed, string run) => seed.Until("run-ended", line => RunOf(line) == run);
 
-    /// <summary>Lines of the queue name no run.</summary>
+    /// <summary>Returns the run of a log line. Lines of a queued run have no run field.</summary>
     private static string? RunOf(JsonElement line) => line.TryGetProperty("run", out JsonElement run) ? run.GetString() : "trial";
 }

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>The demo as its users start it: to its end, and killed in the middle.</summary>
+/// <summary>Tests the demo as a user starts it, both to completion and killed midway.</summary>
 public sealed class DemoTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -78,7 +78,7 @@ public sealed class DemoTests : IDisposable
         return Process.Start(start)!;
     }
 
-    /// <summary>The processes it has started, once there are so many.</summary>
+    /// <summary>Waits until the process has started at least the given number of children, and returns their IDs.</summary>
     private static int[] ChildrenOf(Process process, int least)
     {
         int[] children = [];
@@ -96,12 +96,12 @@ public sealed class DemoTests : IDisposable
         }
         catch (IOException)
         {
-            // A thread that has ended meanwhile takes its directory with it; the next look sees the others.
+            // A thread has exited and its /proc directory is gone. The next poll reads the remaining threads.
             return [];
         }
     }
 
-    /// <summary>Whether the process is gone, or waits only for its parent to notice.</summary>
+    /// <summary>Whether the process has exited or is a zombie.</summary>
     private static bool IsGone(int process)
     {
         try

@@ -13,7 +13,10 @@ using Microsoft.Extensions.Logging;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Everything that a node sends passes its exit. A new message, field or way out fails here until the exit has a rule for it.</summary>
+/// <summary>
+/// Checks that everything a node sends passes through its exit. A new message, field or outbound path fails here until the exit
+/// has a rule for it.
+/// </summary>
 public sealed partial class ExitTests
 {
     // Each field that a node can send. Before adding one, give it a rule in Outbound, SiteExit or ScoreDisclosure, and a place in the site's log.

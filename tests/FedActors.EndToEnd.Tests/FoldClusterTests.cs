@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Cross-validation of a trained model between a seed and nodes.</summary>
+/// <summary>Tests cross-validation of a trained model on a seed node and nodes.</summary>
 public sealed class FoldClusterTests
 {
     private const int Sites = 4;

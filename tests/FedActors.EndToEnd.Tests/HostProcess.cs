@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A seed or node as a process of its own, started as its users start it, told in lines of JSON. It dies with the tests.</summary>
+/// <summary>A seed node or node in a separate process that logs JSON lines. It exits when the test process exits.</summary>
 internal sealed class HostProcess : Site
 {
     private readonly Process _process;
@@ -40,7 +40,7 @@ internal sealed class HostProcess : Site
         new Thread(Listen) { IsBackground = true }.Start();
     }
 
-    /// <summary>The process's number.</summary>
+    /// <summary>The process ID.</summary>
     public int Id { get; }
 
     /// <inheritdoc/>
@@ -49,15 +49,15 @@ internal sealed class HostProcess : Site
     /// <inheritdoc/>
     protected override bool IsSilent => _hasEnded.IsSet;
 
-    /// <summary>Starts a seed with the configuration of a kit.</summary>
+    /// <summary>Starts a seed node with the configuration of a kit.</summary>
     public static HostProcess Seed(ClusterLog log, string name, string kit, params string[] settings) =>
         new(log, name, "FedActors.Seed", Arguments(kit, "seed-node", settings));
 
-    /// <summary>Starts a seed whose process gets less of something than it would like.</summary>
-    /// <param name="log">What all say.</param>
+    /// <summary>Starts a seed node with restricted resources.</summary>
+    /// <param name="log">The cluster's log.</param>
     /// <param name="name">The site's name.</param>
-    /// <param name="kit">Its kit.</param>
-    /// <param name="environment">The bounds, as variables that the runtime reads.</param>
+    /// <param name="kit">The directory of the site's kit.</param>
+    /// <param name="environment">The resource limits, as environment variables of the .NET runtime.</param>
     public static HostProcess PoorSeed(ClusterLog log, string name, string kit, IReadOnlyDictionary<string, string> environment) =>
         new(log, name, "FedActors.Seed", Arguments(kit, "seed-node", []), environment);
 
@@ -65,11 +65,11 @@ internal sealed class HostProcess : Site
     public static HostProcess Node(ClusterLog log, string name, string kit, params string[] settings) =>
         new(log, name, "FedActors.Node", Arguments(kit, "node", settings));
 
-    /// <summary>Starts a seed or node with the words that a person types after <c>./fedactors</c>.</summary>
-    /// <param name="log">What all say.</param>
-    /// <param name="directory">Where they are typed.</param>
-    /// <param name="words">The words; <c>--kit</c> with the site's directory is among them.</param>
-    /// <param name="environment">Variables that the person has set.</param>
+    /// <summary>Starts a seed node or node with the arguments that a user types after <c>./fedactors</c>.</summary>
+    /// <param name="log">The cluster's log.</param>
+    /// <param name="directory">The working directory.</param>
+    /// <param name="words">The arguments, which must include <c>--kit</c> and the site's directory.</param>
+    /// <param name="environment">Additional environment variables.</param>
     public static HostProcess Typed(ClusterLog log, string directory, string[] words, IReadOnlyDictionary<string, string> environment)
     {
         string name = Path.GetFileName(words[Array.IndexOf(words, "--kit") + 1]);
@@ -77,7 +77,7 @@ internal sealed class HostProcess : Site
         return new HostProcess(log, name, program, [.. words[1..], "--set", $"{section}.log.format=json"], environment, directory);
     }
 
-    /// <summary>SIGKILL; returns when all that it said has been read.</summary>
+    /// <summary>Sends SIGKILL and waits until all output has been read.</summary>
     public void Kill()
     {
         Log.Note($"test: SIGKILL to {Name}");
@@ -86,10 +86,10 @@ internal sealed class HostProcess : Site
         _hasEnded.Wait();
     }
 
-    /// <summary>SIGTERM.</summary>
+    /// <summary>Sends SIGTERM.</summary>
     public override void Terminate() => Signal("TERM");
 
-    /// <summary>Any other signal, such as STOP and CONT.</summary>
+    /// <summary>Sends a signal by name, such as STOP or CONT.</summary>
     public void Signal(string name)
     {
         Log.Note($"test: SIG{name} to {Name}");
@@ -130,7 +130,7 @@ internal sealed class HostProcess : Site
             }
             catch (JsonException)
             {
-                // The last line of a process that was killed may be torn.
+                // The last line of a killed process may be incomplete.
                 Log.Note($"{Name} said: {line}");
             }
         }

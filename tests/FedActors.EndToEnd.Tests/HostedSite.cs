@@ -9,8 +9,8 @@ using FedActors.Seed.Hosting;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>
-/// A seed or node within the tests' own process, as a program of the user's hosts one: a process of its own compiles for a second and more before it
-/// takes part. Who is to be killed, held or short of something is a <see cref="HostProcess"/>.
+/// A seed node or node hosted in the test process, which avoids a second or more of JIT compilation. To kill, suspend or
+/// restrict a site, use <see cref="HostProcess"/>.
 /// </summary>
 internal sealed class HostedSite : Site
 {
@@ -30,7 +30,7 @@ internal sealed class HostedSite : Site
     /// <inheritdoc/>
     protected override bool IsSilent => _ended.IsCompleted;
 
-    /// <summary>Starts a seed with the configuration of a kit; returns once it serves, so that nobody dials in vain.</summary>
+    /// <summary>Starts a seed node with the configuration of a kit, and waits until it accepts connections.</summary>
     public static HostedSite Seed(ClusterLog log, string name, string kit, params string[] settings)
     {
         var seed = new HostedSite(log, name, (lines, stop) =>
@@ -44,7 +44,7 @@ internal sealed class HostedSite : Site
     }
 
     /// <summary>Starts a node with the configuration of a kit.</summary>
-    /// <param name="trainer">The program's own; null for what the file describes.</param>
+    /// <param name="trainer">A custom trainer, or null for the trainer that the configuration describes.</param>
     public static HostedSite Node(ClusterLog log, string name, string kit, string[] settings, ITrainer? trainer = null) => new(log, name, (lines, stop) =>
     {
         NodeOptions options = NodeProgram.Read(Path.Combine(kit, "node.conf"), ["node.log.format=json", .. settings], trainer is not null);

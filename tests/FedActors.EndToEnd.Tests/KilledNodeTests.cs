@@ -2,15 +2,17 @@ using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A node that is killed with -9 at each step of a round, and its seed: what had been finished is used, and counts once.</summary>
+/// <summary>
+/// Kills a node or its seed node with SIGKILL at each step of a round. Finished work must be reused and counted once.
+/// </summary>
 public sealed class KilledNodeTests
 {
     private const int Parameters = 200_000, BodyBytes = 4 * Parameters, Rounds = 6;
 
-    // So slow that each step of a round lasts for the test to see it, so fast that a round lasts seconds.
+    // Slow enough for the test to observe each step of a round, and fast enough for a round to take only seconds.
     private const int BytesPerSecond = BodyBytes / 2;
 
-    /// <summary>Nothing is learnt; what counts is how long the line takes.</summary>
+    /// <summary>A run with synthetic updates, whose duration is dominated by the transfers.</summary>
     private static readonly string Drawn = $$"""
         name = killed
         seed = 3
@@ -20,7 +22,7 @@ public sealed class KilledNodeTests
         data { source = none, centres = 2 }
         """;
 
-    /// <summary>Training lasts seconds.</summary>
+    /// <summary>A run whose training takes several seconds.</summary>
     private static readonly string Trained = $$"""
         name = killed
         seed = 3
@@ -99,7 +101,7 @@ public sealed class KilledNodeTests
         first.Kill();
         Assert.Equal(1, first.LastRound());
 
-        // The sum is gone with the seed; the node still has what went into it.
+        // The sum was lost with the seed node, but the node still has its update.
         Site second = Begin(cluster);
         SaidLine end = second.Await("run-ended");
         Assert.Equal((0, ""), second.End());
@@ -111,14 +113,16 @@ public sealed class KilledNodeTests
 
     private static Site Begin(Cluster cluster) => cluster.Seed("seed-node.exit-when-run-ends=true");
 
-    /// <summary>A node on a slow line of its own, beside one that is well.</summary>
+    /// <summary>Starts one node on a slow connection and one on a normal connection.</summary>
     private static HostProcess Slow(Cluster cluster, FaultyProxy line)
     {
         cluster.Node(1, Debugging, "node.exit-when-run-ends=true");
         return cluster.NodeProcess(0, Debugging, $"node.seeds=[\"https://localhost:{line.Port}\"]");
     }
 
-    /// <summary>Kills the node, starts it on a good line, and lets the run end: the update that was finished is not trained again.</summary>
+    /// <summary>
+    /// Kills the node, restarts it on a normal connection and finishes the run. The finished update must not be trained again.
+    /// </summary>
     private static void GoOn(Cluster cluster, Site seed, HostProcess node, int round)
     {
         node.Kill();

@@ -4,9 +4,9 @@ using Contracts.Postgres;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>
-/// Leader, standbys, nodes, database and lines are killed, stopped, cut, slowed and silenced at random moments; then everything is repaired, and
-/// the run must end with the model of a run that nothing disturbed. FEDACTORS_REHEARSAL_SECONDS says how long, FEDACTORS_REHEARSAL_SEED draws the
-/// same faults again.
+/// Injects random faults into the leader, standbys, nodes, database and connections, then repairs everything. The run must end
+/// with the same model as a run without faults. FEDACTORS_REHEARSAL_SECONDS sets the duration, and FEDACTORS_REHEARSAL_SEED
+/// reproduces a sequence of faults.
 /// </summary>
 public sealed class LongRehearsalTests
 {

@@ -33,7 +33,7 @@ public sealed partial class MarkerTests
     {
         List<string> found = SearchStudies(Federations(StudiesDefault), (number, directory) =>
         {
-            // A rare word ends most studies early, so each federation has one kind of marker, and mostly a number.
+            // A rare level ends most studies early, so each federation has only one kind of marker, usually a number.
             var random = new Random(number);
             int kind = number % 7 is < 6 and var turn ? ((int[])[3, 3, 2, 3, 4, 0])[turn] : random.Next(Markers.Length);
             int[] sizes = [random.Next(40, 160), random.Next(20, 60), random.Next(20, 30), random.Next(20, 40)];
@@ -56,9 +56,7 @@ public sealed partial class MarkerTests
         Assert.Contains("study-1: exact sum in the bytes of node-1", found);
     }
 
-    /// <summary>
-    /// Computes an analysis for each federation, every second one under masks, and says which marker was found where.
-    /// </summary>
+    /// <summary>Runs an analysis for each federation, every second one masked, and returns where each marker was found.</summary>
     private static List<string> SearchStudies(int count, Action<int, string> write, params string[] settings)
     {
         WireTap? opened = null;
@@ -115,7 +113,7 @@ public sealed partial class MarkerTests
     }
 
     /// <summary>
-    /// All doses but the markers are 0, so a mean, or a coefficient of a regression of dose, gives the markers away.
+    /// All doses except the markers are 0, so a mean or a regression coefficient of the dose would disclose the markers.
     /// </summary>
     private static bool ShowsDose(JsonElement analysis)
     {

@@ -5,8 +5,9 @@ using System.Text.Json;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>
-/// Values that only 1 to 4 rows have are searched in what the nodes really send, and in all that the seed shows and keeps.
-/// FEDACTORS_MARKER_FEDERATIONS sets the number of federations; each takes a second or two, and the full check is 200.
+/// Searches for marker values, which only 1 to 4 rows have, in everything that the nodes send and that the seed node shows or
+/// stores. FEDACTORS_MARKER_FEDERATIONS sets the number of federations. Each takes a second or two, and the full check uses
+/// 200.
 /// </summary>
 public sealed partial class MarkerTests
 {
@@ -37,7 +38,7 @@ public sealed partial class MarkerTests
         ("float64", BitConverter.GetBytes((double)(float)Number)),
     ];
 
-    // Column sums travel negated and divided by a power of two, which also covers the sums of 2 and 4 markers.
+    // Column sums are sent negated and divided by a power of two. These patterns also cover the sums of 2 and 4 markers.
     private static readonly (string Name, byte[] Bytes)[] Scaled =
     [
         .. from sum in (float[])[(float)Number, (float)(3 * Number), 3 * (float)Number]
@@ -75,8 +76,10 @@ public sealed partial class MarkerTests
         Environment.GetEnvironmentVariable("FEDACTORS_MARKER_FEDERATIONS") is { Length: > 0 } text
         ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
 
-    /// <summary>Runs federations in turn on one seed and four nodes, and says which marker was found where.</summary>
-    /// <param name="write">Writes the tables of the federation of that number into a directory.</param>
+    /// <summary>
+    /// Runs federations one after another on one seed node and four nodes, and returns where each marker was found.
+    /// </summary>
+    /// <param name="write">Writes the tables of the federation with the given number into a directory.</param>
     private static List<string> Search(int count, Action<int, string> write, params string[] settings)
     {
         using var cluster = new Cluster(Run);
@@ -94,7 +97,7 @@ public sealed partial class MarkerTests
         int trained = 0;
         for (int number = 0; number < count; number++)
         {
-            // Every fifth federation masks its sums and updates; its seed applies the threshold to the totals.
+            // Every fifth federation masks its sums and updates. Its seed node applies the disclosure threshold to the totals.
             bool isMasked = number % 5 == 4;
             string name = $"study-{number}";
             int before = number == 0 ? 0 : cluster.Log.Count;
@@ -106,7 +109,7 @@ public sealed partial class MarkerTests
                     $"seed={number}", .. masks]);
             }
 
-            // A site may decline a table with a word among its numbers. What it says then is searched too.
+            // A site may decline a table with text in a numeric column. Its refusal is searched too.
             bool isTrained = cluster.Log.Until(
                 $"the end of {name}",
                 line => line.Who == seed ? line.Event == "run-ended"
@@ -122,7 +125,7 @@ public sealed partial class MarkerTests
             {
                 trained++;
                 cluster.Log.Until($"test figures of {name}", line => line.Who != seed && line.Event == "model", before);
-                bool hasSums = !isMasked || number % 3 != 2; // Beside a small site, three others are too few to mask their sums.
+                bool hasSums = !isMasked || number % 3 != 2; // Without the small site, too few sites remain for masking.
                 found.AddRange(FindInResults(name, kit, Path.Combine(directory, $"{name}.safetensors"), hasSums));
             }
             else
@@ -134,12 +137,12 @@ public sealed partial class MarkerTests
             List<(string Node, byte[] Bytes)> sent = tap.Take();
             if (isTrained)
             {
-                // The tap has read both a request's body and a frame of each node.
+                // Check that the tap captured both a request body and a frame from each node.
                 Assert.All(nodes, node =>
                     Assert.True(Has(sent, node, "\"pressure\"") && Has(sent, node, "\"hello\""), $"{name}, {node.Name}"));
             }
 
-            // Masked bytes are random, and would match one of the many scaled patterns now and then.
+            // Masked bytes are random and would occasionally match one of the many scaled patterns.
             (string, byte[])[] wanted = isMasked ? Plain : [.. Plain, .. Scaled];
             found.AddRange(sent.SelectMany(each => Find(each.Bytes, wanted, $"{name}: ", $"the bytes of {each.Node}")));
             TestContext.Current.SendDiagnosticMessage($"{number + 1} federations, {trained} of them trained: {found.Count} findings");
@@ -188,7 +191,7 @@ public sealed partial class MarkerTests
         wanted.Where(each => bytes.AsSpan().IndexOf(each.Bytes) >= 0)
             .Select(each => $"{prefix}{each.Name} in {place}").Distinct();
 
-    /// <summary>All doses but the markers are 0, so any other mean gives the markers away.</summary>
+    /// <summary>All doses except the markers are 0, so a non-zero mean discloses the markers.</summary>
     private static bool HasDose(string statistics) =>
         JsonElement.Parse(statistics).GetProperty("columns").EnumerateArray().Any(column =>
         column.GetProperty("name").GetString() == "dose" && column.TryGetProperty("mean", out JsonElement mean)
@@ -197,7 +200,8 @@ public sealed partial class MarkerTests
     private static string TableOf(string directory, int site) => Path.Combine(directory, $"table-{site}.csv");
 
     /// <summary>
-    /// Every third federation has a site of 1 to 4 rows. Each has one kind of marker by its number, and others by chance.
+    /// Writes a federation's tables. Every third federation has a site with 1 to 4 rows. The federation's number selects one
+    /// kind of marker, and others are added at random.
     /// </summary>
     private static void WriteSeeded(int number, string directory)
     {

@@ -5,7 +5,10 @@ using FedActors.Storage.Audit;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Secure aggregation between real processes: nobody sees an update, and the models are those of one process, or of those who were there.</summary>
+/// <summary>
+/// Tests secure aggregation between real processes. No update is visible, and the models equal those of a single process with
+/// the same participants.
+/// </summary>
 public sealed class MaskedClusterTests
 {
     private const int Nodes = 5;
@@ -36,12 +39,12 @@ public sealed class MaskedClusterTests
         seed.UntilRound(1);
         victim.Await("training", line => line.GetProperty("round").GetInt32() == 2);
 
-        // Keys and shares take milliseconds, training a second and more: it has shared and not finished when it stands still.
+        // Key and share exchange take milliseconds and training takes over a second, so the node is suspended between the two.
         Thread.Sleep(150);
         victim.Signal("STOP");
         Assert.DoesNotContain(victim.Said("trained"), line => line.Int("round") == 2);
 
-        // Whoever is counted has masked with the shares of all, so that sharing is over.
+        // A counted update was masked after all shares arrived, so the sharing stage is over.
         others[0].Await("task", line => line.GetProperty("round").GetInt32() == 2);
         victim.Kill();
         seed.UntilRound(2);

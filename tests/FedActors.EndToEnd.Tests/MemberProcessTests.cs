@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A data centre's process as the cluster sees it.</summary>
+/// <summary>Tests a node's process as a member of the cluster.</summary>
 public sealed class MemberProcessTests
 {
     private const string Run = """
@@ -23,7 +23,7 @@ public sealed class MemberProcessTests
         HostProcess node = cluster.NodeProcess(0);
         await UntilAsync("up");
 
-        // The seed knows it first. A node that hangs before it has heard of it has to join again.
+        // The seed node learns of the membership first. A node that is suspended before it learns of it would have to rejoin.
         node.Until("cluster");
         node.Signal("STOP");
         await UntilAsync("away");

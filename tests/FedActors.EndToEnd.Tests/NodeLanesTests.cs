@@ -182,7 +182,7 @@ public sealed class NodeLanesTests
     private static string Table(Cluster cluster) => string.Format(CultureInfo.InvariantCulture,
         PatientTables.Write(cluster, 1, (_, patient) => patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery")), 0);
 
-    /// <summary>Trains for as long as the test holds it.</summary>
+    /// <summary>A trainer that blocks until the test releases it.</summary>
     private sealed class HeldTrainer : ITrainer, IDisposable
     {
         private readonly ManualResetEventSlim _called = new(), _released = new();

@@ -1,2 +1,2 @@
-// Each test starts up to ten processes, and two cores are all there may be.
+// Each test starts up to ten processes, and the machine may have only two cores.
 [assembly: CollectionBehavior(DisableTestParallelization = true)]

@@ -2,7 +2,7 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>One seed and a few nodes as real processes, over mutual TLS on loopback.</summary>
+/// <summary>Tests one seed node and a few nodes as real processes, over mutual TLS on loopback.</summary>
 public sealed class OneSeedTests
 {
     private const string Run = """
@@ -67,7 +67,7 @@ public sealed class OneSeedTests
         Site second = cluster.Seed();
         int next = second.Until("round").GetProperty("round").GetInt32();
 
-        // One more may have been committed and not yet told.
+        // One more round may have been committed but not yet logged.
         Assert.InRange(next, committed + 1, committed + 2);
         Assert.Equal(2, second.Until("leads").GetProperty("epoch").GetInt32());
         second.UntilRound(next + 2);
@@ -138,7 +138,7 @@ public sealed class OneSeedTests
         Assert.Contains("this seed node does not lead, because the run has begun with other settings: training.learning-rate = 0.05 (here 0.5).", reason, StringComparison.Ordinal);
     }
 
-    /// <summary>A run that outlasts any test, of three centres, in rounds of a tenth of a second or more.</summary>
+    /// <summary>Returns a run file with three sites and rounds of at least 0.1 s, which runs longer than any test.</summary>
     private static string Long(int members) => $$"""
         name = trial
         seed = 7

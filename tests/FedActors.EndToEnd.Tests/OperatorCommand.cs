@@ -5,14 +5,14 @@ using FedActors.Cli.Commands;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A command as an operator types it.</summary>
+/// <summary>Runs an operator's commands.</summary>
 internal static class OperatorCommand
 {
-    /// <summary>Runs it with <c>--json</c> within this process and gives what it says; it must succeed.</summary>
+    /// <summary>Runs a command with <c>--json</c> in this process, asserts that it succeeds and returns its output.</summary>
     public static JsonElement Ask(params string[] arguments) => JsonDocument.Parse(Run([.. arguments, "--json"])).RootElement;
 
-    /// <summary>Runs it within this process, whose console it has to itself meanwhile.</summary>
-    /// <returns>What it says.</returns>
+    /// <summary>Runs a command in this process, redirecting the console while it runs.</summary>
+    /// <returns>The command's output.</returns>
     public static string Run(params string[] arguments)
     {
         TextWriter console = Console.Out;
@@ -30,7 +30,7 @@ internal static class OperatorCommand
         return $"{said}";
     }
 
-    /// <summary>Runs it with <c>--json</c> as a process that is started in a directory.</summary>
+    /// <summary>Runs a command with <c>--json</c> in a separate process with the given working directory.</summary>
     public static JsonElement AskIn(string directory, params string[] arguments)
     {
         var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = directory };

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>An operator's commands against a running seed.</summary>
+/// <summary>Tests an operator's commands against a running seed node.</summary>
 public sealed class OperatorTests
 {
     private const string Run = """

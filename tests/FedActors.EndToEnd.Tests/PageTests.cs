@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>The page of a running cluster, as <c>fedactors page</c> opens it.</summary>
+/// <summary>Tests the dashboard of a running cluster, as <c>fedactors page</c> opens it.</summary>
 public sealed partial class PageTests
 {
     private const string Run = """
@@ -49,7 +49,8 @@ public sealed partial class PageTests
         Assert.Equal(1, told.GetProperty("rounds").GetProperty("numbers")[0].GetInt32());
         Assert.NotEqual(0, told.GetProperty("sites")[0].GetProperty("tasks").GetArrayLength());
 
-        // By what the run keeps its best model, with a line for each site; and by anything else that it has.
+        // The dashboard defaults to the metric that selects the best model, with one line per site. Other metrics can be
+        // selected.
         Assert.Equal("accuracy", told.GetProperty("measure").GetString());
         told = await UntilAsync(browser, data, page => page.GetProperty("sites").EnumerateArray().All(site => site.GetProperty("judged").GetArrayLength() > 0));
         Assert.Equal(["accuracy", "loss", "auc", "precision", "recall", "f1"], told.GetProperty("measures").EnumerateArray().Select(measure => measure.GetString()));
@@ -137,7 +138,7 @@ public sealed partial class PageTests
     [GeneratedRegex("<script>.*?</script>|<style>.*?</style>|<[^>]*>", RegexOptions.Singleline)]
     private static partial Regex Tags();
 
-    /// <summary>The command, until it is disposed.</summary>
+    /// <summary>Runs <c>fedactors page</c> until it is disposed.</summary>
     internal sealed class PageProcess : IDisposable
     {
         private readonly Process _process;

@@ -25,7 +25,7 @@ public sealed class PartClusterTests
         Assert.Contains("the other tensors differ", other.Until("stopping").GetProperty("reason").GetString());
         Assert.NotEqual(0, other.End().Code);
 
-        // It has no file of that name, and takes it from the seed.
+        // A node that lacks the file downloads it from the seed node.
         cluster.Node(0, $"model.from=\"{Path.Combine(cluster.KitOf("node-0"), "first.safetensors")}\"").Until("first-model", line => line.TryGetProperty("file", out _));
         cluster.Node(1);
         string model = seed.Until("run-ended").GetProperty("model").GetString()!, kit = cluster.Operator();

@@ -3,20 +3,20 @@ using System.Text;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Made-up patients of several hospitals, in the files that the hospitals have of them.</summary>
+/// <summary>Writes the data files of fictitious patients at several hospitals.</summary>
 internal static class PatientTables
 {
-    /// <summary>How many patients each has.</summary>
+    /// <summary>The number of patients per hospital.</summary>
     public const int Rows = 240;
 
-    /// <summary>The settings of a node that has such a file.</summary>
+    /// <summary>Returns the settings with which a node reads one of these files.</summary>
     public static string[] Data(string file, string label = "outcome") => ["data.source=csv", $"data.csv.file=\"{file}\"", $"data.csv.label={label}", "data.csv.test-share=0"];
 
     /// <summary>Writes each site's file.</summary>
-    /// <param name="cluster">Beside its run's file.</param>
-    /// <param name="sites">How many.</param>
-    /// <param name="write">Gives the head and the row of a site's patient.</param>
-    /// <returns>Where they are; {0} is a site's number.</returns>
+    /// <param name="cluster">The cluster. The files are written next to its run file.</param>
+    /// <param name="sites">The number of sites.</param>
+    /// <param name="write">Returns the header and the row for a site's patient.</param>
+    /// <returns>The path of the files, with {0} for the site's number.</returns>
     public static string Write(Cluster cluster, int sites, Func<int, Patient, (string Head, string Row)> write)
     {
         string directory = Path.GetDirectoryName(cluster.RunFile)!;
@@ -34,7 +34,7 @@ internal static class PatientTables
         return Path.Combine(directory, "table-{0}.csv");
     }
 
-    /// <summary>The patients of a site, always the same.</summary>
+    /// <summary>Generates a site's patients deterministically.</summary>
     public static IEnumerable<Patient> Patients(int site)
     {
         var random = new Random(site);
@@ -46,7 +46,7 @@ internal static class PatientTables
         }
     }
 
-    /// <summary>A run on them.</summary>
+    /// <summary>Returns a run file for these tables.</summary>
     public static string Run(string encryption, int sites) => $$"""
         name = hospitals
         seed = 5

@@ -4,7 +4,7 @@ using FedActors.Core.Safetensors;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Models of the centres' own, between real processes.</summary>
+/// <summary>Tests personalised models between real processes.</summary>
 public sealed class PersonalClusterTests
 {
     private const string Run = """

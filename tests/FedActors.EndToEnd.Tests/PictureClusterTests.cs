@@ -3,7 +3,7 @@ using Sdcb.SimdCodecs.Png;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Sites with pictures in folders: one trains by Python, the others by libtorch.</summary>
+/// <summary>Tests sites with image folders. One site trains with Python, and the others with libtorch.</summary>
 public sealed class PictureClusterTests
 {
     private const int Side = 8, Pictures = 24;
@@ -52,7 +52,7 @@ public sealed class PictureClusterTests
         Assert.Contains("Use the same data.pictures.size", said, StringComparison.Ordinal);
     }
 
-    /// <summary>A folder for each class; each has a colour of its own.</summary>
+    /// <summary>Writes a folder of images for each class. Each class has a different colour.</summary>
     private static string[] Data(string directory, int site, params string[] classes)
     {
         string pictures = Path.Combine(directory, $"pictures-{site}");
@@ -71,7 +71,7 @@ public sealed class PictureClusterTests
         return ["data.source=pictures", $"data.pictures.directory=\"{pictures}\"", "data.pictures.test-share=0.25", "node.exit-when-run-ends=true"];
     }
 
-    /// <summary>The script as docs/TRAINERS.md prints it.</summary>
+    /// <summary>Returns the script that docs/TRAINERS.md shows.</summary>
     private static string Script()
     {
         string page = File.ReadAllText(Path.Combine(Cluster.Root, "docs", "TRAINERS.md"));
@@ -79,7 +79,7 @@ public sealed class PictureClusterTests
         return page[page.LastIndexOf("import fedactors", start, StringComparison.Ordinal)..page.IndexOf("```", start, StringComparison.Ordinal)];
     }
 
-    /// <summary>The Python that has PyTorch, where libtorch's trainer is here, too; else the test is skipped.</summary>
+    /// <summary>Returns a Python that has PyTorch. Skips the test if that or the libtorch trainer is unavailable.</summary>
     internal static string RequireTrainers()
     {
         using Process build = Process.Start(new ProcessStartInfo(Path.Combine(Cluster.Root, "fedactors"), ["build-trainer"]))!;

@@ -8,7 +8,7 @@ using FedActors.Storage.Audit;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>What sites allow and what they have to show for it, between real processes.</summary>
+/// <summary>Tests site policies and receipts between real processes.</summary>
 public sealed class PolicyClusterTests
 {
     private const int Nodes = 4, Rounds = 3;
@@ -49,7 +49,9 @@ public sealed class PolicyClusterTests
         Assert.True(verified.GetProperty("signersChecked").GetBoolean() && verified.GetProperty("sound").GetBoolean());
     }
 
-    /// <summary>All but perhaps those of the last round, whose run has ended when they come.</summary>
+    /// <summary>
+    /// Checks that the nodes have all receipts. The last round's may be missing, because the run ends before they arrive.
+    /// </summary>
     private static void AssertReceipts(Cluster cluster, RoundRecord[] records)
     {
         for (int node = 1; node < Nodes; node++)

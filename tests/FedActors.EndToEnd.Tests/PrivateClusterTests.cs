@@ -11,7 +11,7 @@ namespace FedActors.EndToEnd.Tests;
 /// </summary>
 public sealed class PrivateClusterTests
 {
-    // Only then does a node say when it begins to train.
+    // A node logs the start of training only at the debug level.
     private const string Debug = "node.log.level=debug";
 
     private const int Nodes = 10;
@@ -42,7 +42,7 @@ public sealed class PrivateClusterTests
                 killed++;
             }
 
-            // An attempt that fails on a busy machine is not made again before the dead are back.
+            // On a busy machine an attempt may fail. It is not retried until the killed nodes have restarted.
             SaidLine over = cluster.Log.Until($"the end of round {round}, attempt {attempt}", line => line.Event == "run-ended" || (line.Who == seed && line.Event switch
             {
                 "round" => line.Int("round") >= round,
@@ -73,7 +73,9 @@ public sealed class PrivateClusterTests
         Assert.Contains(records, record => record.Accepted.Count < Nodes);
     }
 
-    /// <summary>The scenario with fewer centres, a budget for a few rounds, and training that takes long enough to be killed in.</summary>
+    /// <summary>
+    /// The scenario with fewer sites, a budget for a few rounds, and training that lasts long enough to kill a node during it.
+    /// </summary>
     private static string Run => $$"""
         {{File.ReadAllText(Path.Combine(Cluster.Root, "hocon", "scenarios", "private.conf"))}}
         data { centres = {{Nodes}} }
@@ -83,7 +85,7 @@ public sealed class PrivateClusterTests
         training { epochs = 2000, batch-size = 10, learning-rate = 0.002 }
         """;
 
-    /// <summary>Waits until a node trains for that round or a later one; false where the run ends before.</summary>
+    /// <summary>Waits until a node trains for the given round or a later one. Returns false if the run ends first.</summary>
     private static bool Trains(Cluster cluster, HostProcess node, int round, int after) => cluster.Log.Until(
         $"{node.Name} trains for round {round}",
         line => line.Event == "run-ended" || (line.Who == node && line.Event == "training" && line.Int("round") >= round), after).Event == "training";

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>What a node tells Kubernetes and its kin at <c>node.probes</c>.</summary>
+/// <summary>Tests the health probes that a node serves at <c>node.probes</c>, for example to Kubernetes.</summary>
 public sealed class ProbeTests
 {
     private const string Run = """

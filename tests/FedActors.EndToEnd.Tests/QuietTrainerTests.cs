@@ -7,7 +7,7 @@ using FedActors.Node.Exit;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A site whose policy lets out no losses.</summary>
+/// <summary>Tests a site whose policy does not disclose losses.</summary>
 public sealed class QuietTrainerTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A newcomer who types what the README says, line by line, gets what it promises.</summary>
+/// <summary>Runs the README's commands line by line and checks that they give the documented results.</summary>
 public sealed class ReadmeClusterTests
 {
     [Fact]
@@ -32,10 +32,12 @@ public sealed class ReadmeClusterTests
         ShareAStore(shell, shared);
     }
 
-    /// <summary>That command lasts until it is stopped; <see cref="PageTests"/> opens the page.</summary>
+    /// <summary>
+    /// Whether the command opens the dashboard. It runs until stopped, so <see cref="PageTests"/> covers it instead.
+    /// </summary>
     private static bool OpensPage(string command) => command.StartsWith("./fedactors page ", StringComparison.Ordinal);
 
-    /// <summary>Looks at the run, kills its seed, and ends the run under the next one.</summary>
+    /// <summary>Inspects the run, kills its seed node, and finishes the run under a new seed node.</summary>
     private static HostProcess LookAndBreak(ReadmeShell shell, HostProcess first, string[] commands)
     {
         Assert.Equal("leading", shell.Run(commands[0]).GetProperty("standing").GetString());
@@ -53,10 +55,10 @@ public sealed class ReadmeClusterTests
         return second;
     }
 
-    /// <summary>Starts three seeds on one database, kills the one that leads, and sees another go on.</summary>
+    /// <summary>Starts three seed nodes on one database, kills the leader and checks that another resumes the run.</summary>
     private static void ShareAStore(ReadmeShell shell, string[] commands)
     {
-        // The tests' server has such a user and database already.
+        // The test server already has this user and database.
         Assert.Equal("createuser --pwprompt fedactors && createdb --owner fedactors fedactors", commands[0]);
         Assert.All(commands[1..4], command => shell.Run(command));
         HostProcess[] seeds = [.. commands[4..].Select(shell.Start)];
@@ -69,11 +71,13 @@ public sealed class ReadmeClusterTests
         SaidLine resumed = shell.Log.Until("another leads", line => line.Who != leader && line.Event == "resumed", mark);
         GoesOnAfter(leader, resumed, resumed.Who.Await("round"));
 
-        // That nodes come while seeds start, stand by and stop is nothing to be warned of.
+        // Connections that arrive while seed nodes start, stand by or stop must not cause warnings.
         Assert.Empty(shell.Log.All(line => line.Event == "network" && Reasons.IsOrdinary(line.Sentence.Split(' ', ':')[1])));
     }
 
-    /// <summary>Not every quick round has a line: more may be committed than the killed seed has told, and never fewer.</summary>
+    /// <summary>
+    /// Fast rounds are not all logged, so the killed seed node may have committed more rounds than it logged, but never fewer.
+    /// </summary>
     private static void GoesOnAfter(HostProcess killed, SaidLine resumed, SaidLine next)
     {
         Assert.InRange(resumed.Int("round"), killed.LastRound(), int.MaxValue);

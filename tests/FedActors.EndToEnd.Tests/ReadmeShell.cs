@@ -6,12 +6,12 @@ using Shared;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>
-/// A directory of its own in which the commands of the README and of the page that goes on from it are typed as they stand there. Only ports are others, so that several such tests can run
-/// on one machine.
+/// A temporary directory in which the documented commands are run verbatim. Only the ports are replaced, so that several such
+/// tests can run on one machine.
 /// </summary>
 internal sealed partial class ReadmeShell : IDisposable
 {
-    /// <summary>The page that goes on where the README ends.</summary>
+    /// <summary>The getting-started page.</summary>
     public const string Guide = "docs/GETTING-STARTED.md";
 
     private const string Launcher = "./fedactors ";
@@ -27,7 +27,7 @@ internal sealed partial class ReadmeShell : IDisposable
         _ports = FreePorts.Take(3).Select((port, i) => (Shown: $":{7443 + i}", Free: $":{port}")).ToDictionary(port => port.Shown, port => port.Free);
     }
 
-    /// <summary>What all processes say.</summary>
+    /// <summary>The combined log of all processes.</summary>
     public ClusterLog Log { get; } = new();
 
     /// <summary>The commands of a section, block by block, without their comments.</summary>
@@ -38,18 +38,18 @@ internal sealed partial class ReadmeShell : IDisposable
         return [.. section.Split("\n```\n").Where((_, i) => i % 2 == 1).Select(block => Comment().Replace(block, "").Split('\n', StringSplitOptions.RemoveEmptyEntries))];
     }
 
-    /// <summary>The one command of that kind that the guide names within its text.</summary>
+    /// <summary>Returns the only inline command in the guide that starts with the given words.</summary>
     public static string Named(string command) =>
         Assert.Single(InText().Matches(File.ReadAllText(Path.Combine(Cluster.Root, Guide))).Select(match => match.Groups[1].Value).Distinct(), named => named.StartsWith(Launcher + command, StringComparison.Ordinal));
 
-    /// <summary>Sets a password and a port, as whoever has such a PostgreSQL does.</summary>
+    /// <summary>Sets the password and port for the test's PostgreSQL server.</summary>
     public void Use(Contracts.Postgres.PostgresServer server)
     {
         _environment["PGPASSWORD"] = server.Password;
         _ports["@localhost/"] = string.Create(CultureInfo.InvariantCulture, $"@localhost:{server.Port}/");
     }
 
-    /// <summary>Starts a seed or a node, which has this terminal to itself.</summary>
+    /// <summary>Starts a seed node or a node in the background.</summary>
     public HostProcess Start(string command)
     {
         string[] words = Words(command);
@@ -63,14 +63,14 @@ internal sealed partial class ReadmeShell : IDisposable
         return process;
     }
 
-    /// <summary>Runs a command to its end, which must be a good one.</summary>
+    /// <summary>Runs a command and asserts that it succeeds.</summary>
     public JsonElement Run(string command)
     {
         Log.Note($"test: {command}");
         return OperatorCommand.AskIn(_directory, Words(command));
     }
 
-    /// <summary>Whether a file that a command was to write is there.</summary>
+    /// <summary>Whether a file exists in the working directory.</summary>
     public bool Has(string file) => File.Exists(Path.Combine(_directory, file));
 
     /// <inheritdoc/>

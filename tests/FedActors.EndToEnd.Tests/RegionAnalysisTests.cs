@@ -5,7 +5,7 @@ using FedActors.Storage.Audit;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Analyses through two regions of three sites each, with a seventh site beside them.</summary>
+/// <summary>Tests analyses with two regions of three sites each and a seventh site outside any region.</summary>
 public sealed class RegionAnalysisTests
 {
     private const int Sites = 7;
@@ -26,13 +26,13 @@ public sealed class RegionAnalysisTests
         PatientTables.Write(top, Sites, (_, patient) => patient.Line("age,ward,pressure,outcome", ',', "1", "0", "surgery"));
         string[] run = [.. Analysis.Replace("analysis {", "analysis = {").Split('\n'), "run.sites=[north, south, node-6]"];
 
-        // One region has the file of the run above, the other that of an earlier training.
+        // One region has the parent run's file, and the other has the file of an earlier training run.
         Site seed = top.Seed(run), first = north.Seed([.. run, "run.members-min=3"]);
         south.Seed("data.source=blobs", "run.members-min=3");
         void Start(int site) => (site < 3 ? north : site < 6 ? south : top).Node(site, "data.source=csv", $"data.csv.file={tables[site]}");
         Array.ForEach([0, 1, 2, 3, 4, 5], Start);
 
-        // The region has fixed its sites, and its next leader has to describe them from the store.
+        // The region has fixed its set of sites, which its next leader must read from the store.
         first.Until("cohort");
         first.Terminate();
         first.End();
@@ -40,7 +40,7 @@ public sealed class RegionAnalysisTests
         Assert.False(seed.HasSaid("run-ended"));
         Site second = north.Seed([.. run, "run.members-min=3"]);
 
-        // The next one continues in the middle of the rounds.
+        // The third leader resumes partway through the rounds.
         second.UntilRound(3);
         second.Terminate();
         second.End();

@@ -5,7 +5,9 @@ using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A run of two levels between real processes: two regions of two centres each, and a centre beside them.</summary>
+/// <summary>
+/// Tests a two-level run between real processes: two regions of two sites each, and one site outside any region.
+/// </summary>
 public sealed class RegionClusterTests
 {
     private const int Centres = 5;
@@ -121,7 +123,7 @@ public sealed class RegionClusterTests
         Assert.Contains("passed-over: run unsigned", $"{OperatorCommand.Ask("status", "--kit", north.Operator())}", StringComparison.Ordinal);
         OperatorCommand.Ask("stop", "--yes", "--kit", kit);
 
-        // This run is in the region's store before its tensors are known, and ends above while the region is away.
+        // The region stores this run before its tensors are known, and the parent run ends while the region is offline.
         Start("wider", "data.blobs.features=9");
         AssertPassedOver("wider", "need the parent's run file");
         region.Terminate();

@@ -5,7 +5,9 @@ using FedActors.Storage.Audit;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A region of two centres, and a centre beside it: whatever becomes of the region's leader, its rounds count as if nothing had happened.</summary>
+/// <summary>
+/// Tests that failures of a region's leader do not change the result. The region has two sites, and a third site is outside it.
+/// </summary>
 public sealed class RegionLeaderTests
 {
     private const string Debug = "seed-node.log.level=debug";
@@ -41,7 +43,9 @@ public sealed class RegionLeaderTests
         Assert.All(centres, centre => Assert.True(centre.IsRunning));
     }
 
-    /// <summary>Which seed of the region has given a round's sum to the run above, which has not answered yet.</summary>
+    /// <summary>
+    /// Waits until a seed node of the region has sent a round's sum to the parent run, and returns that seed node.
+    /// </summary>
     private static HostProcess UntilHandedUp(Cluster region, params HostProcess[] gone) =>
         (HostProcess)region.Log.Until("a seed of the region hands a sum up", line => line.Event == "handed-up" && !gone.Contains(line.Who)).Who;
 

@@ -4,7 +4,7 @@ using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Does to a cluster what happens to clusters, at moments drawn from a number, and repairs all of it at the end.</summary>
+/// <summary>Injects faults into a cluster at times drawn from a random seed, and repairs all of them at the end.</summary>
 internal sealed class Rehearsal(SixNodes six, PostgresServer database, int seed)
 {
     private const string Database = "the database";
@@ -13,10 +13,10 @@ internal sealed class Rehearsal(SixNodes six, PostgresServer database, int seed)
     private readonly List<(TimeSpan Due, string Target, Action Repair)> _repairs = [];
     private readonly SortedDictionary<string, int> _faults = [];
 
-    /// <summary>What was done, with counts.</summary>
+    /// <summary>The injected faults and their counts.</summary>
     public string Faults => string.Join(", ", _faults.Select(fault => $"{fault.Key} {fault.Value}"));
 
-    /// <summary>Hurts for so long, then repairs everything; the repair happens however the hurting ends.</summary>
+    /// <summary>Injects faults for the given time and then repairs everything, even if an exception occurred.</summary>
     public void Run(TimeSpan length)
     {
         TimeSpan end = six.Log.Elapsed + length;
@@ -92,7 +92,7 @@ internal sealed class Rehearsal(SixNodes six, PostgresServer database, int seed)
         six.Log.Note($"test: {Database} is {(isKilled ? "killed" : "stopped")}");
         if (isKilled)
         {
-            // Whoever watches over it starts it again.
+            // The watchdog shell restarts the database.
             Count("database killed");
             database.Crash();
             RepairAfter(Between(2, 4), Database, () => { });

@@ -3,25 +3,25 @@ using System.Text.Json;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A line that a process said, and when this process read it.</summary>
-/// <param name="Who">Who said it.</param>
-/// <param name="At">How long after the beginning of the log it was read.</param>
+/// <summary>A process's log line and the time at which the test read it.</summary>
+/// <param name="Who">The process that logged the line.</param>
+/// <param name="At">The time since the start of the log.</param>
 /// <param name="Json">The line.</param>
 internal sealed record SaidLine(Site Who, TimeSpan At, JsonElement Json)
 {
-    /// <summary>What happened, in the log's own word.</summary>
+    /// <summary>The event name.</summary>
     public string Event => Json.GetProperty("event").GetString()!;
 
-    /// <summary>The sentence for people.</summary>
+    /// <summary>The human-readable message.</summary>
     public string Sentence => Json.GetProperty("text").GetString()!;
 
-    /// <summary>A number of the line.</summary>
+    /// <summary>Returns an integer field.</summary>
     public int Int(string field) => Json.GetProperty(field).GetInt32();
 
-    /// <summary>A number of the line that need not be whole.</summary>
+    /// <summary>Returns a floating-point field.</summary>
     public double Double(string field) => Json.GetProperty(field).GetDouble();
 
-    /// <summary>A text of the line; null where it has none.</summary>
+    /// <summary>Returns a string field, or null if it is absent.</summary>
     public string? Text(string field) => Json.TryGetProperty(field, out JsonElement value) ? value.GetString() : null;
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>The samples do what their pages say, with the one command that these name.</summary>
+/// <summary>Checks that each sample's documented command gives the documented result.</summary>
 public sealed class SampleRunsTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("fedactors-test-");
@@ -82,7 +82,7 @@ public sealed class SampleRunsTests : IDisposable
         Assert.Contains(word, File.ReadAllText(Path.Combine(Cluster.Root, "samples", name, "README.md")), StringComparison.Ordinal);
     });
 
-    /// <summary>Copies a sample, and puts a command beside it that is named as the installed tool.</summary>
+    /// <summary>Copies a sample and adds a wrapper script with the name of the installed tool.</summary>
     private void Copy(string name, params string[] scripts)
     {
         _directory.CreateSubdirectory($"samples/{name}");

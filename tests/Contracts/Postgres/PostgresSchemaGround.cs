@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace Contracts.Postgres;
 
-/// <summary>A schema of the shared server for one test; skips the test where there is no PostgreSQL.</summary>
+/// <summary>A private schema on the shared server for one test. Skips the test if PostgreSQL is not installed.</summary>
 public sealed class PostgresSchemaGround : IDisposable
 {
     private static int _count;
@@ -19,7 +19,7 @@ public sealed class PostgresSchemaGround : IDisposable
     /// <summary>The store's address.</summary>
     public string Address => PostgresServer.Shared.Address(Schema);
 
-    /// <summary>A connection of the test's own, to look and to meddle.</summary>
+    /// <summary>Opens a connection with which the test can inspect and modify the database.</summary>
     public NpgsqlConnection Connect(string settings = "")
     {
         var connection = new NpgsqlConnection($"{PostgresServer.Shared.ConnectionString(Schema)};{settings}");
@@ -27,7 +27,7 @@ public sealed class PostgresSchemaGround : IDisposable
         return connection;
     }
 
-    /// <summary>Meddles with the schema.</summary>
+    /// <summary>Executes SQL in the schema.</summary>
     public int Execute(string sql)
     {
         using NpgsqlConnection connection = Connect();

@@ -6,12 +6,12 @@ using Shared;
 namespace Contracts.Postgres;
 
 /// <summary>
-/// A PostgreSQL server of the tests' own: a fresh cluster in a temporary directory on a free loopback port. A shell watches over it and ends
-/// it and its directory as soon as this process is gone, however it ended.
+/// A PostgreSQL server for tests, in a temporary directory and on a free loopback port. A watchdog shell stops the server and
+/// deletes the directory when this process exits, even if it is killed.
 /// </summary>
 public sealed partial class PostgresServer : IDisposable
 {
-    // As the README has it: the administrator makes an ordinary user, who owns the database.
+    // As in the documented setup, the administrator creates an ordinary user who owns the database.
     private const string Administrator = "postgres", User = "fedactors", Database = "fedactors";
     private const int Kill = 9, Continue = 18, Stop = 19;
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60);
@@ -21,9 +21,9 @@ public sealed partial class PostgresServer : IDisposable
     private readonly bool _isDurable;
     private readonly Process _watch;
 
-    /// <summary>Starts a server of one's own, to be killed and paused; most tests use <see cref="Shared"/>.</summary>
-    /// <param name="port">Where it listens; 0 takes a free port.</param>
-    /// <param name="isDurable">Whether commits wait for the disk, as they do for real; tests, which lose no power, are faster without.</param>
+    /// <summary>Starts a private server that a test may kill or pause. Most tests use <see cref="Shared"/> instead.</summary>
+    /// <param name="port">The port to listen on, or 0 for a free port.</param>
+    /// <param name="isDurable">Whether commits wait for the disk, as in production. Tests are faster without this.</param>
     public PostgresServer(int port = 0, bool isDurable = false)
     {
         _isDurable = isDurable;
@@ -39,10 +39,10 @@ public sealed partial class PostgresServer : IDisposable
         AwaitStart();
     }
 
-    /// <summary>The server that the tests of this process share; each test has a schema of its own.</summary>
+    /// <summary>The server that all tests of this process share. Each test uses a separate schema.</summary>
     public static PostgresServer Shared => SharedServer.Value;
 
-    /// <summary>Why there can be no server here, as a sentence; null where there can.</summary>
+    /// <summary>A sentence that explains why PostgreSQL is unavailable, or null if it is available.</summary>
     public static string? Missing { get; } = FindBinaries() is null
         ? "PostgreSQL is not installed here: apt-get install postgresql (or ./fedactors test as root) brings it."
         : null;
@@ -50,10 +50,10 @@ public sealed partial class PostgresServer : IDisposable
     /// <summary>The loopback port.</summary>
     public int Port { get; }
 
-    /// <summary>The password of whoever owns the database.</summary>
+    /// <summary>The database owner's password.</summary>
     public string Password { get; } = Guid.NewGuid().ToString("n");
 
-    /// <summary>The first server process.</summary>
+    /// <summary>The process ID of the postmaster.</summary>
     public int ProcessId => int.Parse(File.ReadLines(Path.Combine(_directory, "data", "postmaster.pid")).First(), CultureInfo.InvariantCulture);
 
     // The server refuses to run as root.
@@ -62,28 +62,28 @@ public sealed partial class PostgresServer : IDisposable
 
     /// <summary>A store's address on this server, with the password.</summary>
     /// <param name="schema">The schema.</param>
-    /// <param name="port">The port to dial, where a proxy stands before the server.</param>
+    /// <param name="port">The port to connect to, if a proxy is in front of the server.</param>
     public string Address(string schema, int? port = null) => string.Create(
         CultureInfo.InvariantCulture, $"postgres://{User}:{Password}@127.0.0.1:{port ?? Port}/{Database}?schema={schema}&sslmode=disable");
 
-    /// <summary>How Npgsql connects.</summary>
+    /// <summary>Returns the Npgsql connection string for a schema.</summary>
     public string ConnectionString(string schema) => string.Create(
         CultureInfo.InvariantCulture,
         $"Host=127.0.0.1;Port={Port};Database={Database};Username={User};Password={Password};Search Path={schema};Ssl Mode=Disable;Pooling=false");
 
-    /// <summary>Stops the server's clock, as it were: SIGSTOP to each of its processes.</summary>
+    /// <summary>Suspends the server by sending SIGSTOP to each of its processes.</summary>
     public void Pause() => SignalAll(Stop);
 
-    /// <summary>Lets a paused server go on.</summary>
+    /// <summary>Resumes a paused server.</summary>
     public void Resume() => SignalAll(Continue);
 
-    /// <summary>Kills every server process at once; the watching shell starts it again, and it recovers.</summary>
+    /// <summary>Kills all server processes. The watchdog shell restarts the server, which then runs crash recovery.</summary>
     public void Crash() => SignalAll(Kill);
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        // The shell waits for the end of its input.
+        // The watchdog shell exits when its standard input is closed.
         _watch.StandardInput.Close();
         if (!_watch.WaitForExit(StartMax))
         {
@@ -102,7 +102,7 @@ public sealed partial class PostgresServer : IDisposable
 
     private Process Launch()
     {
-        // The loop restarts a server that was killed; the end of the input, which is the end of this process, ends everything.
+        // The loop restarts a killed server. Standard input closes when this process exits, which stops everything.
         string script = string.Create(CultureInfo.InvariantCulture, $"""
             cd '{_directory}' || exit 1
             PATH='{FindBinaries()}':$PATH
@@ -147,7 +147,7 @@ public sealed partial class PostgresServer : IDisposable
         }
     }
 
-    /// <summary>Whether the database that the stores use can be opened; it is made on the first time.</summary>
+    /// <summary>Whether the stores' database accepts connections. The first call creates the database.</summary>
     private bool Accepts()
     {
         try
@@ -159,7 +159,7 @@ public sealed partial class PostgresServer : IDisposable
             using var look = new Npgsql.NpgsqlCommand($"select 1 from pg_database where datname = '{Database}'", connection);
             if (look.ExecuteScalar() is null)
             {
-                // Some tests make users with fewer rights still.
+                // The user needs createrole, because some tests create users with fewer privileges.
                 foreach (string command in (string[])[$"create role {User} login createrole password '{Password}'", $"create database {Database} owner {User}"])
                 {
                     using var make = new Npgsql.NpgsqlCommand(command, connection);

@@ -3,8 +3,8 @@ using Akka.TestKit.Xunit2;
 namespace FedActors.Actors.Tests.Kit;
 
 /// <summary>
-/// Seeds and nodes as real cluster members within the test's process, each with its own actor system. A test plays the sites'
-/// trainers, and its <c>TestActor</c> is a user's actor that subscribes.
+/// Runs seed nodes and nodes as real cluster members in the test process, each with its own actor system. The test acts as the
+/// sites' trainers, and its <c>TestActor</c> acts as a subscribing user actor.
 /// </summary>
 public abstract class FederationKit() : TestKit("""
     akka.loglevel = OFF
@@ -17,7 +17,9 @@ public abstract class FederationKit() : TestKit("""
     private readonly List<TestMember> _members = [];
     private readonly List<TestRun> _runs = [];
 
-    /// <summary>A seed that does not lead yet. All seeds share the test's runs, as they would share a store.</summary>
+    /// <summary>
+    /// Creates a seed node that is not yet the leader. All seed nodes share the test's runs, as they would share a store.
+    /// </summary>
     private protected TestSeed Seed(string name) => Keep(new TestSeed(name, _runs));
 
     private protected TestSeed LeadingSeed(string name = "one")
@@ -30,7 +32,9 @@ public abstract class FederationKit() : TestKit("""
     /// <summary>A node that has not joined the cluster.</summary>
     private protected TestNode Node(string name) => Keep(new TestNode(name, new ClientId(_members.OfType<TestNode>().Count())));
 
-    /// <summary>Starts a run on that seed. Its rounds begin when it has all <paramref name="sites"/>, and wait for them for an hour.</summary>
+    /// <summary>
+    /// Starts a run on the seed node. The run waits up to an hour for all <paramref name="sites"/> before its first round.
+    /// </summary>
     private protected TestRun Run(TestSeed seed, string name, int sites, Func<RunOptions, RunOptions>? change = null)
     {
         var options = new RunOptions
@@ -56,7 +60,7 @@ public abstract class FederationKit() : TestKit("""
         sender.ExpectMsg(new SubscribedToRuns(run));
     }
 
-    /// <summary>The next event of that type; those of other types before it are skipped.</summary>
+    /// <summary>Returns the next event of the given type, skipping events of other types.</summary>
     private protected T Next<T>(TestKitBase? subscriber = null) => (T)(subscriber ?? this).FishForMessage(message => message is T);
 
     /// <summary>Waits until that member has an actor at that path.</summary>

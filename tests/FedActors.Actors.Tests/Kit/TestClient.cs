@@ -2,7 +2,9 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Actors.Tests.Kit;
 
-/// <summary>One site's real client in a run. The test is its trainer, and decides when and with what update a task ends.</summary>
+/// <summary>
+/// One site's real client in a run. The test acts as its trainer and decides when each task ends and with which update.
+/// </summary>
 internal sealed class TestClient : IClientPort, ITrainingService
 {
     private const int Examples = 10;
@@ -23,21 +25,21 @@ internal sealed class TestClient : IClientPort, ITrainingService
 
     public RunMailbox<ClientInput> Mailbox { get; }
 
-    /// <summary>Whether the network delivers each of its updates twice.</summary>
+    /// <summary>Whether the network delivers each update twice.</summary>
     public bool SendsTwice { get; set; }
 
     public bool IsFailing => Volatile.Read(ref _sendFailures) > 0;
 
-    /// <summary>Waits until it is asked to train.</summary>
+    /// <summary>Waits for the next training task.</summary>
     public Training ExpectTask() => _trainer.ExpectMsg<Training>();
 
-    /// <summary>Waits for its next task, and finishes it with that change of the model.</summary>
+    /// <summary>Waits for the next training task and completes it with the given update.</summary>
     public void Train(float update) => ExpectTask().Finish(update);
 
-    /// <summary>Its connection breaks, and it does not come back.</summary>
+    /// <summary>Disconnects the client permanently.</summary>
     public void Vanish() => _run.Aggregator.Tell(new RunInput.SessionLost(Node.Number, First));
 
-    /// <summary>Makes its actor throw so many times in a row.</summary>
+    /// <summary>Makes the client's actor throw the given number of consecutive times.</summary>
     public void Fail(int times)
     {
         _sendFailures = times;
@@ -70,7 +72,7 @@ internal sealed class TestClient : IClientPort, ITrainingService
     void ITrainingService.Start(TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo) =>
         _trainer.Ref.Tell(new Training(key, model.Values[0], replyTo));
 
-    // A transfer is done before it returns, and a training ends when the test says so.
+    // Nothing to cancel: transfers are synchronous, and the test decides when training ends.
     void IClientPort.Cancel(TaskKey key) { }
 
     void ITrainingService.Finish(TaskKey key) { }
@@ -79,8 +81,8 @@ internal sealed class TestClient : IClientPort, ITrainingService
 
     void ITrainingService.Cancel(TaskKey key) { }
 
-    /// <summary>A task in training.</summary>
-    /// <param name="Model">The global model's one number.</param>
+    /// <summary>A training task in progress.</summary>
+    /// <param name="Model">The global model's only parameter.</param>
     internal sealed record Training(TaskKey Key, float Model, IInbox<ClientInput> ReplyTo)
     {
         public (int Round, float Model) Task => (Key.Round.Value, Model);

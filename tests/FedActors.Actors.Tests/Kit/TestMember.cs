@@ -7,7 +7,9 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Actors.Tests.Kit;
 
-/// <summary>A member as a seed or node process has it. Its frames pass the real serializer, relay and guards.</summary>
+/// <summary>
+/// A cluster member as in a seed node or node process. Its frames pass through the real serializer, relay and guards.
+/// </summary>
 internal abstract class TestMember(PeerRole role, string name) : IAsyncDisposable
 {
     public AssociationTable Port { get; } = new(new MemberName(role, name), new AssociationOptions(), TimeProvider.System);
@@ -29,7 +31,7 @@ internal abstract class TestMember(PeerRole role, string name) : IAsyncDisposabl
 
     public ValueTask DisposeAsync() => Member.DisposeAsync();
 
-    /// <summary>A connection within the process. Ending both ends breaks it.</summary>
+    /// <summary>Creates an in-process connection. Ending both ends disconnects it.</summary>
     protected static IChannelEnd[] Line(Func<ChannelQueue, IChannelEnd> attachHere, Func<ChannelQueue, IChannelEnd> attachThere)
     {
         ChannelQueue outgoing = new(1 << 22), incoming = new(1 << 22);
@@ -61,14 +63,14 @@ internal sealed class TestSeed : TestMember, IRunHistory
 
     public string Revision => string.Join(' ', Runs().Select(run => run.Phase));
 
-    /// <summary>Takes the lease, and begins a cluster unless it is in one.</summary>
+    /// <summary>Acquires the lease, and forms a cluster unless it is already in one.</summary>
     public void Lead()
     {
         _leads = true;
         Member.JoinAsync(Port.Self).Wait();
     }
 
-    /// <summary>Joins the cluster of the seed that leads.</summary>
+    /// <summary>Joins the leader's cluster.</summary>
     public void Follow(TestSeed leader)
     {
         Line(frames => Relay.Attach(leader.Port.Self, frames), frames => leader.Relay.Attach(Port.Self, frames));
@@ -117,7 +119,7 @@ internal sealed class TestNode : TestMember
 
     public IActorRef Client => Find(ClientSupervisor.Path)!;
 
-    /// <summary>Opens the cluster's channel to that seed, whose greeting makes this node join.</summary>
+    /// <summary>Opens the cluster channel to the seed node, whose first message makes this node join.</summary>
     public void Connect(TestSeed seed)
     {
         Disconnect();

@@ -6,7 +6,7 @@ using FedActors.Federation.InProcess;
 
 namespace FedActors.Actors.Tests.Kit;
 
-/// <summary>A run of FedAvg on a model of one number, which starts at 0. Its journal outlives its aggregators.</summary>
+/// <summary>A FedAvg run on a model with one parameter, initially 0. The journal outlives the run's aggregators.</summary>
 internal sealed class TestRun(RunOptions options, TestKitBase kit) : IClientLinks, IDisposable
 {
     private readonly MemoryJournal _journal = new();
@@ -27,13 +27,13 @@ internal sealed class TestRun(RunOptions options, TestKitBase kit) : IClientLink
 
     public IReadOnlyList<RoundRecord> Records => _journal.Read(Name);
 
-    /// <summary>Receives the cause if the aggregator or a client of this run ends by a failure.</summary>
+    /// <summary>Receives the cause if the run's aggregator or a client fails.</summary>
     public TestProbe Failures { get; } = kit.CreateTestProbe();
 
-    /// <summary>Thrown at the aggregator's next message to a client.</summary>
+    /// <summary>The exception to throw when the aggregator next sends a message to a client.</summary>
     public Exception? Breaks { get; set; }
 
-    /// <summary>Starts an aggregator on that seed, and reconnects the clients.</summary>
+    /// <summary>Starts an aggregator on the seed node and reconnects the clients.</summary>
     public void LeadOn(TestSeed seed)
     {
         var ports = new AggregatorPorts
@@ -56,14 +56,14 @@ internal sealed class TestRun(RunOptions options, TestKitBase kit) : IClientLink
         }
     }
 
-    /// <summary>The aggregator's seed has lost the lease.</summary>
+    /// <summary>Stops the aggregator as if its seed node had lost the lease.</summary>
     public void StepDown()
     {
         Aggregator.Tell(new RunInput.StepDown("another seed leads"));
         Assert.True(Aggregator.StopAsync(TimeSpan.FromMinutes(1)).Result);
     }
 
-    /// <summary>Starts that node's client, which greets the aggregator.</summary>
+    /// <summary>Starts the node's client, which sends its first heartbeat to the aggregator.</summary>
     public TestClient Join(TestNode node)
     {
         TestClient client = _clients[node.Number] = new TestClient(this, node, kit.CreateTestProbe(), Limits());

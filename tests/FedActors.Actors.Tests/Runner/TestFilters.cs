@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace FedActors.Actors.Tests.Runner;
 
-/// <summary>The name filters of xunit.v3, so that one command line serves all test projects.</summary>
+/// <summary>Implements the name filters of xunit.v3, so that one command line works for all test projects.</summary>
 internal sealed class TestFilters : Extension, ICommandLineOptionsProvider
 {
     private static readonly Dictionary<string, Func<ITestMethod, string>> Names = new()
@@ -33,14 +33,14 @@ internal sealed class TestFilters : Extension, ICommandLineOptionsProvider
 
     public Task<ValidationResult> ValidateCommandLineOptionsAsync(ICommandLineOptions options) => ValidationResult.ValidTask;
 
-    /// <summary>Null if the option is not given.</summary>
+    /// <summary>Whether the name matches the option's patterns, or null if the option is absent.</summary>
     private static bool? Matches(ICommandLineOptions options, string option, string name) =>
         options.TryGetOptionArgumentList(option, out string[]? patterns)
             ? patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name))
             : null;
 }
 
-/// <summary>How the test platform names a part of this runner.</summary>
+/// <summary>Identifies a component of this runner to the test platform.</summary>
 internal abstract class Extension : Microsoft.Testing.Platform.Extensions.IExtension
 {
     public string Uid => GetType().Name;

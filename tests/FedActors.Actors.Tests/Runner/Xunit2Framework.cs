@@ -45,7 +45,7 @@ internal sealed class Xunit2Framework(ICommandLineOptions options) : Extension, 
                 ITestPassed => PassedTestNodeStateProperty.CachedInstance,
                 ITestSkipped skipped => new SkippedTestNodeStateProperty(skipped.Reason),
 
-                // A failed test, and also a failed clean-up or an error outside any test.
+                // Covers failed tests, failed clean-ups and errors outside any test.
                 IFailureInformation failure => new FailedTestNodeStateProperty(
                     $"{ExceptionUtility.CombineMessages(failure)}\n{ExceptionUtility.CombineStackTraces(failure)}"),
                 _ => null,

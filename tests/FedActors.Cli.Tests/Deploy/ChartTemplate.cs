@@ -4,7 +4,10 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Cli.Tests.Deploy;
 
-/// <summary>A template of deploy/chart as Helm renders it, as far as the chart uses Helm's language: values, if, else, range and some functions.</summary>
+/// <summary>
+/// Renders a template of deploy/chart like Helm. Supports only what the chart uses: values, if, else, range and a few
+/// functions.
+/// </summary>
 internal sealed partial class ChartTemplate
 {
     private readonly string[] _parts;
@@ -12,7 +15,7 @@ internal sealed partial class ChartTemplate
     private readonly StringBuilder _text = new();
     private int _at;
 
-    // Of the parts every second one is an action.
+    // Every second part is a template action.
     private ChartTemplate(string template, JsonNode world) => (_parts, _world) = (Action().Split(Trimmed().Replace(template, "$1$2")), world);
 
     public static string Render(string template, JsonNode world)

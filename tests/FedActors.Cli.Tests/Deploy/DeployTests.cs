@@ -9,7 +9,7 @@ using FedActors.Daemon;
 
 namespace FedActors.Cli.Tests.Deploy;
 
-/// <summary>What deploy/ starts, and where it looks, is what the programs take and do.</summary>
+/// <summary>Checks that the commands, ports and paths in deploy/ match the programs.</summary>
 public sealed partial class DeployTests
 {
     private static string Port => SeedSettings.Defaults.Listen.Split(':')[^1];
@@ -35,7 +35,7 @@ public sealed partial class DeployTests
         using var directory = new WorkDirectory();
         string file = directory[$"fedactors-{role}@anna.service"];
 
-        // It looks for the program, which is elsewhere on some machines.
+        // The check looks for the executable, whose path differs between machines.
         File.WriteAllText(file, DeployedFiles.Read($"systemd/fedactors-{role}@.service").Replace("/usr/bin/dotnet", Environment.ProcessPath, StringComparison.Ordinal));
         using Process check = Process.Start(new ProcessStartInfo("/usr/bin/systemd-analyze", ["verify", "--man=no", file]) { RedirectStandardError = true })!;
         string found = check.StandardError.ReadToEnd();
@@ -94,7 +94,7 @@ public sealed partial class DeployTests
 
         Start();
 
-        // Kubernetes opens a volume's files to the pod's group whenever it mounts it.
+        // Kubernetes makes a volume's files readable by the pod's group whenever it mounts the volume.
         File.SetUnixFileMode(directory["member/kit/site.key"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead);
         Start();
         Array.ForEach(followed, file => File.WriteAllText(directory[$"secret/{file}"], "new"));
@@ -144,7 +144,7 @@ public sealed partial class DeployTests
     private static IEnumerable<string> PathsOf(SettingEntry entry, string path) =>
         [path + entry.Name, .. entry.Inner.SelectMany(inner => PathsOf(inner, $"{path}{entry.Name}."))];
 
-    /// <summary>A template with the chart's own values, a claim for data and a setting.</summary>
+    /// <summary>Renders a template with the chart's default values, a volume claim for data and one setting.</summary>
     private static string Render(string template, string role, string kit)
     {
         JsonNode values = DeployedFiles.Yaml(DeployedFiles.Read("chart/values.yaml"));

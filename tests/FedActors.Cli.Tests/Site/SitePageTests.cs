@@ -8,7 +8,7 @@ using static FedActors.Cli.Tests.Site.TestSite;
 
 namespace FedActors.Cli.Tests.Site;
 
-/// <summary><c>fedactors page</c> with a node's kit, while neither node nor seed runs.</summary>
+/// <summary>Tests <c>fedactors page</c> with a node's kit, while neither the node nor a seed node is running.</summary>
 public sealed partial class SitePageTests : IDisposable
 {
     private const string Hostile = "\"'></pre></dd><img src=x onerror=alert(1)><script>alert(1)</script>";
@@ -176,7 +176,7 @@ public sealed partial class SitePageTests : IDisposable
 
     private Task<string> GetAsync(string path) => _browser.GetStringAsync(new Uri(_link, path), Stop);
 
-    /// <summary>Sends the page's first form.</summary>
+    /// <summary>Submits the page's first form.</summary>
     private Task<HttpResponseMessage> PressAsync(string page, string button, HttpClient? browser = null)
     {
         Dictionary<string, string> form = HiddenField().Matches(page).Take(2)

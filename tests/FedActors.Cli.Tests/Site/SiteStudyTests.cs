@@ -5,7 +5,7 @@ using FedActors.Sites.Records;
 
 namespace FedActors.Cli.Tests.Site;
 
-/// <summary>What the people at a site see of a run of analyses.</summary>
+/// <summary>Tests what a site's staff see of a run of analyses.</summary>
 public sealed class SiteStudyTests
 {
     private const string Study = """

@@ -9,7 +9,8 @@ using Shared;
 namespace FedActors.Cli.Tests.Site;
 
 /// <summary>
-/// A node's kit whose records a test writes as the node would. Its data need a password that is not set, and no seed runs.
+/// A node's kit whose records the test writes as the node would. Its data source needs a password that is not set, and no seed
+/// node is running.
 /// </summary>
 internal sealed class TestSite : IDisposable
 {

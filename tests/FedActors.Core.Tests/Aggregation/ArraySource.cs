@@ -2,7 +2,7 @@ using FedActors.Core.Edges;
 
 namespace FedActors.Core.Tests.Aggregation;
 
-/// <summary>An update that lies in memory but is read in pieces.</summary>
+/// <summary>An in-memory update that is read in chunks.</summary>
 internal sealed class ArraySource(float[] values) : IUpdateSource
 {
     public int Length => values.Length;

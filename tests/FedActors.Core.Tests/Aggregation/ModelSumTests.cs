@@ -10,12 +10,12 @@ namespace FedActors.Core.Tests.Aggregation;
 
 public sealed class ModelSumTests
 {
-    // Several chunks and a ragged end, so that every loop and every remainder is used.
+    // Several full chunks and a partial one, so that every loop and remainder path runs.
     private const int Dimension = 9_001;
 
     private static readonly FixedPointScale Scale = FixedPointScale.For(2, 1000, 100_000);
 
-    // One unit is far above the precision of the values, so that nearly every term is rounded.
+    // The unit is much coarser than the values' precision, so nearly every term is rounded.
     private static readonly FixedPointScale Coarse = FixedPointScale.For(1e9, 1000, 1_000_000_000_000);
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class ModelSumTests
             greatest = Math.Max(greatest, Math.Abs((double)((decimal)mean[i] - exact)));
         }
 
-        // The conversions of the comparison itself are far below one unit.
+        // The rounding error of the reference calculation is far below one unit.
         double bound = 7 * Coarse.ErrorBound / sum.TotalWeight;
         Assert.InRange(greatest, bound / 50, bound * (1 + 1e-6));
         Assert.True(bound <= Coarse.ErrorBound);
@@ -215,7 +215,8 @@ public sealed class ModelSumTests
             FoldAndRead();
         }
 
-        // A collection that another test causes counts what was left of this thread's piece of the heap: up to 8 KB. The smallest object each time would be more.
+        // A garbage collection caused by another test adds the rest of this thread's allocation context, up to 8 KB. One
+        // allocation per iteration would exceed that.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8192);
 
         void FoldAndRead()
@@ -250,7 +251,7 @@ public sealed class ModelSumTests
             sum.Fold(values, 1, runner);
         }
 
-        // The pool's queue may grow once; the smallest object per fold would come to 2400 bytes.
+        // The pool's queue may grow once. One allocation per fold would total at least 2400 bytes.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2000);
     }
 
@@ -298,7 +299,7 @@ public sealed class ModelSumTests
         return mean;
     }
 
-    // The definition in whole numbers: x = m * 2^-149 exactly, so q = round(m * w * 2^(s - 149)), ties to even.
+    // The definition in integers: x = m * 2^-149 exactly, so q = round(m * w * 2^(s - 149)), ties to even.
     private static BigInteger Term(float x, long weight)
     {
         BigInteger scaled = new BigInteger((double)x * Math.Pow(2, 149)) * weight;

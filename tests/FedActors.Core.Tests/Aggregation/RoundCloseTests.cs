@@ -7,7 +7,7 @@ namespace FedActors.Core.Tests.Aggregation;
 
 public sealed class RoundCloseTests
 {
-    // More than one stretch, with a ragged end.
+    // More than one chunk, with a partial chunk at the end.
     private const int Dimension = 9_001;
 
     public static TheoryData<Strategy> Strategies { get; } =

@@ -7,7 +7,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Aggregation;
 
-/// <summary>From updates through the exact sum to the next model, as a round does it.</summary>
+/// <summary>Tests the path from updates through the exact sum to the next model, as in a round.</summary>
 public sealed class ServerStepTests
 {
     [Fact]

@@ -7,7 +7,10 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Clients;
 
-/// <summary>A client and what happens to it, in short lines. It has number 4 and 100 examples.</summary>
+/// <summary>
+/// Base class that drives a client's state machine and renders its effects as short lines. The client has ID 4 and 100
+/// examples.
+/// </summary>
 public abstract class ClientMachineCase
 {
     protected static readonly ModelVector Model = new(ModelShape.Flat(2));

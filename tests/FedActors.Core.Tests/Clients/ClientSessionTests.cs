@@ -6,7 +6,7 @@ using FedActors.Core.Tests.Rounds;
 
 namespace FedActors.Core.Tests.Clients;
 
-/// <summary>New sessions, other aggregators and other lives of the node: nothing is waited for, nothing is trained twice.</summary>
+/// <summary>Tests new sessions, new aggregators and node restarts. The client must never block or train a task twice.</summary>
 public sealed class ClientSessionTests : ClientMachineCase
 {
     private static readonly FinishedUpdate Finished = new(new RoundNumber(1), Samples.Digest("model"), 7, new LocalTraining(), Update);

@@ -10,7 +10,7 @@ using FedActors.Security.Keys;
 
 namespace FedActors.Core.Tests.Clients;
 
-/// <summary>An update that stays at its centre until as many others are done as mask together.</summary>
+/// <summary>Tests updates that stay at their site until enough other sites have finished to mask them together.</summary>
 public sealed class KeptUpdateTests : ClientMachineCase, IDisposable
 {
     private static readonly LocalTraining Clipped = new() { ClipNorm = 1 };

@@ -3,7 +3,9 @@ using FedActors.Core.Protocol;
 
 namespace FedActors.Core.Tests.Clients;
 
-/// <summary>Late updates are kept until it is known what became of them: a leader may die with the sum that they are in.</summary>
+/// <summary>
+/// A late update is kept until its outcome is known, because the leader may fail while holding the sum that contains it.
+/// </summary>
 public sealed class LentUpdateTests : ClientMachineCase
 {
     [Fact]
@@ -71,7 +73,7 @@ public sealed class LentUpdateTests : ClientMachineCase
         string[] lines = Lines(Answer(3, UpdateAnswer.Counted));
         Assert.Equal(["hello 100 2.1.0", "timer Heartbeat 5", "upload 2.1.0"], lines[^3..]);
 
-        // What was trained since stays at hand for another attempt at its round.
+        // The newer update is kept for another attempt at its round.
         Expect(Task(3, attempt: 2), "cancel 2.1.0", "no timer Retry", "ended 2.1.0 -", "accept 3.2.0", "upload 3.2.0");
     }
 

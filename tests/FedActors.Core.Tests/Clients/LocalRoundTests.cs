@@ -50,7 +50,7 @@ public sealed class LocalRoundTests
         Assert.All(ready.Values.Zip([0.3f, 0.4f]), pair => Assert.Equal(pair.Second, pair.First, tolerance: 1e-6));
         Assert.True(Math.Sqrt(ready.Values.Sum(value => (double)value * value)) <= 0.5, "the bound holds for the numbers that are sent");
 
-        // A node's own bound of 0.1 is tighter, one of 7 changes nothing.
+        // A node's clipping bound of 0.1 is tighter than the run's. A bound of 7 has no effect.
         Assert.Equal(0.06, Own(0.1)[0], tolerance: 1e-6);
         Assert.Equal(ready.Values, Own(7));
 

@@ -14,7 +14,10 @@ using FedActors.Security.Sums;
 
 namespace FedActors.Core.Tests.Clients;
 
-/// <summary>A centre's machine through a masked round: keys at once, a body as soon as it is trained and the shares are here, and its word after it was counted.</summary>
+/// <summary>
+/// Tests a client in a masked round. It sends its keys immediately, its masked update once training and share exchange are
+/// done, and its signature after the update is counted.
+/// </summary>
 public sealed class MaskedClientTests : ClientMachineCase, IDisposable
 {
     private static readonly LocalTraining Clipped = new() { ClipNorm = 1 };
@@ -246,7 +249,7 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
     [Fact]
     public void Clients_without_a_key_answer_at_once()
     {
-        // In the second attempt the keys are with the slots 1 to 3.
+        // In the second attempt, slots 1 to 3 hold the keys.
         Expect(Hears(EncryptedTask(attempt: 2)), "accept 1.2.0", "say Advertising 1.2.0", "fetch 1.2.0");
         Assert.Null(Assert.IsType<SecAggReply.Keys>(Said()).Advertisement.SumKey);
     }

@@ -94,7 +94,7 @@ public sealed class PolicyClientTests : IDisposable
         Sent<AggregatorMessage.TaskAccepted>(Ask(2));
         Assert.Contains("but the record of round 1 was", Assert.Single(Tell(Commit(2, "two", "other")).OfType<ClientEffect.Report>()).Message, StringComparison.Ordinal);
 
-        // Not even a later round, in the next life of this process, that goes on from there.
+        // After a restart, the client also refuses a later round that builds on the same chain.
         _machine = Machine(null);
         Assert.Equal("policy: chain", Sent<AggregatorMessage.TaskDeclined>(Ask(3)).Reason);
         Sent<AggregatorMessage.TaskAccepted>(Ask(3, terms: Terms with { RunId = "another" }));
@@ -181,7 +181,7 @@ public sealed class PolicyClientTests : IDisposable
         Tell(new ClientMessage.Answer(KeyOf(1), UpdateAnswer.BodyMissing));
         Assert.Equal(0.25, _memory.Spent.InverseSquares);
 
-        // Another session may mean another aggregator, which draws noise of its own.
+        // A new session may have a different aggregator, which draws new noise.
         Step(new ClientInput.Connected());
         Assert.Equal(0.5, _memory.Spent.InverseSquares);
         Offer(2);

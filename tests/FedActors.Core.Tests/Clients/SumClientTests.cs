@@ -9,7 +9,7 @@ using FedActors.Core.Tests.Rounds;
 
 namespace FedActors.Core.Tests.Clients;
 
-/// <summary>A client uploads what its sum protocol gives it, and nothing else.</summary>
+/// <summary>Tests that a client uploads only what its sum protocol produces.</summary>
 public sealed class SumClientTests : ClientMachineCase
 {
     [Fact]

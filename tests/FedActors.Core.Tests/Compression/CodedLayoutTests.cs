@@ -104,7 +104,7 @@ public sealed class CodedLayoutTests
             file = random.NextBool(0.1) ? file[..random.NextInt(file.Length)] : file;
             try
             {
-                // The reader of the test throws where a byte outside the file is asked for.
+                // The test's reader throws if a byte outside the file is requested.
                 IUpdateSource source = Open(file, plan);
                 source.Read(0, new float[source.Length]);
                 source.Read(source.Length / 2, new float[source.Length - (source.Length / 2)]);

@@ -6,7 +6,7 @@ namespace FedActors.Core.Tests.Compression;
 
 public sealed class FrozenCodesTests
 {
-    // SHA-256 of file and of read values. A change means that two releases no longer understand each other.
+    // The SHA-256 of each file and of its decoded values. A change breaks compatibility between releases.
     private static readonly string[] Frozen =
     [
         "802b280d3d9d9e02 963770f2ebce71b5",

@@ -29,7 +29,8 @@ public sealed class LevelCodeTests
         Assert.Equal(levels.Select(level => level * 0.3f), read);
         Assert.Contains(max, levels.Select(Math.Abs));
 
-        // Of 32 values the first and third eight have the lower halves of sixteen words, the second and fourth the upper ones.
+        // In each group of 32 values, the first and third eight use the low halves of 16 words, and the second and fourth eight
+        // use the high halves.
         float Uniform(int i)
         {
             uint word = bits.Word((uint)((i / 32 * 16) + (i % 32 / 16 * 8) + (i % 8)));
@@ -47,7 +48,7 @@ public sealed class LevelCodeTests
 
         even.Encode(x, 1, dither: null, codes);
 
-        // 8 is zero; the first value's code is the lower half of its byte.
+        // The code 8 means zero. The first value is in the low nibble of its byte.
         Assert.Equal([0x1F, 0x89, .. Enumerable.Repeat((byte)0x88, 13), 0x58], codes);
     }
 
@@ -71,7 +72,7 @@ public sealed class LevelCodeTests
     [Fact]
     public void Normal_levels_are_the_means_of_what_becomes_them()
     {
-        // Max's condition, integrated numerically over each level's cell.
+        // The Lloyd-Max condition, integrated numerically over each level's cell.
         float[] levels = new float[8];
         NormalLevels.Levels.CopyTo(levels);
         double[] borders = [0, .. levels.Zip(levels.Skip(1), (a, b) => (a + (double)b) / 2), 12];
@@ -116,7 +117,7 @@ public sealed class LevelCodeTests
             }
         }
 
-        // Chi-squared with 63 degrees of freedom: above 120 once in 10^5 seeds.
+        // Chi-squared with 63 degrees of freedom exceeds 120 for one random seed in 10^5.
         Assert.InRange(counts.Sum(count => Math.Pow(count - 1024, 2) / 1024), 20, 120);
     }
 }

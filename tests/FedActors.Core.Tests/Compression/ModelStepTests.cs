@@ -9,7 +9,8 @@ public sealed class ModelStepTests
 {
     private static readonly ModelShape Shape = ModelShape.Of(("w", [300, 20]), ("b", [21]));
 
-    // Of 256 values each is off by half a 127th of the greatest at most, on average: sqrt(256) / 254. Rotated, all have 0.0975 of the block's norm.
+    // Each of 256 values has a mean error of at most 1/254 of the maximum, which gives sqrt(256) / 254. With rotation, the
+    // error is 0.0975 of the block's norm.
     public static TheoryData<ValueCode, double> Steps => new() { { ValueCode.Int8, 0.063 }, { ValueCode.Int4, 0.12 } };
 
     [Theory]

@@ -12,7 +12,7 @@ public sealed class TopSelectionTests
         for (int trial = 0; trial < 300; trial++)
         {
             int length = 1 + random.NextInt(trial % 10 == 0 ? 5000 : 60);
-            // Few different values make many equal ones; a wide range makes every digit count.
+            // Few distinct values produce many ties. A wide range exercises every digit.
             float[] x = [.. Enumerable.Range(0, length).Select(_ => trial % 3 == 0
                 ? random.NextInt(4) - 2
                 : (float)(random.NextGaussian() * Math.Pow(10, random.NextInt(trial % 3 * 20) - 10)))];

@@ -50,7 +50,7 @@ public sealed class UpdateCompressorTests
     [InlineData(ValueCode.Sign, 0.05)]
     public void All_that_was_trained_arrives_in_the_end(ValueCode values, double share)
     {
-        // The sums of what was trained and of what was sent differ by one rest, which stays bounded while both grow.
+        // The sums of the trained and the sent updates differ by the residual, which stays bounded while both sums grow.
         var compression = new UpdateCompression { Values = values, TopShare = share, ErrorFeedback = true };
         var memory = new VolatileMemory();
         double[] missing = new double[500];

@@ -6,7 +6,7 @@ namespace FedActors.Core.Tests.Compression;
 
 public sealed class UpdateEncoderTests
 {
-    /// <summary>The codings that add what was lost to the next update.</summary>
+    /// <summary>The codings with error feedback, which add the compression error to the next update.</summary>
     public static TheoryData<int> WithErrorFeedback => [.. Enumerable.Range(0, Vectors.Codings.Length).Where(coding => Vectors.Codings[coding].ErrorFeedback)];
 
     [Theory]
@@ -81,7 +81,8 @@ public sealed class UpdateEncoderTests
             }
         }
 
-        // The deviation of one rounding is at most half a step, that of the mean 1 / sqrt(trials) of it; five of them.
+        // One rounding has a standard deviation of at most half a step, and the mean has 1 / sqrt(trials) of that. Allow five
+        // standard deviations.
         for (int i = 0; i < mean.Length; i++)
         {
             Assert.Equal(update[i], mean[i], 5 * 0.5 * step[i] / Math.Sqrt(Trials));
@@ -94,7 +95,8 @@ public sealed class UpdateEncoderTests
     [InlineData(ValueCode.Sign, 0.65)]
     public void Rotated_blocks_are_right_on_average_and_lose_as_much_as_the_papers_say(ValueCode values, double lossMax)
     {
-        // Lost over |x|^2: 0.0096 for four bits with the normal distribution's levels (EDEN), pi / 2 - 1 = 0.571 for one (DRIVE, theorem 2), in the limit of long blocks.
+        // The squared error relative to |x|^2, for long blocks: 0.0096 for four bits with normal levels (EDEN), and pi / 2 - 1
+        // = 0.571 for one bit (DRIVE, theorem 2).
         const int Trials = 3000, Length = 512;
         var plan = new CodePlan(new UpdateCompression { Values = values, Rotation = true, BlockSize = Length }, UpdateParts.Model(Length));
         float[] update = Vectors.Update(Length);
@@ -111,7 +113,7 @@ public sealed class UpdateEncoderTests
         }
 
         Assert.InRange(lost, 0, lossMax);
-        // What is left after averaging is the variance over the trials, and no bias beside it.
+        // The error that remains after averaging must be explained by the variance over the trials, without bias.
         double left = Vectors.Square(mean.Select((value, i) => (float)(value - update[i]))) / square;
         Assert.InRange(left, 0, 1.5 * lost / Trials);
     }

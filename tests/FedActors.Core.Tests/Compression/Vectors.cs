@@ -7,7 +7,7 @@ namespace FedActors.Core.Tests.Compression;
 /// <summary>Vectors and settings that the tests of compression share.</summary>
 internal static class Vectors
 {
-    /// <summary>Every way to compress that is no mere rounding.</summary>
+    /// <summary>Every compression method other than plain rounding.</summary>
     public static readonly UpdateCompression[] Codings =
     [
         new() { Values = ValueCode.Int8 },
@@ -27,17 +27,17 @@ internal static class Vectors
         new() { Values = ValueCode.Sign, TopShare = 0.02, ErrorFeedback = true },
     ];
 
-    /// <summary>The places of all of them, as the cases of a theory.</summary>
+    /// <summary>The indices of all codings, as theory data.</summary>
     public static TheoryData<int> All => [.. Enumerable.Range(0, Codings.Length)];
 
-    /// <summary>Values as an update has them: many small ones and a few that stand out.</summary>
+    /// <summary>Returns a realistic update: many small values and a few large ones.</summary>
     public static float[] Update(int length, int seed = 1)
     {
         var random = new SeededRandom((ulong)seed, 0, 0, RandomPurpose.World);
         return [.. Enumerable.Range(0, length).Select(i => (float)(random.NextGaussian() * (i % 97 == 0 ? 1 : 0.01)))];
     }
 
-    /// <summary>The values that whoever receives the update reads.</summary>
+    /// <summary>Returns the values that the receiver decodes.</summary>
     public static float[] Read(CodedUpdate coded)
     {
         var values = new float[coded.Plan.Parts.Length];
@@ -45,7 +45,7 @@ internal static class Vectors
         return values;
     }
 
-    /// <summary>The bytes that travel.</summary>
+    /// <summary>Returns the encoded bytes.</summary>
     public static byte[] File(CodedUpdate coded)
     {
         var file = new byte[coded.Length];

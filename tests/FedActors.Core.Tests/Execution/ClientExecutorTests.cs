@@ -108,7 +108,7 @@ public sealed class ClientExecutorTests : IClientPort, ITrainingService, IFinish
     {
         _onSave = () =>
         {
-            // Told while the first is on its way to the disk.
+            // These tasks arrive while the first is being saved to disk.
             _onSave = null;
             _kit.Tell(new ClientInput.FromAggregator(Task with { Key = new TaskKey(new RoundNumber(2), 1, 0) }));
             _kit.Tell(new ClientInput.FromAggregator(Task with { Key = new TaskKey(new RoundNumber(3), 1, 0) }));

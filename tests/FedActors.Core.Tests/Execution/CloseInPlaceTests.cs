@@ -5,7 +5,7 @@ using FedActors.Core.Safetensors;
 
 namespace FedActors.Core.Tests.Execution;
 
-/// <summary>A model that is written over in place gives the same run as one that is not, whatever fails on the way.</summary>
+/// <summary>Tests that updating the model in place gives the same run as copying it, under any failure.</summary>
 public sealed class CloseInPlaceTests
 {
     [Theory]

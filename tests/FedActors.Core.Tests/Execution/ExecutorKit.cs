@@ -2,29 +2,29 @@ using FedActors.Core.Execution;
 
 namespace FedActors.Core.Tests.Execution;
 
-/// <summary>Gives an executor its turns on the test's own thread, in virtual time: the same test gives the same run.</summary>
+/// <summary>Runs an executor deterministically on the test's thread, in virtual time.</summary>
 internal sealed class ExecutorKit<TInput> : IExecutorHost<TInput>, IInbox<TInput>
 {
     private readonly Queue<Func<TInput>> _waiting = new();
     private readonly Dictionary<int, (TimeSpan Due, long Order, TInput Input)> _timers = [];
     private long _order;
 
-    /// <summary>What a turn does.</summary>
+    /// <summary>The handler for each input.</summary>
     public required Action<TInput> Take { get; init; }
 
-    /// <summary>What follows a failed turn; null where the executor ends by it.</summary>
+    /// <summary>The handler for a failed turn, or null if a failure ends the executor.</summary>
     public Action<Exception>? GoOn { get; init; }
 
-    /// <summary>The work that was asked for.</summary>
+    /// <summary>The background work that the executor has requested.</summary>
     public HeldWork Work { get; } = new();
 
     /// <summary>Virtual time since the start.</summary>
     public TimeSpan Now { get; private set; }
 
-    /// <summary>Whether it takes no more inputs.</summary>
+    /// <summary>Whether the executor has stopped taking inputs.</summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>What ended it; null while it stands, or has ended by itself.</summary>
+    /// <summary>The exception that ended the executor, or null if it is running or ended normally.</summary>
     public Exception? Fatal { get; private set; }
 
     public IInbox<TInput> Self => this;
@@ -63,7 +63,7 @@ internal sealed class ExecutorKit<TInput> : IExecutorHost<TInput>, IInbox<TInput
 
     public void Stop() => HasEnded = true;
 
-    /// <summary>One turn; for what comes before any input.</summary>
+    /// <summary>Runs an action as one turn, for example to start the executor.</summary>
     public void Turn(Action action)
     {
         try
@@ -80,7 +80,7 @@ internal sealed class ExecutorKit<TInput> : IExecutorHost<TInput>, IInbox<TInput
         }
     }
 
-    /// <summary>Takes turns until nothing waits; work is done in between, unless it is held.</summary>
+    /// <summary>Processes inputs until none is left. Background work runs between turns unless it is held.</summary>
     public void RunUntilIdle()
     {
         while (true)
@@ -99,7 +99,7 @@ internal sealed class ExecutorKit<TInput> : IExecutorHost<TInput>, IInbox<TInput
         }
     }
 
-    /// <summary>Moves the clock, with the timers on the way.</summary>
+    /// <summary>Advances the clock and fires the timers that become due.</summary>
     public void Advance(TimeSpan by)
     {
         TimeSpan until = Now + by;

@@ -41,7 +41,7 @@ public sealed class FairQueueTests
                 .Select((seconds, number) => new Run($"{number}", TimeSpan.FromSeconds(seconds), tasks: 3600 / seconds))];
             Play(slots: 1, runs);
 
-            // All need an hour, so with equal shares all end in the last few turns.
+            // Every run needs an hour, so with fair shares all of them end in the last few turns.
             Assert.InRange(runs.Max(run => run.EndedAt) - runs.Min(run => run.EndedAt), TimeSpan.Zero, 4 * runs.Length * Minute);
         }
     }
@@ -62,7 +62,9 @@ public sealed class FairQueueTests
         Assert.True(queue.TryStart(TimeSpan.Zero, out string? next) && next == "a3");
     }
 
-    /// <summary>Plays the runs to their ends in virtual time, and checks that no more of them train than there are slots.</summary>
+    /// <summary>
+    /// Simulates the runs to completion in virtual time, and checks that no more runs train at once than there are slots.
+    /// </summary>
     private static void Play(int slots, params Run[] runs)
     {
         var queue = new FairQueue<Run>(slots);
@@ -103,7 +105,7 @@ public sealed class FairQueueTests
 
         public bool IsTraining { get; set; }
 
-        /// <summary>When its next task comes, or the present one ends.</summary>
+        /// <summary>The time at which the run's next task arrives or its current task ends.</summary>
         public TimeSpan? DueAt { get; set; } = TimeSpan.Zero;
 
         public TimeSpan EndedAt { get; set; }

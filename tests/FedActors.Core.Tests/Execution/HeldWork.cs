@@ -1,19 +1,19 @@
 namespace FedActors.Core.Tests.Execution;
 
-/// <summary>Work in the order in which it was asked for, done when the test says so.</summary>
+/// <summary>A first-in, first-out queue of work that runs when the test allows it.</summary>
 internal sealed class HeldWork
 {
     private readonly Queue<(Action Execute, Action Discard)> _waiting = new();
 
-    /// <summary>Whether it waits for the test.</summary>
+    /// <summary>Whether the work waits until the test runs it.</summary>
     public bool IsHeld { get; set; }
 
-    /// <summary>Pieces that wait.</summary>
+    /// <summary>The number of queued items.</summary>
     public int Waiting => _waiting.Count;
 
     public void Add(Action execute, Action discard) => _waiting.Enqueue((execute, discard));
 
-    /// <summary>Does the oldest piece; false if none waits.</summary>
+    /// <summary>Runs the oldest item. Returns false if the queue is empty.</summary>
     public bool RunOne()
     {
         bool waits = _waiting.TryDequeue(out (Action Execute, Action Discard) work);
@@ -25,6 +25,6 @@ internal sealed class HeldWork
         return waits;
     }
 
-    /// <summary>Refuses the oldest piece, as a full pool does.</summary>
+    /// <summary>Discards the oldest item, as a full pool would.</summary>
     public void DiscardOne() => _waiting.Dequeue().Discard();
 }

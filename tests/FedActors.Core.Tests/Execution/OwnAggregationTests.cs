@@ -10,8 +10,8 @@ using FedActors.Core.Vectors;
 namespace FedActors.Core.Tests.Execution;
 
 /// <summary>
-/// The kernel runs work that is no training, through the round-work seam alone. This work finds the median of the sites' values by
-/// bisection: each round asks how many values are at most the middle of an interval.
+/// Tests that the kernel can run work other than training through its extension point alone. The work finds the median of the
+/// sites' values by bisection: each round counts the values up to the midpoint of an interval.
 /// </summary>
 public sealed class OwnAggregationTests
 {

@@ -13,7 +13,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Execution;
 
-/// <summary>An aggregator in virtual time with everything around it in memory, and a log of what it did to its ports.</summary>
+/// <summary>An aggregator in virtual time with in-memory dependencies, and a log of its calls to them.</summary>
 internal sealed class RoundExecutorBench : IRoundJournal, IModelStore, IClientLinks, IEvaluator, IUpdateStore
 {
     private readonly Dictionary<Sha256Digest, ModelVector> _models = [];
@@ -35,20 +35,20 @@ internal sealed class RoundExecutorBench : IRoundJournal, IModelStore, IClientLi
 
     public List<Sha256Digest> Kept { get; } = [];
 
-    /// <summary>What opening, appending and evaluating do instead of their work; null for their work.</summary>
+    /// <summary>Overrides for opening, appending and evaluating. Null selects the normal behaviour.</summary>
     public Func<Epoch>? OnOpen { get; set; }
 
     public Func<CommitOutcome?>? OnAppend { get; set; }
 
     public Action? OnEvaluate { get; set; }
 
-    /// <summary>The body that is read in the place of that one.</summary>
+    /// <summary>Replaces an update's body when it is read.</summary>
     public Func<IUpdateSource, IUpdateSource>? OnFind { get; set; }
 
-    /// <summary>Called before a model is looked for.</summary>
+    /// <summary>Called before a model is looked up.</summary>
     public Action? OnFindModel { get; set; }
 
-    /// <summary>Whether models are written over in place; the store then keeps copies, as files are.</summary>
+    /// <summary>Whether models are overwritten in place. If so, the store keeps copies, as a file store would.</summary>
     public bool ClosesInPlace { get; init; }
 
     public Func<RunWish>? Wish { get; init; }
@@ -96,7 +96,7 @@ internal sealed class RoundExecutorBench : IRoundJournal, IModelStore, IClientLi
         return this;
     }
 
-    /// <summary>What ended it; null while it stands.</summary>
+    /// <summary>The exception that ended the executor, or null while it is running.</summary>
     public Exception? Cause => Kit.Fatal;
 
     public RoundExecutorBench Tell(RunInput input)
@@ -108,7 +108,7 @@ internal sealed class RoundExecutorBench : IRoundJournal, IModelStore, IClientLi
 
     public RoundExecutorBench Joins(int clients) => Tell(new RunInput.Population(clients, _ => 10));
 
-    /// <summary>Hands a body over and offers it for the slot that the client has in this attempt.</summary>
+    /// <summary>Stores an update's body and offers it for the client's slot in this attempt.</summary>
     public RoundExecutorBench Offers(int client, float[] values, int round = 1, int attempt = 1, bool withBody = true)
     {
         Sha256Digest digest = Sha256Digest.Of(values);
@@ -174,7 +174,7 @@ internal sealed class RoundExecutorBench : IRoundJournal, IModelStore, IClientLi
         return _models.TryGetValue(digest, out ModelVector? model) ? Copy(model) : null;
     }
 
-    /// <summary>Another process over the same store, with nothing else of this one.</summary>
+    /// <summary>Creates a new aggregator process that shares only the store with this one.</summary>
     public RoundExecutorBench Successor()
     {
         var next = new RoundExecutorBench { Options = Options };
@@ -187,7 +187,7 @@ internal sealed class RoundExecutorBench : IRoundJournal, IModelStore, IClientLi
         return next;
     }
 
-    /// <summary>Somebody deletes a model.</summary>
+    /// <summary>Deletes a model from the store.</summary>
     public void Lose(Sha256Digest digest) => Assert.True(_models.Remove(digest));
 
     private ModelVector Copy(ModelVector model) => ClosesInPlace ? new ModelVector(model.Shape, model.Values.ToArray()) : model;

@@ -150,7 +150,7 @@ public sealed class RoundExecutorTests
         Assert.Equal("RoundFailed", _bench.Log[^1]);
         Assert.Equal(0, _bench.UpdateStore.Count);
 
-        // Long before the deadline; what was trained answers the second attempt.
+        // The retry starts long before the deadline, and the existing updates answer the second attempt.
         _bench.OnFind = null;
         _bench.Kit.Advance(TimeSpan.FromSeconds(1));
         _bench.Offers(0, [1, 0], attempt: 2).Offers(1, [3, 2], attempt: 2);
@@ -190,7 +190,10 @@ public sealed class RoundExecutorTests
         public void Read(int offset, Span<float> destination) => throw new InvariantBrokenException("the sum is not what it was");
     }
 
-    /// <summary>Bad when it is read first, and good when it is to be taken out again: what is in the sum then, nobody knows.</summary>
+    /// <summary>
+    /// A body that is invalid on the first read and valid when it is read again for subtraction, which leaves the sum
+    /// undefined.
+    /// </summary>
     private sealed class Spoiling(IUpdateSource body) : IUpdateSource
     {
         private int _reads;

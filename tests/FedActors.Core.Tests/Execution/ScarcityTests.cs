@@ -3,7 +3,7 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Core.Tests.Execution;
 
-/// <summary>An aggregator whose process has no memory or no threads left.</summary>
+/// <summary>Tests an aggregator whose process has run out of memory or threads.</summary>
 public sealed class ScarcityTests
 {
     private static readonly float[] Left = [1, 0], Right = [3, 2];
@@ -67,7 +67,7 @@ public sealed class ScarcityTests
         Assert.Equal(1, bench.Records.Single().Attempt);
     }
 
-    /// <summary>One round of two is committed.</summary>
+    /// <summary>Returns an aggregator that has committed the first of two rounds.</summary>
     private static RoundExecutorBench First()
     {
         var bench = new RoundExecutorBench();

@@ -25,7 +25,7 @@ public sealed class UpdateStoreTests
         Assert.Equal([98f], Assert.IsType<UpdateVector>(_updateStore.Find(Client, Sha256Digest.Of([98]))).Values);
         Assert.Null(_updateStore.Find(Client, Sha256Digest.Of([97])));
 
-        // The same once more takes no other's place.
+        // Storing the same update again does not evict another.
         _updateStore.Put(Client, Sha256Digest.Of([99]), [99]);
         Assert.NotNull(_updateStore.Find(Client, Sha256Digest.Of([98])));
     }

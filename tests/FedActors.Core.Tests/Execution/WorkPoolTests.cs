@@ -63,7 +63,7 @@ public sealed class WorkPoolTests
         pool.Queue(items[1]);
         begun.Wait(TestContext.Current.CancellationToken);
 
-        // No second thread is given: the one that runs does this too.
+        // A second thread cannot be started, so the existing thread runs this item too.
         refusals = 1;
         pool.Queue(items[2]);
         gate.Set();

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace FedActors.Core.Tests.Golden;
 
-/// <summary>Known inputs and outputs from the papers and the reference libraries, one JSON file of facts.</summary>
+/// <summary>Known inputs and outputs from papers and reference libraries, stored in JSON files.</summary>
 internal static class GoldenCases
 {
     /// <summary>The case of that id in <c>Golden/vectors.json</c>.</summary>

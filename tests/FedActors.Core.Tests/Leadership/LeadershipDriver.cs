@@ -5,7 +5,9 @@ using FedActors.Core.Tests.Rounds;
 
 namespace FedActors.Core.Tests.Leadership;
 
-/// <summary>Drives one seed's leadership: an input at a virtual moment, then the minutes of what it led to. Without jitter unless wanted.</summary>
+/// <summary>
+/// Drives one seed node's leadership state machine in virtual time and records its effects. Jitter is off by default.
+/// </summary>
 internal sealed class LeadershipDriver
 {
     public static readonly SeedIncarnation Self = Seed("a", 1), Other = Seed("b", 2), Third = Seed("c", 3);
@@ -55,7 +57,7 @@ internal sealed class LeadershipDriver
 
     public LeadershipDriver Stop() => Step(new LeadershipInput.Stop());
 
-    /// <summary>The last input led to exactly this.</summary>
+    /// <summary>Asserts that the last input produced exactly these effects.</summary>
     public LeadershipDriver Expect(params string[] lines)
     {
         Assert.Equal(lines, _effects.Select(Line));

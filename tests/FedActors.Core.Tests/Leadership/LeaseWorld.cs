@@ -6,8 +6,8 @@ using FedActors.Core.Rounds;
 namespace FedActors.Core.Tests.Leadership;
 
 /// <summary>
-/// Several seeds and one store: questions and answers are late, lost or overtaken; processes stand still, die and come back; each seed's
-/// clock runs at its own rate. Whoever leads tries to act all the time, and the store notes who succeeded.
+/// Simulates several seed nodes and one store. Messages are delayed, lost or reordered; processes pause, crash and restart; and
+/// each clock runs at its own rate. A leader tries to act continuously, and the store records who succeeded.
 /// </summary>
 internal sealed class LeaseWorld
 {
@@ -48,7 +48,7 @@ internal sealed class LeaseWorld
 
     public List<string> Violations { get; } = [];
 
-    /// <summary>Trouble for so long, then calm for so long.</summary>
+    /// <summary>Runs a period with faults, followed by a period without faults.</summary>
     public LeaseWorld Run(double trouble, double calm)
     {
         for (double at = 1; at < trouble; at += 4 * _random.NextDouble())
@@ -134,8 +134,8 @@ internal sealed class LeaseWorld
     }
 
     /// <summary>
-    /// A leader acts whenever it thinks that it may. The store lets only the holder of the newest epoch through; and where nobody was
-    /// taken for gone wrongly, its own clock alone has kept every other from trying.
+    /// A leader acts whenever its lease is valid by its own clock. The store admits only the holder of the newest epoch. Unless
+    /// a live process was wrongly reported dead, the clocks alone must prevent all other attempts.
     /// </summary>
     private void Act(Seed seed)
     {
@@ -248,7 +248,7 @@ internal sealed class LeaseWorld
 
         void Answer(LeadershipInput input)
         {
-            // A connection that timed out is closed; now and then an old answer gets through all the same.
+            // A connection that timed out is closed, but a stale reply occasionally still arrives.
             if (!answered || _random.NextBool(0.1))
             {
                 seed.Asking = seed.Asking && answered;
@@ -303,7 +303,7 @@ internal sealed class LeaseWorld
     {
         public SeedIncarnation Self => self;
 
-        /// <summary>Own seconds per second of the world.</summary>
+        /// <summary>The clock's rate, in local seconds per simulated second.</summary>
         public double Rate => rate;
 
         public LeadershipMachine Machine { get; } = new(self, new LeadershipOptions { JitterSeed = jitter });

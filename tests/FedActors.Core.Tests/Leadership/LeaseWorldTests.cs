@@ -1,6 +1,6 @@
 namespace FedActors.Core.Tests.Leadership;
 
-/// <summary>Some thousand worlds of bad networks, standing and dying processes and unequal clocks.</summary>
+/// <summary>Tests thousands of simulations with bad networks, paused and crashed processes, and clock drift.</summary>
 public sealed class LeaseWorldTests
 {
     private const int WorldsMax = 3000;
@@ -19,7 +19,7 @@ public sealed class LeaseWorldTests
             demotions += world.Demotions;
         }
 
-        // The worlds are rough enough to mean something.
+        // Check that the simulations contain enough leadership changes to be meaningful.
         Assert.True(leads > 4 * WorldsMax && demotions > 2 * WorldsMax, $"{leads} leaders, {demotions} demotions");
     }
 

@@ -18,7 +18,8 @@ public sealed class HeartbeatRhythmTests
     [InlineData(4, 4.49935)]
     public void Phi_is_the_negative_logarithm_of_the_normal_tail(double deviations, double phi)
     {
-        // Deviation of 100 ms, the least there is. The tail's approximation is within 6 percent of phi up to four deviations.
+        // The standard deviation is at its minimum of 100 ms. The tail approximation is within 6 % of phi up to four standard
+        // deviations.
         HeartbeatRhythm rhythm = Steady(Second, 100);
         Assert.Equal(phi, rhythm.Phi(TimeSpan.FromSeconds(1 + (deviations / 10)), Second, TimeSpan.Zero), phi * 0.06);
     }

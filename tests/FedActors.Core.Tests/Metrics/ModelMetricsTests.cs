@@ -2,7 +2,7 @@ using FedActors.Core.Metrics;
 
 namespace FedActors.Core.Tests.Metrics;
 
-/// <summary>Metrics from sums, held against the definitions in plain doubles over the single examples.</summary>
+/// <summary>Compares metrics computed from sums with their definitions over individual examples in double precision.</summary>
 public sealed class ModelMetricsTests
 {
     [Fact]
@@ -58,7 +58,7 @@ public sealed class ModelMetricsTests
             counts.Add(i < 70 ? 0 : 1, [0.7, 0.3]);
         }
 
-        // Of those told with 90 % six in ten are right, of those told with 70 % seven.
+        // Predictions with 90 % confidence are 60 % correct, and predictions with 70 % confidence are 70 % correct.
         Assert.Equal(0.15, ModelMetrics.Of(counts).CalibrationError!.Value, 1e-6);
     }
 
@@ -114,7 +114,9 @@ public sealed class ModelMetricsTests
         return counts;
     }
 
-    /// <summary>Logistic scores that say a little of the truth; with a small share the last class is rare and all its probabilities are small.</summary>
+    /// <summary>
+    /// Draws weakly predictive logistic scores. With a small share, the last class is rare and has only small probabilities.
+    /// </summary>
     private static (int Truth, double[] Scores)[] Draw(int classes, int count, double share)
     {
         var random = new Random(5);

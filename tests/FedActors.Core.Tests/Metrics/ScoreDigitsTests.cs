@@ -2,7 +2,7 @@ using FedActors.Core.Metrics;
 
 namespace FedActors.Core.Tests.Metrics;
 
-/// <summary>Scores of sites, added up as float32 vectors, are those of all their examples.</summary>
+/// <summary>Tests that the sites' scores, summed as float32 vectors, equal the scores of the pooled examples.</summary>
 public sealed class ScoreDigitsTests
 {
     [Theory]

@@ -88,8 +88,8 @@ public sealed class ScoreDisclosureTests
     }
 
     [Theory]
-    [InlineData(40, 0, 2, 0, false, false)] // one answer to all: the wrong rows are the rare class
-    [InlineData(40, 2, 0, 0, false, false)] // one class only: the wrong rows are its cell
+    [InlineData(40, 0, 2, 0, false, false)] // constant prediction: the wrong rows are the rare class
+    [InlineData(40, 2, 0, 0, false, false)] // one class only: the wrong rows form one cell
     [InlineData(40, 1, 1, 2, true, false)] // a rare class
     [InlineData(40, 2, 1, 17, true, true)]
     [InlineData(40, 0, 9, 0, true, true)]
@@ -130,7 +130,10 @@ public sealed class ScoreDisclosureTests
         return found;
     }
 
-    /// <summary>Every possible number: groups are in order, and each has a row at or below its bin and one at or above.</summary>
+    /// <summary>
+    /// Returns every possible count, given that groups are ordered and each has a row at or below its bin and a row at or above
+    /// it.
+    /// </summary>
     private static IEnumerable<long> RowsBelowHalf(long[] histogram)
     {
         long[] below = histogram[..(histogram.Length / 2)], above = histogram[(histogram.Length / 2)..];
@@ -157,7 +160,7 @@ public sealed class ScoreDisclosureTests
         return counts;
     }
 
-    /// <param name="rarity">How frequent each further class is, compared with the first.</param>
+    /// <param name="rarity">The frequency of each additional class relative to the first.</param>
     private static ScoreCounts Draw(Random random, int classes, int rows, double skill, double rarity)
     {
         ScoreCounts counts = ScoreCounts.ForClasses(classes);

@@ -22,7 +22,8 @@ public sealed class MetricsPolicyTests
         Assert.Null(released.Validate(1));
     }
 
-    // What lets each field of a note out: one metric, All for what every site tells, None for what is not the policy's to let out. A new field needs a line here.
+    // The permission that discloses each field of a note: a metric, All if every site reports it, or None if the policy does
+    // not control it. A new field needs an entry here.
     private static readonly Dictionary<string, SiteMetrics> OfNotes = new()
     {
         [nameof(UpdateNote.Body)] = SiteMetrics.All,
@@ -122,7 +123,8 @@ public sealed class MetricsPolicyTests
         double mean = losses.Average();
         double deviation = Math.Sqrt(losses.Average(loss => (loss - mean) * (loss - mean)));
 
-        // Of 2,000 draws of deviation 1 the mean varies by 0.022 and the deviation by 0.016: five times that are allowed.
+        // Over 2,000 draws with standard deviation 1, the standard errors are 0.022 for the mean and 0.016 for the deviation.
+        // Allow five times that.
         Assert.InRange(mean, 4.89, 5.11);
         Assert.InRange(deviation, 0.92, 1.08);
         Assert.All(Enumerable.Range(0, 200), draw => Assert.InRange(policy.Release(Measured, new SeededSecrets(2, draw, 0)).GlobalAccuracy!.Value, 0, 1));

@@ -71,7 +71,8 @@ public sealed class SiteMemoryTests
         Assert.True(Memory().Begin("b", new RoundNumber(1), null));
         Assert.Equal(1.25, Memory().Spent.InverseSquares);
 
-        // Two releases of multiplier 1 tell as much as one of 1 / sqrt(2): the published value for the exact Gaussian mechanism at 1 is 4.377178.
+        // Two releases with multiplier 1 equal one with 1 / sqrt(2). The published epsilon of the exact Gaussian mechanism with
+        // multiplier 1 is 4.377178.
         Assert.Equal(4.377178, new SpentPrivacy(1).Epsilon(1e-5), 1e-5);
         Assert.True(memory.Spent.Epsilon(1e-5) > 4.377178);
 

@@ -158,7 +158,7 @@ public sealed class SitePolicyTests
         Assert.Equal("masks", Judged(new MaskStrength { ThresholdMin = setting.Threshold + 1 }, setting));
         Assert.Null(Judged(new MaskStrength { NeighboursMin = 500 }, setting with { Degree = 199 }));
 
-        // What is said of colluders is held against the graph that is to withstand them.
+        // The claimed collusion resistance is checked against the actual neighbour graph.
         Assert.Equal("masks", Judged(new MaskStrength { CollusionMin = 0.1 }, setting with { Degree = 8, Threshold = 6 }));
         Assert.Equal("masks", Judged(new MaskStrength { CollusionMin = 0.1 }, setting with { Threshold = 3 }));
 

@@ -24,7 +24,7 @@ public sealed class AdaptiveClipTests
     [Fact]
     public void A_bound_that_clips_everybody_rises_to_the_median()
     {
-        // The sign that another implementation has wrong: there the bound falls for ever.
+        // Guards against a sign error, found in another implementation, that makes the bound shrink indefinitely.
         double clip = 0.1;
         double[] norms = [.. Enumerable.Range(0, 21).Select(i => 2.5 + (i * 0.05))];
         for (int round = 0; round < 300; round++)

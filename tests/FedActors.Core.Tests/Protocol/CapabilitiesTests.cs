@@ -47,7 +47,8 @@ public sealed class CapabilitiesTests
         Assert.Equal([3], run.Cohort);
         Assert.Equal(3, run.Machine.Roster.Count);
 
-        // One that has been given what it lacked can be selected, and one that says nothing is taken at its word.
+        // A node that gains the missing capability becomes eligible. A node that reports no capabilities is assumed to be
+        // eligible.
         run.Says(1, new AggregatorMessage.Hello(100, null, Good)).Completes();
         Assert.Equal([1, 3], run.Cohort.Order());
     }

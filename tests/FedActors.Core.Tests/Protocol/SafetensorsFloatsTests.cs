@@ -11,7 +11,7 @@ public sealed class SafetensorsFloatsTests
     [Fact]
     public void Every_value_is_the_nearest_bfloat16_wherever_it_lies_in_the_vector() => Matches(SafetensorsDtype.BF16, value =>
     {
-        // Of the two neighbours the nearer one, and of two as near the one whose last bit is 0.
+        // Round to nearest, ties to even.
         uint bits = BitConverter.SingleToUInt32Bits(value), below = bits & 0xFFFF0000, above = below + 0x10000;
         double toBelow = Math.Abs((double)value - BitConverter.UInt32BitsToSingle(below)), toAbove = Math.Abs((double)BitConverter.UInt32BitsToSingle(above) - value);
         return BitConverter.UInt32BitsToSingle(toBelow < toAbove || (toBelow == toAbove && (below & 0x10000) == 0) ? below : above);

@@ -54,7 +54,7 @@ public sealed class SafetensorsWriterTests
     [Fact]
     public void Names_sort_by_their_utf8_bytes()
     {
-        // By UTF-16 the order would be the other way round.
+        // UTF-16 order would be the reverse.
         string[] names = ["\uFFFD", "\U0001F600"];
         Assert.Equal(
             names, SafetensorsHeaderText.InWriterOrder([.. names.Reverse().Select(name => new SafetensorsTensor(name, SafetensorsDtype.F32, [1], 4))])

@@ -11,7 +11,7 @@ using FedActors.Security.Keys;
 
 namespace FedActors.Core.Tests.Queries;
 
-/// <summary>The sites' clients in a masked computation, led by an aggregator that may be dishonest.</summary>
+/// <summary>Tests the sites' clients in a masked computation whose aggregator may be dishonest.</summary>
 public sealed class QueryClientTests : IDisposable
 {
     private static readonly Sha256Digest First = Sha256Digest.Of("first"u8), Second = Sha256Digest.Of("second"u8);
@@ -172,7 +172,7 @@ public sealed class QueryClientTests : IDisposable
         public ClientMessage.TrainTask Next(int round, Sha256Digest query, int attempt = 1) =>
             Task with { Key = new TaskKey(new RoundNumber(round), attempt, Task.Key.Slot), Model = query, Query = Task.Query! with { Keys = _keys } };
 
-        /// <summary>The masked value that the site uploads for that answer; null if it uploads none.</summary>
+        /// <summary>Returns the masked value that the site uploads for the answer, or null if it uploads nothing.</summary>
         public long? Answer(ClientMessage.TrainTask task, long answer)
         {
             int before = Uploads.Count;

@@ -5,7 +5,7 @@ namespace FedActors.Core.Tests.Receipts;
 
 public sealed class MerkleTreeTests
 {
-    // The texts and roots with which implementations of Certificate Transparency (RFC 6962) test themselves.
+    // The test vectors that implementations of Certificate Transparency (RFC 6962) use.
     private static readonly string[] Texts = ["", "00", "10", "2021", "3031", "40414243", "5051525354555657", "606162636465666768696a6b6c6d6e6f"];
 
     private static readonly string[] Roots =

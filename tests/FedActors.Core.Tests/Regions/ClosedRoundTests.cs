@@ -14,7 +14,7 @@ using FedActors.Security.Keys;
 
 namespace FedActors.Core.Tests.Regions;
 
-/// <summary>A region's leader has died after it had handed round 3 up.</summary>
+/// <summary>Tests a region whose leader crashed after sending round 3 to the parent run.</summary>
 public sealed class ClosedRoundTests : IDisposable
 {
     private readonly LocalSites _sites = new();

@@ -7,7 +7,7 @@ namespace FedActors.Core.Tests.Regions;
 
 public sealed class RegionBodyTests
 {
-    // Several chunks and a ragged end.
+    // Several full chunks and a partial one.
     private const int Dimension = 5_003, Numbers = 2;
 
     private static readonly FixedPointScale Scale = FixedPointScale.For(2, 1000, 20_000).WithNumbers(Numbers, 100);

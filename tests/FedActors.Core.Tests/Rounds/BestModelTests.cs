@@ -5,7 +5,7 @@ using FedActors.Core.Training;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>Which model is the best, told from the committed records alone, and the end of a run that no longer improves.</summary>
+/// <summary>Tests selecting the best model from the committed records, and early stopping.</summary>
 public sealed class BestModelTests
 {
     private static readonly RunOptions Options = Samples.Options with

@@ -5,8 +5,8 @@ using FedActors.Core.Rounds;
 namespace FedActors.Core.Tests.Rounds;
 
 /// <summary>
-/// The aggregator dies before its n-th effect, for every n of a small run: a successor goes on from the journal, every round is committed
-/// exactly once, and the final model is the one of the undisturbed run.
+/// Crashes the aggregator before its nth effect, for every n of a small run. A successor must resume from the journal, commit
+/// every round exactly once, and reach the same model as a run without crashes.
 /// </summary>
 public sealed class CrashTests
 {
@@ -41,7 +41,7 @@ public sealed class CrashTests
         }
     }
 
-    /// <summary>The records form one chain, and each sum is that of the bodies it says were accepted.</summary>
+    /// <summary>Checks that the records form one chain and that each sum equals the sum of the accepted updates.</summary>
     private static void CheckRecords(CrashWorld world)
     {
         Sha256Digest previous = default;

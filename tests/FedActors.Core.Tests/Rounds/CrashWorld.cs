@@ -13,8 +13,8 @@ using FedActors.Core.Vectors;
 namespace FedActors.Core.Tests.Rounds;
 
 /// <summary>
-/// An aggregator and three centres on one thread and one clock: the smallest host that performs every effect. The aggregator dies before a
-/// given effect: what it had not yet done is lost with its timers, bodies and memory; journal, models and centres stay.
+/// A minimal host with an aggregator and three sites on one thread and one clock. The aggregator crashes before a given effect
+/// and loses its pending effects, timers, updates and memory. The journal, models and sites survive.
 /// </summary>
 internal sealed class CrashWorld(LateUpdatePolicy late, int dieBefore, int dieAgainAfter = int.MaxValue)
 {
@@ -236,7 +236,7 @@ internal sealed class CrashWorld(LateUpdatePolicy late, int dieBefore, int dieAg
         });
     }
 
-    /// <summary>A pure function of seed, round, client and model, like every trainer.</summary>
+    /// <summary>Like every trainer, a pure function of the random seed, round, client and model.</summary>
     private static LocalUpdate.Ready Train(ClientEffect.Train train)
     {
         var random = new SeededRandom(train.Task.RunSeed, train.Task.Round.Value, train.Task.Client.Value, RandomPurpose.DataGeneration);

@@ -4,7 +4,7 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>Updates that come after their round, seen through a whole run: nothing counts twice, nothing goes without an answer.</summary>
+/// <summary>Tests late updates over a whole run. No update may count twice, and every update must get a reply.</summary>
 public sealed class LateUpdateTests
 {
     private static RunOptions Carry => Samples.Options with { Late = LateUpdatePolicy.Carry, StalenessMax = 2 };
@@ -41,7 +41,7 @@ public sealed class LateUpdateTests
         run.At(2).Due(RunTimer.Retry);
         Assert.Equal(2, run.Plan.Attempt);
 
-        // What is still on its way for the spoilt sum changes nothing.
+        // A result that arrives later for the invalidated sum has no effect.
         run.Step(new RunInput.ForRound(new RoundInput.Folded(new FoldOrder(key.Round, 1, key, new ClientId(1), RunDriver.NoteOf(1, key).Body, 100), AdmissionResult.Added))).Expect();
         run.Completes();
     }
@@ -111,7 +111,7 @@ public sealed class LateUpdateTests
         Assert.DoesNotContain($"drop body of {late}", Transcript.Of(run.Effects));
         if (isOfferedAgain)
         {
-            // Its sender did not hear the answer.
+            // The sender did not receive the reply, so it offers the update again.
             run.Offers(late, key).Expect();
         }
 
@@ -318,7 +318,7 @@ public sealed class LateUpdateTests
         run.Offers(late, key, Samples.Note("greedy", 101)).Expect($"RefusedInvalid {Transcript.Key(key)} -> {late}#1", $"drop body of {late}");
     }
 
-    /// <summary>Round 1 asks three clients; one stays out; round 2 is open.</summary>
+    /// <summary>Returns a run in which one of three clients missed round 1 and round 2 is open.</summary>
     private static (RunDriver Run, int Late, TaskKey Key) WithStraggler(RunOptions options, bool deliver = true)
     {
         RunDriver run = new RunDriver(options with { MembersMin = 3 }).Start().Joins(1, 2, 3);

@@ -10,7 +10,9 @@ using static FedActors.Core.Tests.Rounds.MaskedSteps;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>The aggregator's machine through the stages of secure aggregation. What is in the messages does not matter here.</summary>
+/// <summary>
+/// Tests the aggregator's state machine through the stages of secure aggregation. The message contents are irrelevant here.
+/// </summary>
 public sealed class MaskedRoundTests
 {
     private static readonly RunOptions Options = Samples.Options with

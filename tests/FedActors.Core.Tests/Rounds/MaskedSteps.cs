@@ -6,7 +6,7 @@ using FedActors.Security.Sums;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>The stages of secure aggregation as the aggregator's machine sees them. What is in the messages does not matter to it.</summary>
+/// <summary>Drives the aggregator's state machine through the stages of secure aggregation, with placeholder messages.</summary>
 internal static class MaskedSteps
 {
     /// <summary>The whole cohort answers a stage.</summary>
@@ -30,7 +30,7 @@ internal static class MaskedSteps
     public static RunInput Taken(RunDriver run, int slot, SecAggStage stage, string? refusal = null, bool isEnough = false) =>
         new RunInput.ForRound(new RoundInput.ReplyTaken(run.Plan.Round, run.Plan.Attempt, slot, stage, refusal, isEnough));
 
-    /// <summary>The stage has ended well; where the store is asked who leads, it says that this aggregator does.</summary>
+    /// <summary>Ends a stage successfully. If the aggregator checks its leadership, the store confirms it.</summary>
     public static RunDriver Ended(RunDriver run, SecAggStage stage, int[] slots)
     {
         EndedOnly(run, stage, slots);
@@ -42,7 +42,7 @@ internal static class MaskedSteps
 
     public static RunDriver Leads(RunDriver run, CommitOutcome outcome) => run.Step(new RunInput.ForRound(new RoundInput.LeadConfirmed(outcome)));
 
-    /// <summary>Keys and shares: the bodies are asked for next.</summary>
+    /// <summary>Completes the key and share stages, so that the masked updates are requested next.</summary>
     public static RunDriver ToBodies(RunDriver run)
     {
         int[] slots = [.. Enumerable.Range(0, run.Cohort.Length)];
@@ -52,7 +52,7 @@ internal static class MaskedSteps
         return Ended(run, SecAggStage.Sharing, slots);
     }
 
-    /// <summary>From the bodies to the committed round.</summary>
+    /// <summary>Completes the remaining stages and commits the round.</summary>
     public static RoundRecord Commit(RunDriver run)
     {
         int[] slots = [.. Enumerable.Range(0, run.Cohort.Length)];

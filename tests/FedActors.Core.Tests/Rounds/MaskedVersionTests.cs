@@ -7,7 +7,7 @@ using FedActors.Security.Sums;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>Runs without rounds whose updates are masked: six centres, of which five train at a time, and versions of four updates.</summary>
+/// <summary>Tests masked asynchronous runs with six sites, five of which train at a time, and four updates per version.</summary>
 public sealed class MaskedVersionTests
 {
     private static RunOptions Options => Samples.Options with
@@ -22,7 +22,7 @@ public sealed class MaskedVersionTests
 
     private static TaskKey Kept(int client, int round = 1) => new(new RoundNumber(round), 0, client);
 
-    /// <summary>Who was asked to train and to keep the result, by the last step.</summary>
+    /// <summary>Returns the clients that the last step asked to train and keep the update.</summary>
     private static int[] Asked(RunDriver run) => [.. run.Effects.OfType<RoundEffect.Send>().Where(send => send.Message is ClientMessage.TrainTask { IsKept: true }).Select(send => send.Client.Value)];
 
     private static RunDriver Done(RunDriver run, params int[] clients)
@@ -59,7 +59,7 @@ public sealed class MaskedVersionTests
         RoundRecord record = Commit(run);
         Assert.Equal([1000, 1000, 1000, 1000], record.Accepted.Select(update => update.Weight));
 
-        // The sixth centre has begun when the first was done, so that three of the four are asked again.
+        // The sixth site started when the first finished, so only three of the four get a new task.
         Assert.Equal(3, Asked(run).Length);
         Assert.All(Asked(run), client => Assert.Contains(client, asked[..4]));
         Assert.DoesNotContain(run.Effects.OfType<RoundEffect.Send>(), send => send.Client.Value == asked[4]);
@@ -142,7 +142,8 @@ public sealed class MaskedVersionTests
         int slow = asked[5];
         for (int version = 1; version <= 3; version++)
         {
-            // Whoever is asked for this version says so; of an earlier one only who was not needed for it.
+            // A client reports this version if it was asked for it, and an earlier version only if its update was not used
+            // there.
             foreach ((int client, int trained) in from client in Enumerable.Range(0, 6) where client != slow from trained in Enumerable.Range(1, version) select (client, trained))
             {
                 run = run.Machine.Round is null ? run.Offers(client, Kept(client, trained)) : run;

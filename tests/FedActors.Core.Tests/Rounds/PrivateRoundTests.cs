@@ -5,7 +5,10 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>Rounds that promise client-level privacy: the ledger before the noise, the budget before the training.</summary>
+/// <summary>
+/// Tests rounds with client-level privacy. The ledger is written before noise is added, and the budget is checked before
+/// training.
+/// </summary>
 public sealed class PrivateRoundTests
 {
     private static readonly ClientPrivacy Privacy = new()

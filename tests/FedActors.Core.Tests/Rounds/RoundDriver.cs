@@ -11,7 +11,7 @@ using FedActors.Core.Vectors;
 namespace FedActors.Core.Tests.Rounds;
 
 /// <summary>
-/// Drives one attempt: an input, then the minutes of what it led to. Slot s asks client 10 + s, which announced 100 (s + 1) examples.
+/// Drives one attempt and records the effects of each input. Slot s holds client 10 + s, which announced 100 (s + 1) examples.
 /// </summary>
 internal sealed class RoundDriver
 {
@@ -108,7 +108,7 @@ internal sealed class RoundDriver
         return this;
     }
 
-    /// <summary>The last input led to exactly this.</summary>
+    /// <summary>Asserts that the last input produced exactly these effects.</summary>
     public RoundDriver Expect(params string[] lines)
     {
         Transcript.Check(lines, Transcript.Of(_effects));

@@ -292,7 +292,7 @@ public sealed class RoundMachineTests
 
     [Fact]
     public void Carried_updates_leave_the_cohort_its_room_in_the_sum() =>
-        // The cohort may bring 600; 650 fit in all.
+        // The cohort's weight can reach 600, and the total is limited to 650.
         new RoundDriver(late: LateUpdatePolicy.Carry, totalWeightMax: 1000).Begin()
             .Carries(50, 2, 500).Expect("fold 2.1.0 of 50 weight 353")
             .Carries(51, 2, 100).Expect("drop body of 51", "RefusedLate 2.1.0 -> 51#1", "[late 2.1.0 not counted]")
@@ -323,7 +323,7 @@ public sealed class RoundMachineTests
     [Fact]
     public void Local_metrics_are_means_over_the_examples_of_the_centres_that_measured()
     {
-        // Four in five rows are right, and two in three sites.
+        // Four of five rows are correct, but only two of three sites are.
         RoundDriver round = new RoundDriver(slots: 4).Begin();
         round.Offers(0, RoundDriver.NoteOf(0) with { Examples = 100, GlobalLoss = 0.25, GlobalAccuracy = 1 }).Folded(0);
         round.Offers(1, RoundDriver.NoteOf(1) with { Examples = 100, GlobalLoss = 0.25, GlobalAccuracy = 1 }).Folded(1);

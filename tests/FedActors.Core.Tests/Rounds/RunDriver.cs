@@ -10,7 +10,9 @@ using FedActors.Core.Training;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>Drives a run: inputs at virtual moments, minutes of what they led to, and whole rounds at once. Clients announce 100 examples.</summary>
+/// <summary>
+/// Drives a run in virtual time, by single inputs or whole rounds, and records the effects. Clients announce 100 examples.
+/// </summary>
 internal sealed class RunDriver
 {
     private readonly List<RoundEffect> _effects = [];
@@ -66,7 +68,7 @@ internal sealed class RunDriver
     public RunDriver Folded(int client, TaskKey key, long weight = 100, AdmissionOutcome kind = AdmissionOutcome.Added) => Step(new RunInput.ForRound(
         new RoundInput.Folded(new FoldOrder(Plan.Round, Plan.Attempt, key, new ClientId(client), NoteOf(client, key).Body, weight), new AdmissionResult(kind))));
 
-    /// <summary>One client of the open round delivers.</summary>
+    /// <summary>Delivers one client's update to the open round.</summary>
     public RunDriver Delivers(int client) => Offers(client, KeyOf(client)).Folded(client, KeyOf(client));
 
     public RunDriver Closed(Evaluation? evaluation = null, double? measure = null) =>
@@ -74,7 +76,7 @@ internal sealed class RunDriver
 
     public RunDriver Journal(CommitOutcome outcome) => Step(new RunInput.ForRound(new RoundInput.Committed(outcome)));
 
-    /// <summary>Every asked client delivers and the round is committed.</summary>
+    /// <summary>Delivers all updates of the open round and commits it.</summary>
     public RunDriver Completes(Evaluation? evaluation = null, double? measure = null)
     {
         foreach (PlannedSlot slot in Plan.Slots)
@@ -85,7 +87,7 @@ internal sealed class RunDriver
         return Closed(evaluation, measure).Journal(CommitOutcome.Committed);
     }
 
-    /// <summary>The open round is closed by its deadline with what it has, and committed.</summary>
+    /// <summary>Closes the open round at its deadline with the updates received so far, and commits it.</summary>
     public RunDriver DeadlineCommits() => Due(RunTimer.Deadline).Closed().Journal(CommitOutcome.Committed);
 
     public RunDriver Expect(params string[] lines)
@@ -107,7 +109,7 @@ internal sealed class RunDriver
         return Plan.KeyOf(slot);
     }
 
-    /// <summary>The work of a client for a round is the same in every attempt, so its body is too.</summary>
+    /// <summary>A client's update for a round is the same in every attempt.</summary>
     public static UpdateNote NoteOf(int client, TaskKey key) => Samples.Note($"client {client} round {key.Round}", 100);
 
     public int[] Cohort => [.. Plan.Slots.Select(slot => slot.Client.Value)];

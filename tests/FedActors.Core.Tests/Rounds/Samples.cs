@@ -23,7 +23,7 @@ internal static class Samples
         ReconveneMax = TimeSpan.Zero,
     };
 
-    /// <summary>The digest of a short text: a name for a body or a model.</summary>
+    /// <summary>Returns the digest of a short text, as the identity of an update or model.</summary>
     public static Sha256Digest Digest(string name) => Sha256Digest.Of(System.Text.Encoding.UTF8.GetBytes(name));
 
     public static UpdateNote Note(string body, long examples, double loss = 0.5, double? globalLoss = null, double? globalAccuracy = null) =>

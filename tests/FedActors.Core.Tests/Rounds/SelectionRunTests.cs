@@ -6,7 +6,7 @@ using FedActors.Core.Selection;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>Runs whose cohorts follow what the centres were like before. Client i tells a loss of i and takes i seconds.</summary>
+/// <summary>Tests cohort selection based on the sites' history. Client i reports a loss of i and takes i seconds.</summary>
 public sealed class SelectionRunTests
 {
     private const int Clients = 12;

@@ -6,7 +6,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>A sum protocol that the kernel has never heard of, with an effect and an input of its own, drives a round.</summary>
+/// <summary>Tests that a custom sum protocol, with its own effect and input types, can drive a round.</summary>
 public sealed class SumProtocolTests
 {
     private readonly List<RoundEffect> _effects = [];

@@ -5,7 +5,7 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>Who falls silent is found in seconds; who only works slowly is not.</summary>
+/// <summary>Tests that an unresponsive node is detected within seconds, and that a slow node is not suspected.</summary>
 public sealed class SuspicionTests
 {
     private static RunOptions Options => Samples.Options with { SilenceMax = TimeSpan.FromSeconds(15), HeartbeatInterval = TimeSpan.FromSeconds(1) };
@@ -46,7 +46,7 @@ public sealed class SuspicionTests
         TaskKey task = run.KeyOf(1);
         for (int second = 1; second <= 3600; second++)
         {
-            // A busy machine greets irregularly, up to two seconds late.
+            // A busy machine sends heartbeats irregularly, up to two seconds late.
             run.At(second + (second * 7 % 5 * 0.5)).Hello(1, working: task).Due(RunTimer.Silence);
             Assert.True(run.Machine.Round!.Awaits(new ClientId(1)), $"lost after {second} s");
         }

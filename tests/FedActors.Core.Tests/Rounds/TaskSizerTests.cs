@@ -6,7 +6,7 @@ using FedActors.Core.Training;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>Clients announce 100 examples; ten a step makes ten steps an epoch, and twenty a task.</summary>
+/// <summary>Clients announce 100 examples. With batches of ten, an epoch has ten steps and a task has twenty.</summary>
 public sealed class TaskSizerTests
 {
     private static RunOptions Options => Samples.Options with
@@ -21,7 +21,7 @@ public sealed class TaskSizerTests
     [Fact]
     public void Slow_centre_is_asked_to_do_what_it_can_in_time_and_a_fast_one_everything()
     {
-        // 20 steps in 16 s are 0.8 s a step; 80 % of the deadline of 10 s are ten steps.
+        // 20 steps in 16 s is 0.8 s per step, so 80 % of the 10 s deadline allows ten steps.
         TaskSizer sizer = Learned(Options, (1, 16, SlotOutcome.Counted), (2, 1, SlotOutcome.Counted));
         Assert.Equal(Options.Local with { StepsMax = 10 }, Asked(sizer, 1));
         Assert.Null(Asked(sizer, 2));
@@ -43,7 +43,7 @@ public sealed class TaskSizerTests
     [Fact]
     public void Centre_converges_to_what_fits_although_its_time_has_a_fixed_part()
     {
-        // 2 s of transfers and 0.5 s a step: twelve steps take the 8 s that are aimed at.
+        // With 2 s of transfers and 0.5 s per step, twelve steps take the target of 8 s.
         var sizer = new TaskSizer(Options);
         int steps = 20;
         for (int round = 0; round < 20; round++)
@@ -84,7 +84,7 @@ public sealed class TaskSizerTests
     [Fact]
     public void Time_on_the_link_is_not_taken_for_training()
     {
-        // 16 s, of which 6 were transfers: 0.5 s a step, and 2 s of the 8 that are aimed at are left beside them.
+        // 6 of the 16 s were transfers, so a step takes 0.5 s and 2 s of the 8 s target remain for training.
         var sizer = new TaskSizer(Options);
         RoundPlan plan = Plan(1, 20, 1);
         plan = plan with { Slots = [plan.Slots[0] with { Budget = new SlotBudget(plan.StartedAt + TimeSpan.FromSeconds(100), 6) }] };
@@ -112,7 +112,7 @@ public sealed class TaskSizerTests
         sizer.Learn(plan, [Time(0, 8, SlotOutcome.Counted) with { Steps = 5 }]);
         Assert.Equal(5, Asked(sizer, 1)?.StepsMax);
 
-        // One that says it did less although it had time enough is measured by what it was asked.
+        // If a client reports fewer steps although it had enough time, the requested number of steps is used instead.
         sizer.Learn(plan, [Time(0, 4, SlotOutcome.Counted) with { Slot = 0, Steps = 1 }]);
         Assert.True(Asked(sizer, 1)?.StepsMax > 5);
     }
@@ -120,7 +120,7 @@ public sealed class TaskSizerTests
     [Fact]
     public void Step_that_takes_too_long_by_itself_is_made_smaller()
     {
-        // 40 s a step, 4 s an example: two examples in 8 s.
+        // A step takes 40 s, or 4 s per example, so two examples fit in 8 s.
         TaskSizer sizer = Learned(Options, (1, 800, SlotOutcome.Counted));
         Assert.Equal(Options.Local with { StepsMax = 1, BatchSize = 2 }, Asked(sizer, 1));
     }
@@ -156,7 +156,7 @@ public sealed class TaskSizerTests
         RoundRecord record = run.Effects.OfType<RoundEffect.Report>().Select(report => report.Event).OfType<RunEvent.RoundCommitted>().Single().Record;
         Assert.Equal([new SizedSlot(slot, 8)], record.Sized);
 
-        // The next aggregator asks the same, so that what is in work is of use to it.
+        // The next aggregator assigns the same task sizes, so that it can use the work in progress.
         RunDriver next = new RunDriver(Options).Start(record).Joins(1, 2);
         Assert.Equal(8, next.Plan.LocalOf(next.KeyOf(1).Slot).StepsMax);
         Assert.Equal(0, next.Plan.LocalOf(next.KeyOf(2).Slot).StepsMax);

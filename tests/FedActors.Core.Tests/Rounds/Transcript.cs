@@ -4,12 +4,12 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>Effects as short lines, so that a test reads like the minutes of a round. A task is written round.attempt.slot.</summary>
+/// <summary>Renders effects as short lines for tests to compare. A task is written as round.attempt.slot.</summary>
 internal static class Transcript
 {
     public static string[] Of(IEnumerable<RoundEffect> effects) => [.. effects.Select(Line)];
 
-    /// <summary>Holds what a step asks of the outside against what is wanted. The order within a step is the machine's own affair.</summary>
+    /// <summary>Compares the effects of a step with the expected ones, ignoring their order.</summary>
     public static void Check(IEnumerable<string> wanted, IEnumerable<string> found) =>
         Assert.Equal(wanted.Order(StringComparer.Ordinal), found.Order(StringComparer.Ordinal));
 

@@ -5,7 +5,7 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>Runs without rounds: five centres, of which all are at work, and versions of two updates.</summary>
+/// <summary>Tests asynchronous runs with five busy sites and two updates per version.</summary>
 public sealed class VersionRunTests
 {
     private const long Full = VersionOptions.FullWeight;
@@ -49,7 +49,7 @@ public sealed class VersionRunTests
         Assert.Equal([Full, Full], first.Accepted.Select(update => update.Weight));
         Assert.Empty(first.Stragglers);
 
-        // Only who delivered is asked again, from the new version; who is at work is not told a word.
+        // Only the sites that delivered get a task for the new version. Busy sites receive no message.
         Assert.Equal([1, 2], run.Cohort.Order());
         Assert.Equal(2, run.Effects.OfType<RoundEffect.Send>().Count());
 
@@ -159,7 +159,7 @@ public sealed class VersionRunTests
         Counts(run, other, TaskOf(run, other));
         Commit(run);
 
-        // Not after another deadline: nobody counts on the one that is stuck.
+        // The next version does not wait for another deadline, because it no longer expects the stuck site.
         Counts(run, other, TaskOf(run, other));
         Commit(run);
         Assert.Equal(3, TaskOf(run, other).Round.Value);
@@ -200,7 +200,8 @@ public sealed class VersionRunTests
         Counts(before, 2, before.KeyOf(2));
         RoundRecord second = Commit(before);
 
-        // The one at the version that is open under both is asked for it again and goes on; who is at an older one hears nothing.
+        // A site that works on the version that is open under both leaders gets the same task again and continues. A site on an
+        // older version receives no message.
         RunDriver run = new RunDriver(Options with { MembersMin = 1 })
             .Step(new RunInput.Start(new Epoch(2), second.NextModel, second, Recent: [first, second]))
             .Hello(3);
@@ -213,7 +214,7 @@ public sealed class VersionRunTests
         run.Folded(5, slow, Options.Versions.WeightOf(2));
         Assert.Equal(3, TaskOf(run, 5).Round.Value);
 
-        // What the first leader has counted does not count again, and what was never asked does not count at all.
+        // An update that the first leader counted does not count again, and an update that was never requested does not count.
         run.Hello(4, working: slower).Offers(4, slower);
         Assert.Equal($"CountedLate {Transcript.Key(slower)} -> 4#1", Transcript.Of(run.Effects)[0]);
         Assert.Empty(run.Effects.OfType<RoundEffect.Fold>());
@@ -235,7 +236,7 @@ public sealed class VersionRunTests
         Assert.Equal(2, run.Plan.Attempt);
         Assert.Contains($"fold {Transcript.Key(slow)} of 5 weight {Options.Versions!.WeightOf(1)}", Transcript.Of(run.Effects));
 
-        // Its own update the open version asks for again, and gets without training.
+        // The open version requests this site's update again and receives it without new training.
         Assert.Contains(1, run.Cohort);
         Assert.DoesNotContain(3, run.Cohort);
     }

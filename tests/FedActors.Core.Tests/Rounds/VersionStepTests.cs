@@ -8,10 +8,10 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Rounds;
 
-/// <summary>From updates of several ages through the exact sum to the next version, as an aggregator does it.</summary>
+/// <summary>Tests the path from updates of different staleness through the exact sum to the next version.</summary>
 public sealed class VersionStepTests
 {
-    // What float32 can hold of numbers around 1.
+    // The precision of float32 near 1.
     private const double Tolerance = 2e-7;
 
     [Fact]
@@ -70,7 +70,9 @@ public sealed class VersionStepTests
     public void Even_the_oldest_update_weighs_something() =>
         Assert.Equal(1, new VersionOptions { Discount = new StalenessDiscount { Exponent = 100 } }.WeightOf(1000));
 
-    /// <summary>A buffer that is closed before it is full moves the model by as much less: each update has its K-th part whenever it counts.</summary>
+    /// <summary>
+    /// Each update has the weight 1/K even if the buffer closes early, so a partial buffer moves the model proportionally less.
+    /// </summary>
     [Fact]
     public void Share_of_an_update_does_not_depend_on_who_else_is_in_the_buffer()
     {

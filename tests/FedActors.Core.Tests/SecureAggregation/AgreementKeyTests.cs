@@ -67,7 +67,7 @@ public sealed class AgreementKeyTests
         Assert.Equal(one[0].Point.Bytes, one[4].Point.Bytes);
         Assert.Equal(one.Select(key => Convert.ToHexString(key.Point.Bytes)), later.Select(key => Convert.ToHexString(key.Point.Bytes)));
 
-        // One that has forgotten its secret takes nothing from those that come after it.
+        // Disposing one key does not affect the keys after it.
         one[0].Dispose();
         AgreementPoint[] points = [.. other[..4].Select(key => key.Point)];
         Assert.Equal(points.Select(later[0].Agree), later[0].Agree(points));
@@ -86,7 +86,7 @@ public sealed class AgreementKeyTests
     {
         using AgreementKey key = AgreementKey.FromSecret(Convert.FromHexString(secret))!, one = AgreementKey.FromSecret([.. new byte[31], 1])!;
 
-        // Its first coordinate is nought, the second a root of b.
+        // A point with x = 0, whose y is a square root of b.
         AgreementPoint zero = AgreementPoint.Read([4, .. new byte[32], .. Convert.FromHexString("66485C780E2F83D72433BD5D84A06BB6541C2AF31DAE871728BF856A174F93F4")])!;
         AgreementPoint[] points = [one.Point, key.Point, zero];
         Assert.Equal(points.Select(key.Agree), key.Agree(points));
@@ -123,7 +123,8 @@ public sealed class AgreementKeyTests
     [Fact]
     public void Points_of_the_twist_are_none()
     {
-        // Every x has either a point on the curve or one on its twist, where agreements would leak the secret: half of random coordinates would be such.
+        // Every x belongs to a point on the curve or on its twist, where key agreement would leak the secret. Half of all
+        // random coordinates are on the twist.
         var random = new SeededBytes(6);
         var bytes = new byte[65];
         for (int i = 0; i < 50; i++)

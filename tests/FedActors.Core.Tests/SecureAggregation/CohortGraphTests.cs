@@ -58,7 +58,8 @@ public sealed class CohortGraphTests
     [Fact]
     public void Every_pair_is_as_likely_as_any_other()
     {
-        // 2,000 graphs of 12 slots with 4 neighbours: each of the 66 pairs is expected 727 times, give or take 21.
+        // In 2,000 graphs of 12 slots with 4 neighbours, each of the 66 pairs is expected 727 times, with a standard deviation
+        // of 21.
         const int graphs = 2000;
         int[] slots = [.. Enumerable.Range(0, 12)];
         var counts = new int[12, 12];

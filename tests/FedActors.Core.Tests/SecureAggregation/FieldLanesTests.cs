@@ -23,14 +23,15 @@ public sealed class FieldLanesTests
             Same(a, b, (a, b) => a * b, product);
             Same(a, b, (a, b) => 16 * a * b, (x + x + x + x) * (y + y + y + y));
 
-            // Differences are the greatest that may be added four times; the sum of four products is the greatest that may be subtracted.
+            // Differences are the largest operands that may be added four times. A sum of four products is the largest that may
+            // be subtracted.
             FieldLanes difference = x - (product + product + product + product);
             Same(a, b, (a, b) => 16 * (a - (4 * a * b)) * (a - (4 * a * b)), (difference + difference + difference + difference) * (difference + difference + difference + difference));
             Same(a, b, (a, b) => BigInteger.ModPow(b, Prime - 2, Prime), y.Inverse());
         }
     }
 
-    /// <summary>A product, as every written number is.</summary>
+    /// <summary>Compares a product with the reference. Only products are ever written out.</summary>
     private static void Same(BigInteger[] a, BigInteger[] b, Func<BigInteger, BigInteger, BigInteger> expected, FieldLanes actual) =>
         Assert.Equal(a.Zip(b, (a, b) => ((expected(a, b) % Prime) + Prime) % Prime), actual.ToArrays().Select(number => new BigInteger(number, isUnsigned: true, isBigEndian: true)));
 

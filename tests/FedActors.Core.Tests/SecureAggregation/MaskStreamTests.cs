@@ -14,7 +14,7 @@ public sealed class MaskStreamTests
     [Fact]
     public void Mask_is_counter_mode_as_in_gcm()
     {
-        // With a nonce of zeros GCM encrypts from counter two on; the first chunk and the second are compared in one go.
+        // With a zero nonce, GCM encrypts starting at counter 2. The comparison covers the first two chunks.
         const int length = MaskStream.ChunkLength + 160;
         byte[] mask = Mask(Key, length), stream = new byte[length - 32];
         using var gcm = new AesGcm(Key, 16);
@@ -52,7 +52,7 @@ public sealed class MaskStreamTests
     [Fact]
     public void Every_bit_of_the_key_counts()
     {
-        // Folding a key to fewer bits would make masks guessable: no two keys that differ in one bit share a mask.
+        // Reducing a key to fewer bits would make masks guessable, so changing any key bit must change the mask.
         byte[] mask = Mask(Key, 64);
         for (int bit = 0; bit < 256; bit++)
         {

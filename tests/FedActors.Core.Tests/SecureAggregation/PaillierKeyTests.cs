@@ -7,7 +7,7 @@ namespace FedActors.Core.Tests.SecureAggregation;
 
 public sealed class PaillierKeyTests
 {
-    /// <summary>One key for all tests: drawing one takes some tenths of a second.</summary>
+    /// <summary>One key for all tests, because generating a key takes a few tenths of a second.</summary>
     internal static readonly PaillierKey Key = PaillierKey.Generate(2048, new SeededBytes(1));
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class PaillierKeyTests
     [Fact]
     public void Primes_are_told_from_composites()
     {
-        // Carmichael numbers fool the test of Fermat, strong pseudoprimes to small bases fool fixed witnesses.
+        // Carmichael numbers pass the Fermat test, and strong pseudoprimes to small bases pass tests with fixed witnesses.
         var random = new SeededSecrets(1, 0, 0);
         int[] primes = [3, 5, 1999, 2003, 104729, 2147483647];
         Assert.All(primes, prime => Assert.True(PaillierKey.IsPrime(prime, random)));

@@ -7,7 +7,7 @@ using static FedActors.Core.Tests.SecureAggregation.SecAggWorld;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 
-/// <summary>Updates that are encrypted for a threshold of the cohort: the sum is exact, and nobody opens anything else.</summary>
+/// <summary>Tests updates encrypted for a threshold of the cohort. The sum is exact, and nothing else can be decrypted.</summary>
 public sealed class PaillierRoundTests
 {
     private static readonly SecAggSetting Setting = SecAggWorld.NewSetting(7, degree: 4, threshold: 3, dimension: 40, colluders: 2) with
@@ -72,7 +72,7 @@ public sealed class PaillierRoundTests
 
         Assert.Equal(SecAggRule.BadShare, RuleOf(() => holder.Reveal(request with { Sum = sum })));
 
-        // It does not let itself be asked until it fits.
+        // The holder refuses further requests, so the server cannot retry until one is accepted.
         Assert.Equal(SecAggRule.WrongStage, RuleOf(() => holder.Reveal(request)));
     }
 
@@ -112,7 +112,7 @@ public sealed class PaillierRoundTests
         Assert.Equal(4, Setting.Holders.Distinct().Count());
     }
 
-    /// <summary>What an aggregator makes of a body with the keys of the first holders.</summary>
+    /// <summary>Returns what an aggregator can decrypt from an update with the keys of the first holders.</summary>
     private static long[] Read(SecAggWorld world, int slot, int colluders)
     {
         PaillierPacking packing = Setting.Packing;

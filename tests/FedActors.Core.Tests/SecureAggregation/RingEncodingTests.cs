@@ -9,7 +9,7 @@ public sealed class RingEncodingTests
     [Fact]
     public void Published_quantisation_is_met_around_zero()
     {
-        // The published rule moves [-c, c] to [0, levels]; this one keeps zero where it is, which spares the server a correction.
+        // The published rule maps [-c, c] to [0, levels]. This encoding keeps zero at zero, so the server needs no correction.
         JsonElement golden = GoldenCases.SecureAggregation("secagg.quantize"), inputs = golden.GetProperty("inputs");
         float clip = inputs.GetProperty("clip").GetSingle();
         int levels = inputs.GetProperty("levels").GetInt32();

@@ -6,7 +6,7 @@ using static FedActors.Core.Tests.SecureAggregation.SecAggWorld;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 
-/// <summary>What a client refuses from a server that does not keep to the protocol.</summary>
+/// <summary>Tests what a client refuses from a server that violates the protocol.</summary>
 public sealed class SecAggClientTests
 {
     private const int Cohort = 7;
@@ -142,7 +142,8 @@ public sealed class SecAggClientTests
             signatures.Add(signature);
         }
 
-        // Four signed one list and three the other; the server keeps trying mixtures, and the four are enough for their own list alone.
+        // Four clients signed one list and three signed the other. The server tries mixtures, but the four signatures validate
+        // only their own list.
         foreach (CohortClient client in world.Clients.Values)
         {
             bool sawOne = client.Slot is < 3 or 6;

@@ -117,7 +117,7 @@ public sealed class SecAggRoundTests
     [Fact]
     public void Masked_body_looks_like_noise()
     {
-        // The same update twice, masked by different secrets: no element agrees but by chance, and bits are as often set as not.
+        // The same update is masked twice with different secrets. Elements match only by chance, and half of the bits are set.
         SecAggSetting setting = SecAggWorld.NewSetting(5, 4, 3, dimension: 20_000);
         var world = new SecAggWorld(setting);
         world.RunTo(SecAggStage.Signing);

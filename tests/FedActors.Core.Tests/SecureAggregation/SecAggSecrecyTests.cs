@@ -6,8 +6,8 @@ using static FedActors.Core.Tests.SecureAggregation.SecAggWorld;
 namespace FedActors.Core.Tests.SecureAggregation;
 
 /// <summary>
-/// What a server can find out from its complete memory of a round, alone and with colluding clients. The attacker is real: where the threshold
-/// is broken on purpose, it succeeds.
+/// Tests what a server can learn from everything that it saw in a round, alone and with colluding clients. As a control, the
+/// attack succeeds if the threshold is deliberately exceeded.
 /// </summary>
 public sealed class SecAggSecrecyTests
 {
@@ -26,7 +26,8 @@ public sealed class SecAggSecrecyTests
         var memory = new ServerMemory(world, []);
         RequireSecret(world, memory, [.. Enumerable.Range(0, cohort)]);
 
-        // The secrets it was given are those of the protocol: own masks of survivors, the key of the drop-out, never both of one.
+        // The server knows only the secrets that the protocol reveals: the survivors' self masks and the dropout's key, never
+        // both for one client.
         Assert.Equal(Enumerable.Range(0, cohort).Where(slot => slot != 2), memory.KnownSelfMasks.Order());
         Assert.Equal([2], memory.KnownMaskKeys);
         Assert.Equal(Enumerable.Range(0, cohort).Where(slot => slot != 2), Assert.Single(memory.Groups(world.Survivors!.Survivors)));
@@ -73,7 +74,10 @@ public sealed class SecAggSecrecyTests
         RequireSecret(world, memory, [0, 1, 2]);
     }
 
-    /// <summary>Seven clients, threshold four; slot 2 drops out with its body on the way, which the server keeps.</summary>
+    /// <summary>
+    /// Seven clients with a threshold of four. Slot 2 drops out while its masked update is in flight, and the server keeps that
+    /// update.
+    /// </summary>
     private static SecAggWorld Round(out int[] honest, int[] colluders)
     {
         SecAggWorld world = new SecAggWorld(SecAggWorld.NewSetting(7, 6, 4), Seed).Lose(SecAggStage.Masking, 2);
@@ -86,7 +90,7 @@ public sealed class SecAggSecrecyTests
 
     private static void KeepLateBody(SecAggWorld world, int slot)
     {
-        // The inbox is what it would have been in time, rebuilt from what the server has.
+        // Rebuild the inbox that the client would have received, from the server's data.
         byte[] body = world.Ring(slot);
         SealedShare[] inbox = [.. world.Sealed.Values.SelectMany(sent => sent.Shares.Where(share => share.Slot == slot)
             .Select(share => new SealedShare(sent.Slot, share.Bytes)))];
@@ -108,7 +112,7 @@ public sealed class SecAggSecrecyTests
             Assert.Null(memory.Unmask(slot, out byte[] partly));
             byte[] plain = world.Ring(slot);
 
-            // Element by element too: of 34 elements none may shine through but by chance, which is once in 2^32.
+            // Check each of the 34 elements too. An element matches by chance with a probability of 2^-32.
             for (int at = 0; at < plain.Length; at += world.Setting.Encoding.ElementLength)
             {
                 Assert.False(plain.AsSpan(at, world.Setting.Encoding.ElementLength).SequenceEqual(partly.AsSpan(at, world.Setting.Encoding.ElementLength)));

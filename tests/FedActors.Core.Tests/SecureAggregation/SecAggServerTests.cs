@@ -8,7 +8,9 @@ using static FedActors.Core.Tests.SecureAggregation.SecAggWorld;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 
-/// <summary>What a server refuses from clients that do not keep to the protocol; a refusal leaves the round as it was.</summary>
+/// <summary>
+/// Tests what a server refuses from clients that violate the protocol. A refusal must leave the round unchanged.
+/// </summary>
 public sealed class SecAggServerTests
 {
     private static readonly SecAggSetting Setting = SecAggWorld.NewSetting(7, 6, 4);
@@ -144,7 +146,7 @@ public sealed class SecAggServerTests
     [Fact]
     public void Signers_that_could_not_open_the_sum_are_not_asked_for_shares()
     {
-        // Enough have signed, and slot 4 has too few neighbours among them.
+        // Enough clients have signed, but too few of them are neighbours of slot 4.
         var world = new SecAggWorld(SecAggWorld.NewSetting(cohort: 9, degree: 4, threshold: 3));
         world.RunTo(SecAggStage.Signing);
         int[] neighbours = [.. world.Sealed[4].Shares.Select(share => share.Slot)];
@@ -203,7 +205,7 @@ public sealed class SecAggServerTests
             byte[] body = world.Ring(client.Slot);
             if (client.Slot == 2)
             {
-                // A client that forges its weight: 7 are allowed at most.
+                // This client forges its weight. The maximum is 7.
                 body.AsSpan(body.Length - 4).Fill(1);
             }
 
@@ -253,7 +255,7 @@ public sealed class SecAggServerTests
         Assert.Equal(world.Expected(sum.Survivors), values);
     }
 
-    /// <summary>A body that fails at its n-th reading.</summary>
+    /// <summary>A body whose nth read fails.</summary>
     private sealed class SpooledBody(byte[] bytes) : IUpdateSource
     {
         private int _readings;

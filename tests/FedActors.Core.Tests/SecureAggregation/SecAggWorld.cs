@@ -10,8 +10,8 @@ using FedActors.Security.Paillier;
 namespace FedActors.Core.Tests.SecureAggregation;
 
 /// <summary>
-/// A server and its clients, which mask or encrypt as the setting says, taken through the stages one by one, with clients that vanish before
-/// a stage. Keeps every message the server sees.
+/// Takes a server and its clients through the stages of a masked or encrypted round. Clients can drop out before any stage.
+/// Records every message that the server sees.
 /// </summary>
 internal sealed class SecAggWorld
 {
@@ -44,7 +44,9 @@ internal sealed class SecAggWorld
 
     public SurvivorList? Survivors { get; private set; }
 
-    /// <summary>All the server ever sees, beside the keys: sealed shares, hidden bodies, revealed shares.</summary>
+    /// <summary>
+    /// Everything that the server sees apart from the keys: encrypted shares, masked updates and revealed shares.
+    /// </summary>
     public SortedDictionary<int, SealedShares> Sealed { get; } = [];
 
     public SortedDictionary<int, byte[]> Bodies { get; } = [];
@@ -70,14 +72,14 @@ internal sealed class SecAggWorld
     public static SecAggClient Client(SecAggSetting setting, int slot, int seed = 1) =>
         new(setting, slot, new SeededBytes(seed, slot), SiteKeys.Instance.SignerOf(slot), SiteKeys.Instance);
 
-    /// <summary>Those clients answer no more from that stage on.</summary>
+    /// <summary>Makes the given clients stop responding from the given stage on.</summary>
     public SecAggWorld Lose(SecAggStage stage, params int[] slots)
     {
         _lost[stage] = [.. slots];
         return this;
     }
 
-    /// <summary>The rule by which something is refused; null where it is done.</summary>
+    /// <summary>Returns the rule that refused the step, or null if the step succeeded.</summary>
     public static SecAggRule? RuleOf(Action step)
     {
         try
@@ -91,7 +93,7 @@ internal sealed class SecAggWorld
         }
     }
 
-    /// <summary>A whole round, to the sum or to the refusal that ends it.</summary>
+    /// <summary>Runs a whole round and returns the sum, or throws the refusal that ends the round.</summary>
     public SecAggSum Run(IRangeRunner? runner = null)
     {
         RunTo(SecAggStage.Revealing);
@@ -99,7 +101,7 @@ internal sealed class SecAggWorld
         return Server.Unmask(runner ?? InlineRangeRunner.Instance);
     }
 
-    /// <summary>Up to the beginning of the given stage.</summary>
+    /// <summary>Runs the round up to the start of the given stage.</summary>
     public void RunTo(SecAggStage stage)
     {
         while (Server.Stage < stage)
@@ -114,7 +116,7 @@ internal sealed class SecAggWorld
         }
     }
 
-    /// <summary>What a client hides: its update and weight, encoded.</summary>
+    /// <summary>Returns a client's encoded update and weight before masking.</summary>
     public byte[] Ring(int slot)
     {
         var ring = new byte[Setting.RingLength];
@@ -122,7 +124,7 @@ internal sealed class SecAggWorld
         return ring;
     }
 
-    /// <summary>What the sum must be, in units of the ring.</summary>
+    /// <summary>Returns the expected sum, in units of the ring.</summary>
     public long[] Expected(IReadOnlyList<int> survivors)
     {
         var expected = new long[Setting.Dimension];
@@ -183,7 +185,7 @@ internal sealed class SecAggWorld
             }
             catch (SecAggException refused) when (refused.Rule == SecAggRule.TooFew)
             {
-                // A client with too few neighbours left stays out, as it would over a network.
+                // A client with too few remaining neighbours drops out, as it would over a network.
                 continue;
             }
 
@@ -211,7 +213,7 @@ internal sealed class SecAggWorld
         !_lost.Any(lost => lost.Key <= stage && lost.Value.Contains(client.Slot)));
 }
 
-/// <summary>Folds a body as its client has made it: bytes in memory.</summary>
+/// <summary>Adds a client's masked update from a byte array.</summary>
 internal static class ByteBodies
 {
     public static void Fold(this CohortServer server, int slot, byte[] body) =>

@@ -61,7 +61,7 @@ public sealed class SecretSharingTests
     [Fact]
     public void Share_below_the_threshold_fits_every_secret()
     {
-        // For any two shares of a threshold of three and any secret there is a third share that leads to it: two shares say nothing.
+        // With a threshold of three, any two shares are consistent with any secret, so they reveal nothing.
         SecretShare[] shares = SecretSharing.Split(Secret(9), Holders, 3, new SeededBytes(10));
         UInt128 wanted = new SeededBytes(11).NextElement();
         UInt128[] xs = [(UInt128)(shares[0].Holder + 1), (UInt128)(shares[1].Holder + 1), 999];

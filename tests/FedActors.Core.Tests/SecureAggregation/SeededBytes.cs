@@ -3,7 +3,7 @@ using FedActors.Core.Randomness;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 
-/// <summary>Bytes from a seed, so that a failing test fails again.</summary>
+/// <summary>Deterministic bytes from a random seed, so that failures are reproducible.</summary>
 internal sealed class SeededBytes(int seed, int stream = 0) : ISecretRandomness
 {
     private readonly SeededRandom _random = new((ulong)seed, 0, stream, RandomPurpose.DataGeneration);

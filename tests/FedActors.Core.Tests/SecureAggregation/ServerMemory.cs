@@ -6,8 +6,9 @@ using FedActors.Security.Masks;
 namespace FedActors.Core.Tests.SecureAggregation;
 
 /// <summary>
-/// An attacker with everything a server saw of a round, and everything some colluding clients know. It gives back each secret that it has shares
-/// enough for, tries every key on every seal, and takes masks from bodies.
+/// An attacker who has everything that the server saw in a round and everything that the colluding clients know. It
+/// reconstructs each secret for which it has enough shares, tries every key on every encrypted share, and removes the masks
+/// that it knows.
 /// </summary>
 internal sealed class ServerMemory
 {
@@ -44,10 +45,13 @@ internal sealed class ServerMemory
     /// <summary>The mask keys that the attacker has.</summary>
     public IReadOnlyCollection<int> KnownMaskKeys => _maskKeys.Keys;
 
-    /// <summary>The own masks that the attacker has.</summary>
+    /// <summary>The self masks that the attacker has.</summary>
     public IReadOnlyCollection<int> KnownSelfMasks => _selfSecrets.Keys;
 
-    /// <summary>The encoded update of that slot, or null where a mask stays on its body; a partly unmasked body is then compared too.</summary>
+    /// <summary>
+    /// Returns the slot's encoded update, or null if a mask remains. The partly unmasked update is also returned for
+    /// comparison.
+    /// </summary>
     public byte[]? Unmask(int slot, out byte[] partly)
     {
         byte[] body = [.. _world.Bodies[slot]];
@@ -74,7 +78,8 @@ internal sealed class ServerMemory
     }
 
     /// <summary>
-    /// The smallest sums the attacker can form: survivors that are tied together by masks it does not have stand or fall together.
+    /// Returns the smallest groups whose sums the attacker can unmask: the sets of survivors that are connected by unknown
+    /// masks.
     /// </summary>
     public List<int[]> Groups(IReadOnlyList<int> survivors)
     {
@@ -112,7 +117,9 @@ internal sealed class ServerMemory
         stream.Apply(body, 0, _world.Setting.Encoding.RingBits, isSubtracted: isAdded);
     }
 
-    /// <summary>Every private key against every public key, also in roles it was not made for, on every seal.</summary>
+    /// <summary>
+    /// Tries every pair of a private and a public key on every encrypted share, regardless of the keys' intended roles.
+    /// </summary>
     private void OpenSeals()
     {
         Span<byte> plain = stackalloc byte[ShareSeal.PlainLength];
@@ -170,7 +177,7 @@ internal sealed class ServerMemory
     {
         SecretShare[] shares = [.. all.GetValueOrDefault(owner, []).Values];
 
-        // Not only with the threshold: whatever there is, as a polynomial of any degree.
+        // Try polynomials of every degree, not only the degree that the threshold implies.
         for (int count = 1; count <= shares.Length; count++)
         {
             var secret = new byte[SecretSharing.SecretLength];

@@ -6,7 +6,9 @@ using FedActors.Security.Paillier;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 
-/// <summary>The identities of a test's sites: one ECDSA key for each slot, made once a process, and Paillier keys for seven of them.</summary>
+/// <summary>
+/// The identities of a test's sites: one ECDSA key per slot, created once per process, and Paillier keys for seven slots.
+/// </summary>
 internal sealed class SiteKeys : ISiteVerifier
 {
     private static readonly ConcurrentDictionary<int, ECDsa> Keys = [];
@@ -16,7 +18,7 @@ internal sealed class SiteKeys : ISiteVerifier
 
     public static SiteKeys Instance { get; } = new();
 
-    /// <summary>Drawn when first needed, because each takes some tenths of a second.</summary>
+    /// <summary>Returns a slot's Paillier key. Keys are generated lazily, because each takes a few tenths of a second.</summary>
     public static PaillierKey SumKeyOf(int slot) => SumKeys[slot].Value;
 
     public ISiteSigner SignerOf(int slot) => new Signer(Of(slot));

@@ -48,7 +48,7 @@ public sealed class SumSharingTests
     [Fact]
     public void Fewer_holders_than_the_threshold_have_random_numbers()
     {
-        // The same value shared many times: what two holders of three have together says nothing of it, whatever line they draw through it.
+        // Share the same value many times. Interpolating the shares of two of the three holders must reveal nothing about it.
         var random = new SeededBytes(4);
         ulong[][] shares = SumSharing.Split(new long[10_000], 3, 3, random);
         var found = new long[10_000];

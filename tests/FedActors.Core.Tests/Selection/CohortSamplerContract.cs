@@ -5,20 +5,23 @@ using FedActors.Core.Tests.Rounds;
 
 namespace FedActors.Core.Tests.Selection;
 
-/// <summary>What every sampler promises, whatever it goes by.</summary>
+/// <summary>Contract tests for every cohort sampler.</summary>
 public abstract class CohortSamplerContract
 {
     protected static readonly int[] Available = [.. Enumerable.Range(0, 20).Select(i => (i * 7) + 3)];
 
     protected abstract ICohortSampler Create();
 
-    /// <summary>False where cohorts differ in size.</summary>
+    /// <summary>False if the sampler's cohorts vary in size.</summary>
     protected virtual bool IsSizeFixed => true;
 
     protected static CohortDraw Draw(int round = 1, int attempt = 1, ParticipationBook? known = null) =>
         new(42, new RoundNumber(round), attempt) { Known = known ?? new ParticipationBook() };
 
-    /// <summary>A book of rounds in which the i-th of those available told a loss of i and took i seconds; the last five were never asked.</summary>
+    /// <summary>
+    /// Returns a history in which the ith available client reported a loss of i and took i seconds. The last five were never
+    /// selected.
+    /// </summary>
     protected static ParticipationBook Told(int rounds = 1)
     {
         var book = new ParticipationBook();
@@ -30,7 +33,7 @@ public abstract class CohortSamplerContract
         return book;
     }
 
-    /// <summary>A committed round of a minute that counted these.</summary>
+    /// <summary>Returns the record of a one-minute round that counted the given updates.</summary>
     internal static RoundRecord RecordOf(int round, params (int Client, double? Loss, double? Seconds)[] counted) => Samples.Record() with
     {
         Round = new RoundNumber(round),
@@ -63,14 +66,15 @@ public abstract class CohortSamplerContract
     [Fact]
     public void As_many_are_drawn_as_are_wanted()
     {
-        // Where sizes differ, an empty cohort is drawn again: of few slots that makes more.
+        // A sampler with varying sizes redraws an empty cohort, which raises the mean size if there are few slots.
         for (int slots = IsSizeFixed ? 0 : 8; slots <= Available.Length; slots++)
         {
             foreach (ParticipationBook known in (ParticipationBook[])[new(), Told(), Told(50)])
             {
                 int[] sizes = [.. Enumerable.Range(1, IsSizeFixed ? 1 : 2000).Select(round => Create().Sample(Available, slots, Draw(round, 1, known)).Length)];
 
-                // Twenty independent draws deviate by 2.24 at most, their mean over 2,000 rounds by 0.05: six of them.
+                // The standard deviation of 20 independent draws is at most 2.24, and that of their mean over 2,000 rounds is
+                // 0.05. Allow six times that.
                 Assert.Equal(slots, sizes.Average(), IsSizeFixed ? 0 : 0.3);
             }
         }

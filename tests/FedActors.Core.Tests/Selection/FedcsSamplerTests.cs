@@ -14,7 +14,7 @@ public sealed class FedcsSamplerTests : CohortSamplerContract
     [Fact]
     public void Of_all_candidates_those_are_asked_who_are_done_first()
     {
-        // Everybody took as long as examples let expect; of those nobody knows, one has a hundred cores.
+        // Every known client took a time proportional to its examples. One of the unknown clients has 100 cores.
         CohortDraw draw = Draw(2, 1, Told()) with
         {
             ExamplesOf = client => 100,

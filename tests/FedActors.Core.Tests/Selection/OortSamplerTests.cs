@@ -30,14 +30,14 @@ public sealed class OortSamplerTests : CohortSamplerContract
     {
         int[] drawn = new OortSampler(Greedy).Sample(Available, 4, Draw(2, 1, Told()));
 
-        // Losses above the 95th percentile count as that one: the best are drawn from those within 5 % of the fourth.
+        // Losses are capped at the 95th percentile. The cohort is drawn from the clients within 5 % of the fourth best.
         Assert.Equal(Available[11..15], drawn.Order());
     }
 
     [Fact]
     public void Slow_ones_are_asked_less_the_slower_they_are()
     {
-        // In time are the quicker half of the fifteen known: 0 to 7 seconds. The greatest losses are the slowest's.
+        // The faster half of the 15 known clients, at 0 to 7 seconds, is in time. The slowest clients have the highest losses.
         int[] drawn = new OortSampler(Greedy with { InTime = 0.5, SlowPenalty = 10 }).Sample(Available, 3, Draw(2, 1, Told()));
 
         Assert.Equal(Available[5..8], drawn.Order());

@@ -21,7 +21,7 @@ public sealed class PowerOfChoiceSamplerTests : CohortSamplerContract
         ParticipationBook known = Told();
         int[] met = [.. Enumerable.Range(1, 4000).SelectMany(round => Create().Sample(Available, 5, Draw(round, 1, known))).Distinct().Order()];
 
-        // Five of ten candidates are asked: whoever has fewer than five below can never be among them.
+        // Five of ten candidates are selected, so a client with fewer than five clients ranked below it is never selected.
         Assert.Equal(Available[5..], met);
     }
 
@@ -38,7 +38,7 @@ public sealed class PowerOfChoiceSamplerTests : CohortSamplerContract
         book.Enter(RecordOf(1, [.. Available.Select((client, i) => (client, i == 3 ? null : (double?)i, (double?)null))]));
         int[] order = new PowerOfChoiceSampler(1000).Sample(Available, 20, Draw(2, 1, book));
 
-        // The middle of 0, 1, 2, 4, ..., 19 is 10.
+        // The median of 0, 1, 2, 4, ..., 19 is 10.
         Assert.InRange(Array.IndexOf(order, Available[3]), 9, 10);
     }
 }

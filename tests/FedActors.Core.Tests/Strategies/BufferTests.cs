@@ -14,7 +14,7 @@ namespace FedActors.Core.Tests.Strategies;
 /// <summary>Buffers are averaged, whatever a strategy does with parameters.</summary>
 public sealed class BufferTests
 {
-    // The buffer lies across the end of the first stretch that a round closes.
+    // The buffer spans the boundary of the first chunk that a round processes.
     private static readonly ModelShape Shape = ModelShape.Of(("a.weight", [4095]), ("b.running_var", [2]), ("c.weight", [1]))
         .WithBuffers(ModelShape.IsRunningStatistic);
 

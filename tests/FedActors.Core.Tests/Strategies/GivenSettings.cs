@@ -2,7 +2,7 @@ using FedActors.Core.Strategies;
 
 namespace FedActors.Core.Tests.Strategies;
 
-/// <summary>Settings given in a test; what is not given has its default.</summary>
+/// <summary>Strategy settings for a test. Omitted settings have their defaults.</summary>
 internal sealed class GivenSettings(params (string Name, double Value)[] given) : IStrategySettings
 {
     public double Number(string name, double fallback, double min, double max)

@@ -5,7 +5,7 @@ using FedActors.Core.Tests.Golden;
 
 namespace FedActors.Core.Tests.Strategies;
 
-/// <summary>Every strategy against rounds that others have worked out in float64; ours keeps models in float32.</summary>
+/// <summary>Compares every strategy, which uses float32, with independently computed float64 rounds.</summary>
 public sealed class GoldenStrategyTests
 {
     private const double Tolerance = 2e-6;
@@ -60,7 +60,8 @@ public sealed class GoldenStrategyTests
     [InlineData(0.9)]
     public void Scaffold_finds_the_optimum_of_unlike_centres_with_momentum_too(double momentum)
     {
-        // Steep at 1 and flat at 5: all centres together have their optimum at (4 * 1 + 1 * 5) / 5.
+        // One objective is steep with its minimum at 1, the other flat with its minimum at 5. The joint optimum is (4 * 1 + 1 *
+        // 5) / 5.
         QuadraticCentre[] centres = [QuadraticCentre.Of([4], [1], steps: 8), QuadraticCentre.Of([1], [5], steps: 20)];
         var world = new StrategyWorld("scaffold", new GivenSettings(), [0], centres);
         for (int round = 0; round < 200; round++)
@@ -85,7 +86,7 @@ public sealed class GoldenStrategyTests
         foreach ((JsonElement delta, JsonElement round) in inputs.GetProperty("deltas").EnumerateArray().Zip(golden.GetProperty("expected").GetProperty("rounds").EnumerateArray()))
         {
             world.Round(GoldenCases.Floats(delta));
-            // A second moment of 1e-6 is divided by: what float32 loses of it shows in the fifth digit.
+            // The step divides by a second moment of 1e-6, so float32 rounding shows in the fifth digit.
             AssertNear(GoldenCases.Doubles(round.GetProperty("x")), world.Model, 2e-5);
         }
     }
@@ -115,7 +116,7 @@ public sealed class GoldenStrategyTests
         JsonElement golden = GoldenCases.Strategies(id);
         StrategyWorld world = OneCentre("perfedavg", golden, "w", steps: 1, ("alpha", 0.1), ("hessian-free", hessianFree), ("delta", 0.001));
         world.Round(new LocalTraining { LearningRate = 0.2, BatchSize = 0 }, 0);
-        // The difference of two gradients a thousandth apart loses three digits of float32.
+        // The finite difference of two gradients at a distance of 0.001 loses three digits of float32 precision.
         AssertNear(GoldenCases.Doubles(golden.GetProperty("expected").GetProperty("w_next")), world.Model, 1e-5);
     }
 

@@ -8,7 +8,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Strategies;
 
-/// <summary>Which tensors of models with names FedPer and FedBN leave at the centres.</summary>
+/// <summary>Tests which named tensors FedPer and FedBN keep at the sites.</summary>
 public sealed class LocalLayerTests
 {
     [Theory]

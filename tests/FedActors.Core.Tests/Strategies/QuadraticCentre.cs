@@ -5,7 +5,7 @@ using FedActors.Core.Payloads;
 
 namespace FedActors.Core.Tests.Strategies;
 
-/// <summary>Gradient descent in float64 on F(w) = 1/2 w' H w - b' w, with all that a strategy may ask for.</summary>
+/// <summary>Gradient descent in float64 on F(w) = 1/2 w' H w - b' w, with every feature that a strategy may require.</summary>
 internal sealed class QuadraticCentre(double[][] h, double[] b, int steps, long examples = 1, double loss = 0) : ITrainer
 {
     /// <summary>F(w) = 1/2 sum a (w - b)^2.</summary>

@@ -10,7 +10,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Strategies;
 
-/// <summary>What strategies are to each other, and how they are named and refused.</summary>
+/// <summary>Tests equivalences between strategies, their names and their validation.</summary>
 public sealed class StrategyTests
 {
     private static readonly LocalTraining Tenth = new() { LearningRate = 0.1 };
@@ -33,7 +33,7 @@ public sealed class StrategyTests
     [Fact]
     public void Steps_may_be_more_than_a_parameter_may_change()
     {
-        // Both centres reach the optimum of their own; one of them has taken 100,000 steps for it.
+        // Both sites reach their local optimum, using up to 100,000 steps.
         var world = new StrategyWorld("fednova", new GivenSettings(), [0, 0], QuadraticCentre.Of([1, 1], [1, 1], 100_000), QuadraticCentre.Of([1, 1], [1, 1], 100_000));
         world.Round(Tenth, 0, 1);
         Assert.Equal(1, world.Model[0], 1e-5);
@@ -45,7 +45,7 @@ public sealed class StrategyTests
     [InlineData(100)]
     public void Great_powers_of_a_loss_stay_within_the_range_of_the_sum_and_change_nothing_of_the_step(double q)
     {
-        // The losses of a fresh model of ten classes; each centre trains to its own optimum in a step.
+        // Typical losses of an untrained model with ten classes. Each site reaches its local optimum in one step.
         double[] losses = [2.35, 2.25], optima = [1, -0.5];
         QuadraticCentre[] centres = [.. optima.Select((optimum, k) => TenClasses(optimum, losses[k]))];
         var world = new StrategyWorld("qfedavg", new GivenSettings(("q", q)), new float[10], centres);
@@ -118,7 +118,7 @@ public sealed class StrategyTests
     {
         Strategy made = StrategyCatalogue.BuiltIn.Create("fednova", new GivenSettings(("mu", 0.25)), out StrategyTerms terms);
         Assert.Equal(new StrategyTerms("fednova", [new StrategySetting("mu", 0.25)]), terms);
-        // Only with mu does it refuse momentum.
+        // The strategy rejects momentum only if mu is set.
         Assert.All([made, StrategyCatalogue.BuiltIn.Create(terms)], strategy => Assert.NotNull(strategy.Flaw(Tenth with { Momentum = 0.9 })));
         Assert.Contains("no strategy", Refusal(new StrategyTerms("fedzero", [])));
         Assert.Contains("lacks the setting mu", Refusal(new StrategyTerms("fednova", [])));
@@ -168,7 +168,9 @@ public sealed class StrategyTests
         return update;
     }
 
-    /// <summary>As many parameters as a model of ten classes has at its end; one step leads to the optimum.</summary>
+    /// <summary>
+    /// Creates a site with ten parameters, like the output bias of a ten-class model. One step reaches the optimum.
+    /// </summary>
     private static QuadraticCentre TenClasses(double optimum, double loss) => new(
         [.. Enumerable.Range(0, 10).Select(row => Enumerable.Range(0, 10).Select(column => row == column ? 10.0 : 0).ToArray())],
         [.. Enumerable.Repeat(10 * optimum, 10)], steps: 1, loss: loss);
@@ -177,7 +179,7 @@ public sealed class StrategyTests
         name, new GivenSettings(settings), [0.5f, -0.25f],
         QuadraticCentre.Of([1, 2], [1, -1], steps: 4, examples: 2), QuadraticCentre.Of([3, 0.5], [-2, 4], steps: 4, examples: 5), QuadraticCentre.Of([0.5, 1], [2, 2], steps: 4, examples: 1));
 
-    /// <summary>Always ends with the same model.</summary>
+    /// <summary>A trainer that always produces the same model.</summary>
     private sealed class Given(float[] trained) : ITrainer
     {
         public long Examples => 1;

@@ -8,7 +8,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Strategies;
 
-/// <summary>Rounds of a strategy as centres and server do them, from local training through the exact sum to the next model.</summary>
+/// <summary>Runs rounds of a strategy, from local training through the exact sum to the next model.</summary>
 internal sealed class StrategyWorld
 {
     private readonly StrategyCatalogue _catalogue;
@@ -30,10 +30,10 @@ internal sealed class StrategyWorld
         Server = SharedLayout.InitialServer(model.Length, _strategy);
     }
 
-    /// <summary>The model, and what the strategy shares beside it.</summary>
+    /// <summary>The model and any extra state that the strategy shares with it.</summary>
     public ModelVector Shared { get; private set; }
 
-    /// <summary>What the server keeps.</summary>
+    /// <summary>The strategy's server-side state.</summary>
     public ModelVector? Server { get; }
 
     public ReadOnlySpan<float> Model => Shared.Values[.._length];
@@ -57,7 +57,7 @@ internal sealed class StrategyWorld
         Shared = next;
     }
 
-    /// <summary>A round in which every centre sends just this.</summary>
+    /// <summary>Runs a round in which every site sends the given update.</summary>
     public void Round(params float[] delta)
     {
         var sum = new ModelSum(Shared.Dimension, Scale);

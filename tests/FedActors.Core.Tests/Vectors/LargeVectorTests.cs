@@ -10,7 +10,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Vectors;
 
-/// <summary>Vectors of more than one piece, and of more than 2 GiB in sparse files.</summary>
+/// <summary>Tests vectors that span several chunks, and vectors over 2 GiB in sparse files.</summary>
 public sealed class LargeVectorTests : IDisposable
 {
     private const int TwoPieces = (2 * LargeVectors.PieceValues) + 5;
@@ -35,7 +35,7 @@ public sealed class LargeVectorTests : IDisposable
     [Fact]
     public unsafe void A_vector_of_more_than_2_GiB_is_passed_on_completely()
     {
-        // Pages that nobody touches take no memory.
+        // Untouched pages use no physical memory.
         const int Length = 600_000_000;
         void* memory = NativeMemory.Alloc(Length, sizeof(float));
         long passed = 0;
@@ -131,7 +131,7 @@ public sealed class LargeVectorTests : IDisposable
         return values;
     }
 
-    /// <summary>Of the one mapping in this test's directory.</summary>
+    /// <summary>Returns the resident size of the only mapped file in this test's directory.</summary>
     private int ResidentKibibytes() => int.Parse(File.ReadLines("/proc/self/smaps")
         .SkipWhile(line => !line.Contains(_directory, StringComparison.Ordinal))
         .First(line => line.StartsWith("Rss:", StringComparison.Ordinal))[4..^2]);

@@ -27,7 +27,7 @@ public sealed class PoolRangeRunnerTests : RangeRunnerContract
     [Fact]
     public void Parts_run_at_the_same_time_as_far_as_the_width_goes()
     {
-        // Each of two parts waits for the other: this ends only when two threads take part.
+        // The two parts wait for each other, so this completes only if two threads run them.
         using var both = new Barrier(2);
         new PoolRangeRunner(2).Run(2, _ => both.SignalAndWait(TestContext.Current.CancellationToken));
         Assert.Equal(1, both.CurrentPhaseNumber);

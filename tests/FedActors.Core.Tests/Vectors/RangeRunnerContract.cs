@@ -2,7 +2,7 @@ using FedActors.Core.Edges;
 
 namespace FedActors.Core.Tests.Vectors;
 
-/// <summary>What every runner of ranges keeps.</summary>
+/// <summary>Contract tests for every range runner.</summary>
 public abstract class RangeRunnerContract
 {
     protected abstract IRangeRunner Runner { get; }

@@ -34,7 +34,7 @@ public sealed class ReductionsTests
 
         double error = Math.Abs((double)(exact - (decimal)Reductions.NormSquared(x)));
 
-        // The last decimal digits of the comparison itself are allowed for.
+        // The bound allows for the rounding error of the reference calculation.
         Assert.True(error <= ((x.Length / 16) + 4) * Math.Pow(2, -53) * sizes, $"error {error:E3}");
     }
 

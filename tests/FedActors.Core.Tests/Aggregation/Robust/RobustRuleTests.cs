@@ -8,7 +8,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Aggregation.Robust;
 
-/// <summary>What every rule keeps to, and what is known of each.</summary>
+/// <summary>Tests the properties that all robust rules share, and each rule's known results.</summary>
 public sealed class RobustRuleTests
 {
     // Golden inputs are decimal; as float32 they move by up to 2^-24 of their size.
@@ -26,7 +26,7 @@ public sealed class RobustRuleTests
     [MemberData(nameof(Names))]
     public void Result_depends_on_neither_order_nor_threads_nor_place(string name)
     {
-        // Two blocks and a ragged end.
+        // Two full blocks and a partial one.
         float[][] updates = StackedRound.Draw(13, 9_001);
         float[] last = [.. updates[0].Select(value => value / 2)];
         Sha256Digest expected = StackedRound.Combine(Rules[name], updates, lastChange: last).Digest;
@@ -42,12 +42,12 @@ public sealed class RobustRuleTests
     [MemberData(nameof(Names))]
     public void Two_attackers_of_eleven_cannot_take_the_result_away_from_the_others(string name)
     {
-        // The honest lie around (1, ..., 1), the attackers a thousand times as far out on the other side.
+        // Honest updates are near (1, ..., 1). The attackers are a thousand times as far in the opposite direction.
         float[][] updates = [.. StackedRound.Draw(11, 50).Select((noise, slot) => noise.Select(value => slot is 3 or 8 ? -1000f : 1 + (0.1f * value)).ToArray())];
         float[] last = [.. Enumerable.Repeat(1f, 50)];
         double[] aggregate = StackedRound.Combine(Rules[name], updates, lastChange: last).Aggregate;
 
-        // Clipped updates pull with the force of an honest one and no more: 2 of 11 leave 7/11 of the way.
+        // A clipped update has at most the weight of an honest one, so 2 attackers of 11 leave 7/11 of the honest value.
         Assert.All(aggregate, value => Assert.InRange(value, name.Contains("NormClipping", StringComparison.Ordinal) ? 0.1 : 0.6, 1.4));
     }
 
@@ -170,7 +170,7 @@ public sealed class RobustRuleTests
     [Fact]
     public void Equal_scores_of_krum_give_the_first_slot()
     {
-        // Two pairs of equal updates: each has another one at distance 0.
+        // There are two pairs of equal updates, so each of them has a neighbour at distance 0.
         float[][] updates = [[9], [1], [1], [5], [5]];
         Assert.Equal([1], StackedRound.Combine(new Krum(1), updates, arrival: [4, 3, 2, 1, 0]).Aggregate);
     }

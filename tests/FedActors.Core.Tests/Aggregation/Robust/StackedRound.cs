@@ -14,14 +14,14 @@ internal static class StackedRound
     /// <summary>The task of a slot.</summary>
     public static TaskKey Key(int slot) => new(new RoundNumber(Round), 1, slot);
 
-    /// <summary>What a rule makes of some updates, which come in the order given and keep their places.</summary>
+    /// <summary>Applies a rule to updates that arrive in the given order and keep their slots.</summary>
     /// <param name="rule">The rule.</param>
     /// <param name="updates">The updates by slot.</param>
-    /// <param name="arrival">The slots in order of arrival; null for rising.</param>
-    /// <param name="runner">Threads.</param>
-    /// <param name="memoryBytesMax">What exceeds this lies in a file.</param>
-    /// <param name="lastChange">What the last round did to the model; null for nothing.</param>
-    /// <param name="round">The round that the rule is told.</param>
+    /// <param name="arrival">The slots in order of arrival, or null for ascending order.</param>
+    /// <param name="runner">The threads to use.</param>
+    /// <param name="memoryBytesMax">The memory limit, above which updates are spilled to a file.</param>
+    /// <param name="lastChange">The previous round's change of the model, or null for none.</param>
+    /// <param name="round">The round number that is passed to the rule.</param>
     public static (double[] Aggregate, Sha256Digest Digest) Combine(
         IRobustRule rule, float[][] updates, int[]? arrival = null, IRangeRunner? runner = null, long memoryBytesMax = long.MaxValue, float[]? lastChange = null,
         int round = Round)
@@ -38,7 +38,7 @@ internal static class StackedRound
         return (aggregate, stack.Digest());
     }
 
-    /// <summary>Normal values; every update its own.</summary>
+    /// <summary>Draws independent updates with normally distributed values.</summary>
     public static float[][] Draw(int count, int dimension, int seed = 1) =>
     [
         .. Enumerable.Range(0, count).Select(slot =>

@@ -97,7 +97,7 @@ public sealed class UpdateStackTests : IDisposable
         Assert.Equal(Math.Sqrt(13), RoundClose.Run(new FedAvg(), stack, current, next), 1e-12);
         Assert.Equal([13f, 22f], next);
 
-        // A sum of three gradients, each as robust as the median.
+        // The sum of three gradients is computed as three times their median.
         RoundClose.Run(new FedSgd(1, FedSgdReduction.Sum), stack, current, next);
         Assert.Equal([1f, 14f], next);
     }
@@ -130,7 +130,7 @@ public sealed class UpdateStackTests : IDisposable
         }
     }
 
-    /// <summary>Shows what a rule finds in its aggregate.</summary>
+    /// <summary>A rule that records the initial contents of its aggregate.</summary>
     private sealed class Looking(double[] start) : IRobustRule
     {
         public string Name => "looking";

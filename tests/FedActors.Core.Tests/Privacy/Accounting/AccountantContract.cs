@@ -5,7 +5,7 @@ using FedActors.Security.Accounting;
 
 namespace FedActors.Core.Tests.Privacy.Accounting;
 
-/// <summary>What every accountant keeps to.</summary>
+/// <summary>Contract tests for every privacy accountant.</summary>
 public abstract class AccountantContract
 {
     protected abstract IPrivacyAccountant Accountant { get; }

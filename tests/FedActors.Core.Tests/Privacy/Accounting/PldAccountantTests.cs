@@ -50,7 +50,10 @@ public sealed class PldAccountantTests : AccountantContract
         Assert.InRange(sampled, 0.5 * new RdpAccountant().Epsilon([Sampled(1, 0.01, 1000)], delta), new RdpAccountant().Epsilon([Sampled(1, 0.01, 1000)], delta));
     }
 
-    /// <summary>Expected is what a composition from the beginning gave before spectra were kept: charges in old stores say it.</summary>
+    /// <summary>
+    /// The expected values come from composing all steps without cached spectra. Existing stores contain charges with these
+    /// values.
+    /// </summary>
     [Theory]
     [InlineData(1.1, 0.1, 10, 2.350305851201867)]
     [InlineData(1.1, 0.1, 66, 4.866751183145206)]
@@ -128,7 +131,9 @@ public sealed class PldAccountantTests : AccountantContract
         Assert.InRange(Accountant.Epsilon([Sampled(noise, rate, 2)], exact) / epsilon, 1 - 1e-6, 1.003);
     }
 
-    /// <summary>delta of two releases: the first one's results integrated over, the second one's delta known in closed form.</summary>
+    /// <summary>
+    /// Computes the delta of two releases by integrating the second one's closed-form delta over the first one's outputs.
+    /// </summary>
     private static double Twice(double noise, double rate, double epsilon, bool isRemoved)
     {
         double sum = 0, step = noise / 2000;
@@ -144,7 +149,7 @@ public sealed class PldAccountantTests : AccountantContract
 
     private static double Once(double noise, double rate, double epsilon, bool isRemoved)
     {
-        // Where log f is epsilon: above it for the one direction, below -epsilon for the other.
+        // Find the point at which log f equals epsilon for one direction, or -epsilon for the other.
         double inner = Math.Exp(isRemoved ? epsilon : -epsilon) - (1 - rate);
         if (inner <= 0)
         {

@@ -39,7 +39,9 @@ public sealed class SkellamBoundsTests
     private static double Bound(double variance, double manhattan, double euclidean, double order) => (order * euclidean * euclidean / (2 * variance))
         + Math.Min(((((2 * order) - 1) * euclidean * euclidean) + (6 * manhattan)) / (4 * variance * variance), 3 * manhattan / (2 * variance));
 
-    /// <summary>Probabilities from -end to end, by adding up the Poisson numbers' products in the order of their size.</summary>
+    /// <summary>
+    /// Returns the probabilities from -end to end, by summing products of Poisson probabilities in order of size.
+    /// </summary>
     private static double[] Skellam(double variance, int end)
     {
         double mean = variance / 2;

@@ -28,7 +28,7 @@ public sealed class DiscreteGaussianTests
             chiSquare += Math.Pow(counts.GetValueOrDefault(k) - expected, 2) / expected;
         }
 
-        // Nine cells: 8 degrees of freedom; 26.1 is passed once in a thousand.
+        // Nine cells give 8 degrees of freedom. The statistic exceeds 26.1 once in a thousand.
         Assert.InRange(chiSquare, 0.5, 26.1);
         Assert.InRange(counts.Keys.Max(Math.Abs), 3, 7);
     }

@@ -57,7 +57,7 @@ public sealed class SkellamTests
             }
         }
 
-        // Four standard deviations above the mean of a chi-square with so many degrees of freedom.
+        // Four standard deviations above the mean of the chi-squared distribution.
         Assert.InRange(chiSquare, 0.5, used + (4 * Math.Sqrt(2 * used)));
     }
 
