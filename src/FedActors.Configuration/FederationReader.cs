@@ -27,7 +27,7 @@ internal static class FederationReader
 
     /// <summary>Reads the settings of a run. The caller then reads its own sections and rejects unknown settings.</summary>
     public static FederationOptions Read(ConfigSection root) =>
-        Read(root, StudySettings.AreIn(root) ? StudyRun.Usual(root, isLocal: false) : TableTraining.Usual(root), isNode: false);
+        Read(root, StudyRun.IsIn(root) ? StudyRun.Usual(root, isLocal: false) : TableTraining.Usual(root), isNode: false);
 
     /// <summary>
     /// Reads an analysis run for a process that holds the tables of all sites. Every method must be installed in that process.
@@ -43,7 +43,7 @@ internal static class FederationReader
 
     /// <summary>Reads a run with the defaults that earlier releases applied to a seed node's file.</summary>
     internal static FederationOptions ReadAsEarlierSeed(ConfigSection root) =>
-        StudySettings.AreIn(root) ? Read(root) : Read(root, TableTraining.EarlierForSeed(root), isNode: false);
+        StudyRun.IsIn(root) ? Read(root) : Read(root, TableTraining.EarlierForSeed(root), isNode: false);
 
     /// <summary>
     /// Reads the settings that a node shares with the run. The node uses all of its data unless <c>data.centres</c> partitions
@@ -54,7 +54,7 @@ internal static class FederationReader
     private static FederationOptions Read(ConfigSection root, FederationOptions usual, bool isNode)
     {
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
-        if (options.Study is not null && !isNode)
+        if ((options.Study is not null || options.Model.Kind == ModelKind.Trees) && !isNode)
         {
             return StudyRun.Of(root, options);
         }
@@ -62,10 +62,14 @@ internal static class FederationReader
         if (options.Data.Csv.Files.Count > 0 && !isNode)
         {
             throw root.Error("data.csv.files",
-                "this setting applies only to analyses. To train, concatenate the files and partition them with data.csv.key.");
+                "this setting applies only to analyses and trees. For other models, concatenate the files and partition them with data.csv.key.");
         }
 
-        // A node's file may include the run file, but a node always receives its analyses from the seed nodes.
+        // A node's file may include the run file, but a node always receives its analyses and trees from the seed nodes.
+        options = options.Model.Kind != ModelKind.Trees ? options : options with
+        {
+            Model = usual.Model, Run = options.Run with { BestBy = null, BestDirection = null, Patience = 0, Target = null, Local = usual.Run.Local },
+        };
         options = options with { Study = null, Validation = isNode ? null : options.Validation };
         options = isNode ? options : WithCohort(root, StartedFrom(options));
         options = options is { SyntheticTraining: true } or { Data.Schema.Picture: not null } ? TableTraining.WithoutTables(options) : options;

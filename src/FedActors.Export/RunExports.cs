@@ -148,6 +148,33 @@ internal sealed class RunExports : IDisposable
         }
     }
 
+    /// <summary>Exports an iteration of boosted trees, which is one step of their series.</summary>
+    public void Iterate(IterationReport report)
+    {
+        lock (_gate)
+        {
+            CatchUp();
+            if (_run is { } run && report.Metrics.Count > 0)
+            {
+                Figure[] figures = [.. report.Metrics.Where(metric => metric.Key is "loss" or "accuracy").Select(metric => new Figure(metric.Key, metric.Value))];
+                Put(new News.Measured(run, report.Iteration, null, TimeProvider.System.GetUtcNow(), figures));
+            }
+        }
+    }
+
+    /// <summary>Reports the end of a run of trees, with the final model's digest and metrics.</summary>
+    /// <param name="result">Null if the run has no result.</param>
+    public void EndTrees(RunEnd end, StudyResult? result)
+    {
+        TreeSummary? trees = result is null ? null : TreeSummary.Of(result);
+        if (trees?.Metrics is { } metrics)
+        {
+            Judge(trees.Training.Kept, metrics);
+        }
+
+        End(trees is not null ? RunOutcome.Done : end.Reason == RunEndReason.Failed ? RunOutcome.Failed : RunOutcome.Stopped, $"{trees?.Model}");
+    }
+
     /// <summary>Returns a task's W3C trace context, or null if the task is not traced.</summary>
     public string? TraceOf(TaskKey task) => _trace.ContextOf(task);
 
@@ -206,11 +233,15 @@ internal sealed class RunExports : IDisposable
             }
 
             run.Best = record.Best?.Model;
-            Put(RoundFigures.Of(run, record));
+            if (run.ExportsRounds)
+            {
+                Put(RoundFigures.Of(run, record));
+            }
+
             _openRound.ForEach(Put);
             _openRound.Clear();
         }
-        else if (run.TellsSites && _tasks.Hear(now, happened) is { } took && happened is RunEvent.SlotEnded { Outcome: SlotOutcome.Counted or SlotOutcome.Straggler } ended)
+        else if (run is { TellsSites: true, ExportsRounds: true } && _tasks.Hear(now, happened) is { } took && happened is RunEvent.SlotEnded { Outcome: SlotOutcome.Counted or SlotOutcome.Straggler } ended)
         {
             // Held until the round commits: before the first commit, the run has no identity to find it by.
             _openRound.AddRange(OfSite(run, ended.Client, ended.Key.Round.Value, at, [new Figure("seconds", took.TotalSeconds)]));

@@ -15,6 +15,9 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
 
     public IReadOnlyList<IAnalysisMethod> Methods => methods;
 
+    /// <summary>The values of <c>analysis.kind</c>. Trees are selected with <c>model.kind</c> instead.</summary>
+    public IReadOnlyList<string> Kinds => [.. methods.Select(method => method.Kind).Where(kind => kind != StudyPlan.TreesKind)];
+
     public IAnalysisMethod? Find(string kind) => methods.FirstOrDefault(method => method.Kind == kind);
 
     /// <summary>Returns a copy of the catalogue with a custom method added.</summary>

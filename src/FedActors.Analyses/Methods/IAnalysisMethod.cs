@@ -55,4 +55,14 @@ public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns
 
     /// <summary>The permissions that each site must grant.</summary>
     public SitePermissions Permissions { get; init; }
+
+    /// <summary>Whether it trains a model on every usable column, each of which may have missing values.</summary>
+    internal bool UsesFeatures { get; init; }
+
+    /// <summary>Returns the needs with a label, which becomes the first required column.</summary>
+    internal AnalysisNeeds WithLabel(string label, bool isRegression) => this with
+    {
+        Outcome = label, Columns = [.. Columns.Prepend(label).DistinctBy(Wording.Key)],
+        Categorical = isRegression ? Categorical : [.. Categorical.Append(label).DistinctBy(Wording.Key)],
+    };
 }

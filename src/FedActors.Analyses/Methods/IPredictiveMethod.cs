@@ -6,6 +6,9 @@ internal interface IPredictiveMethod : IAnalysisMethod
     /// <summary>Returns the kind of value that the model predicts with these settings.</summary>
     PredictionKind KindOfPrediction(AnalysisSettings settings);
 
+    /// <summary>Creates a fit whose model only predicts held-out rows at the sites.</summary>
+    Computation CreateForFold(AnalysisSettings settings, Study study) => Create(settings, study);
+
     /// <summary>Applies a fitted model to a site's rows.</summary>
     /// <param name="model">The <see cref="AnalysisResult.Model"/> of a fit with the same settings and study.</param>
     Predicted Predict(AnalysisSettings settings, Study study, JsonElement model, ISiteData data);
@@ -23,6 +26,7 @@ internal enum PredictionKind
     Risk,
 
     /// <summary>A probability for each level of the outcome, row by row; the outcome is the position of its level.</summary>
+    /// <remarks>A method predicts two levels like <see cref="Probability"/>.</remarks>
     Classes,
 }
 

@@ -7,6 +7,12 @@ namespace FedActors.Analyses.Methods;
 /// </summary>
 internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
 {
+    public const string TreesKind = "trees";
+
+    /// <summary>Whether the run has <c>model.kind = trees</c>. Its only analysis is then the training.</summary>
+    [JsonIgnore]
+    public bool TrainsTrees => Analyses is [{ Kind: TreesKind }];
+
     /// <summary>The validation settings, or null if models are not validated.</summary>
     public ValidationPlan? Validation { get; init; }
 
@@ -15,11 +21,18 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
 
     /// <summary>The levels that the run file declares, by column.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? Levels { get; init; }
+
+    /// <summary>Returns the plan with one setting of its only analysis replaced.</summary>
+    public StudyPlan With(string setting, string value) => this with { Analyses = [Analyses.Single().With(setting, value)] };
 }
 
 /// <summary>One analysis of a run.</summary>
 /// <param name="Name">The analysis's key in <c>analyses</c>, or its kind if it is the run's single <c>analysis</c>.</param>
-internal sealed record AnalysisSpec(string Name, string Kind, IReadOnlyDictionary<string, IReadOnlyList<string>> Settings);
+internal sealed record AnalysisSpec(string Name, string Kind, IReadOnlyDictionary<string, IReadOnlyList<string>> Settings)
+{
+    public AnalysisSpec With(string setting, string value) =>
+        this with { Settings = new Dictionary<string, IReadOnlyList<string>>(Settings) { [setting] = [value] } };
+}
 
 /// <summary>The run's <c>validation</c> settings.</summary>
 internal sealed record ValidationPlan

@@ -32,6 +32,17 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>The seed node's store for large parts of a computation's state; null at a site.</summary>
     internal PageStore? Pages { get; init; }
 
+    /// <summary>The column that a trained model predicts from all others; null in a run of analyses.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Label { get; init; }
+
+    /// <summary>The sites' own markers for missing values, which a trained model's file records; null if there are none.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? MissingWords { get; init; }
+
+    /// <summary>Receives the progress of training at the seed node; null if nobody follows it.</summary>
+    internal Action<IterationReport>? Observe { get; init; }
+
     /// <summary>The number of computations that share each answer, such as a model and its folds.</summary>
     internal int SideBySide { get; init; }
 

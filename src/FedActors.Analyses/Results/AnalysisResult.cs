@@ -48,6 +48,10 @@ public sealed record AnalysisResult(string Title)
     [JsonInclude]
     internal IReadOnlyList<ValidationResult>? Validation { get; init; }
 
+    /// <summary>The feature importance and learning curves of boosted trees.</summary>
+    [JsonInclude]
+    internal TrainingResult? Training { get; init; }
+
     /// <summary>The fitted model in the method's own format.</summary>
     [JsonInclude]
     internal JsonElement? Model { get; init; }

@@ -15,6 +15,11 @@ internal sealed class CodedRows
             int own = table.Columns.ToList().FindIndex(each => Wording.Key(each.Name) == Wording.Key(column.Name));
             coded[i] = own >= 0 ? Code(table.Columns[own], column, table.CompleteRows, out IsUnlisted[i])
                 : SiteValues(column, site.Name, table.AllRows);
+            if (IsUnlisted[i] && ToleratesUnlisted(study, column))
+            {
+                coded[i].AsSpan().Replace(-1, double.NaN);
+            }
+
             if (own >= 0 && table.IsRequired[own])
             {
                 Missing[i] = coded[i].Count(double.IsNaN);
@@ -22,6 +27,7 @@ internal sealed class CodedRows
             }
         }
 
+        HasErrors = study.Columns.Where((column, i) => IsUnlisted[i] && !ToleratesUnlisted(study, column)).Any();
         int[] rows = StudyTable.CompleteAmong(required.Distinct(), table.AllRows);
         Dictionary<string, double[]> columns = study.Columns.Index().ToDictionary(
             each => each.Item.Name, each =>
@@ -49,6 +55,13 @@ internal sealed class CodedRows
     /// For each column of the study, whether a complete row has a value that is not a listed level or not a number.
     /// </summary>
     public bool[] IsUnlisted { get; }
+
+    /// <summary>Whether such a value rules out any computation.</summary>
+    public bool HasErrors { get; }
+
+    /// <summary>Whether a level that the study does not list counts as a missing value, which holds only for features.</summary>
+    public static bool ToleratesUnlisted(Study study, StudyColumn column) =>
+        study.Label is { } label && column is { Levels: not null, IsAuxiliary: false } && column.Name != label;
 
     private static double[] SiteValues(StudyColumn column, string site, int rows) =>
         StudyNeeds.IsSite(column.Name) && column.Levels?.ToList().IndexOf(site) is >= 0 and var level

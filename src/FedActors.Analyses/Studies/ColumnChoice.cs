@@ -1,11 +1,14 @@
 namespace FedActors.Analyses.Studies;
 
 /// <summary>Finds the columns of a site's table that a study reads.</summary>
-internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingColumn? key)
+internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds needs, DividingColumn? key)
 {
     private readonly ColumnProfile[] _offered = [.. table.Profile.Columns
         .Where(column => !DataRequest.Names(table.Options.Ignored.Concat(table.Options.Owners()), column.Name))
         .Where(column => !(key is { NamesSites: true } && StudyNeeds.IsSite(key.Name) && StudyNeeds.IsSite(column.Name)))];
+
+    /// <summary>The columns that a model would use as features, but cannot. <see cref="Run"/> sets them.</summary>
+    public IReadOnlyList<(string Name, string Reason)> Skipped { get; private set; } = [];
 
     /// <summary>The columns in the table's order, and whether a row needs a value in each.</summary>
     /// <exception cref="DataRequestException">The table does not offer a column that the study names.</exception>
@@ -28,7 +31,10 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingCol
                 $"\".\" in the formula would use a column that looks like an identifier. The site's log names it. {Fix}");
         }
 
-        bool IsTaken(ColumnProfile column) => needs.UsesAllColumns || (needs.FollowsOtherAnalyses && column.PassedOver is null);
+        Skipped = !needs.UsesFeatures ? [] : [.. _offered.Where(column => !DataRequest.Names([.. named, key?.Name ?? ""], column.Name))
+            .Select(column => (column.Name, Reason: WhyNoFeature(column)!)).Where(column => column.Reason is not null)];
+        bool IsTaken(ColumnProfile column) => needs.UsesAllColumns || (needs.FollowsOtherAnalyses && column.PassedOver is null)
+            || (needs.UsesFeatures && WhyNoFeature(column) is null);
         return
         [
             .. _offered.Where(column => DataRequest.Names(named, column.Name) || (rest.Contains(column) && IsTaken(column)))
@@ -36,6 +42,12 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingCol
                     || (needs.UsesAllColumns && !StudyNeeds.IsSite(column.Name)))),
         ];
     }
+
+    /// <summary>A column that is constant here is still a feature, because it may differ between sites.</summary>
+    private string? WhyNoFeature(ColumnProfile column) =>
+        StudyNeeds.IsSite(column.Name) ? "that name stands for the site of a row. To use it, rename it with data.csv.spellings"
+        : StudyNeeds.For(plan.Levels, column.Name) is not null
+            || (column.IsConstant && !Identifiers.TellWhose(column.Name, column.Categories)) ? null : column.PassedOver;
 
     /// <summary>
     /// Creates the error for an unavailable column. The operator's message does not reveal whether it is absent or excluded.

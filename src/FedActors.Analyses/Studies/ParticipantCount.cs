@@ -42,7 +42,9 @@ internal static class ParticipantCount
     /// <exception cref="MalformedInputException">No row is complete, or a site has a value that the study does not list.</exception>
     public static Participants Read(Study study, SumReader total)
     {
-        RequireListed(study, total.Integers("unlisted"));
+        ILookup<bool, StudyColumn> unlisted = study.Columns.Zip(total.Integers("unlisted")).Where(each => each.Second > 0)
+            .ToLookup(each => CodedRows.ToleratesUnlisted(study, each.First), each => each.First);
+        RequireListed(study, unlisted[false].FirstOrDefault());
         long?[] Totals(string name) =>
             [.. total.Integers(name).Zip(total.Integers($"{name} withheld"), (count, held) => held > 0 ? (long?)null : count)];
         long?[] BySite(string name) => [.. total.Integers($"{name} by site").Select(count => count < 0 ? (long?)null : count)];
@@ -61,6 +63,7 @@ internal static class ParticipantCount
             })],
             Missing = study.Columns.Zip(missing).Where(each => each.Second != 0)
                 .ToDictionary(each => each.First.Name, each => each.Second),
+            WithRareLevels = unlisted.Contains(true) ? [.. unlisted[true].Select(column => column.Name)] : null,
         };
         return analysed > 0 ? participants
             : throw new MalformedInputException("study", "no row has a value in every column that the analyses "
@@ -89,9 +92,9 @@ internal static class ParticipantCount
 
     private static long? Shown(long? count, int cellMin) => count is { } known && IsSmall(known, cellMin) ? null : count;
 
-    private static void RequireListed(Study study, long[] unlisted)
+    private static void RequireListed(Study study, StudyColumn? column)
     {
-        if (study.Columns.Where((_, i) => unlisted[i] > 0).FirstOrDefault() is not { } column)
+        if (column is null)
         {
             return;
         }
@@ -99,7 +102,7 @@ internal static class ParticipantCount
         throw new MalformedInputException("study", column.Levels is { } levels
             ? $"the column \"{column.Name}\" has a level that no site may name, because none has {study.CellMin} complete rows of it "
                 + $"(node.policy.cell-min). The named levels are {(levels.Count == 0 ? "none" : Cells.List(levels))}. Declare all levels in the run's file, as in "
-                + $"analysis.levels {{ \"{column.Name}\" = [...] }}, or select the rows with data.where."
+                + $"{(study.Label is null ? "analysis" : "model.trees")}.levels {{ \"{column.Name}\" = [...] }}, or select the rows with data.where."
             : $"the column \"{column.Name}\" holds {(column.IsDate ? "dates" : "numbers")}, but a site has a few values of another kind in it. "
                 + "`fedactors data show FILE` shows each site how it is read.");
     }

@@ -47,7 +47,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
 
     private (SumLayout, SumWriter) Compute(Prepared study, IReadOnlyList<JsonElement?> queries, CancellationToken cancellation)
     {
-        if (queries.Count != plan.Analyses.Count || study.Rows.IsUnlisted.Contains(true))
+        if (queries.Count != plan.Analyses.Count || study.Rows.HasErrors)
         {
             throw new QueryRefusedException("the query does not fit the approved analyses and the site's columns");
         }
@@ -77,6 +77,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
             : study.IsMasked != site.IsMasked
             ? $"the query's study is {(study.IsMasked ? "" : "not ")}masked, unlike the run that the site accepted"
             : study.CellMin < site.CellMin ? $"the query's threshold for totals is below node.policy.cell-min = {site.CellMin}"
+            : Wording.Key(study.Label ?? "") != Wording.Key(table.Options.Label ?? "") ? "the query's study has another label than the site"
             : null;
         var rows = new CodedRows(table, flaw is null ? study : throw new QueryRefusedException(flaw), site);
         if (rows.Data.Rows > 0 && rows.Data.Rows < site.CellMin)
@@ -85,8 +86,9 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
                 + "Leave out columns that it lacks, or run without it");
         }
 
+        StudyPlan own = plan.TrainsTrees ? plan.With("test-share", $"{table.TestShare}") : plan;
         Computation[] computations =
-            [.. plan.Analyses.Select((analysis, i) => Guard(i, () => StudyComputations.Create(analysis, plan, methods, study)))];
+            [.. own.Analyses.Select((analysis, i) => Guard(i, () => StudyComputations.Create(analysis, plan, methods, study)))];
         return new Prepared(json.GetRawText(), study, rows, computations);
     }
 

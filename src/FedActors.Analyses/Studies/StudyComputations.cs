@@ -7,8 +7,13 @@ internal static class StudyComputations
     public const string SitesField = "sites";
 
     /// <exception cref="AnalysisException">The settings do not match the study's columns.</exception>
-    public static Computation Create(AnalysisSpec analysis, StudyPlan plan, MethodCatalogue methods, Study study) =>
-        Validated.Wrap(StudyNeeds.MethodOf(analysis, methods), analysis, study, plan.Validation);
+    public static Computation Create(AnalysisSpec analysis, StudyPlan plan, MethodCatalogue methods, Study study)
+    {
+        // A run may leave its label to the sites, so the label comes from the study.
+        analysis = study.Label is not { } label ? analysis
+            : analysis.With("label", label).With("regression", study.Column(label).Levels is null ? "true" : "false");
+        return Validated.Wrap(StudyNeeds.MethodOf(analysis, methods), analysis, study, plan.Validation);
+    }
 
     /// <summary>The fields of a round in which the unfinished analyses run side by side.</summary>
     /// <param name="layoutOf">

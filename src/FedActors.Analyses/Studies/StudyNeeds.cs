@@ -20,6 +20,7 @@ internal static class StudyNeeds
                 .Where(name => !DataRequest.Names(required, name))],
             Categorical = categorical,
             UsesAllColumns = all.Any(needs => needs.UsesAllColumns),
+            UsesFeatures = all.Any(needs => needs.UsesFeatures),
             FollowsOtherAnalyses = all.Any(needs => needs.FollowsOtherAnalyses)
                 && all.All(needs => needs.FollowsOtherAnalyses || needs is { Columns: [], UsesAllColumns: false }),
             Outcome = all.Select(needs => needs.Outcome).OfType<string>().FirstOrDefault(),
@@ -36,7 +37,7 @@ internal static class StudyNeeds
     /// <exception cref="AnalysisException">The method is not installed.</exception>
     public static IAnalysisMethod MethodOf(AnalysisSpec analysis, MethodCatalogue methods)
     {
-        string[] kinds = [.. methods.Methods.Select(method => method.Kind)];
+        IReadOnlyList<string> kinds = methods.Kinds;
         return methods.Find(analysis.Kind) ?? throw new AnalysisException($"the method \"{analysis.Kind}\" is not installed here."
             + $"{(Wording.Nearest(analysis.Kind, kinds) is { } near ? $" Is it \"{near}\"?" : "")} Installed are {string.Join(", ", kinds)}.")
         {

@@ -44,11 +44,19 @@ internal sealed class StudyTable
     /// <summary>The table's own settings.</summary>
     public required TableOptions Options { get; init; }
 
+    /// <inheritdoc cref="ColumnChoice.Skipped"/>
+    public IReadOnlyList<(string Name, string Reason)> Skipped { get; private init; } = [];
+
+    /// <summary>The fraction of rows that a trained model holds out: the run's, or else the table's own.</summary>
+    public double TestShare { get; private init; }
+
     /// <exception cref="DataRequestException">A column is not offered, or cannot be read.</exception>
     public static StudyTable Read(SiteRows rows, StudyPlan plan, AnalysisNeeds needs, DividingColumn? key = null)
     {
         Table table = rows.Table;
-        (ColumnProfile Column, bool IsRequired)[] chosen = new ColumnChoice(table, needs, key).Run();
+        needs = needs.UsesFeatures ? needs.WithLabel(table.Options.Label!, table.Options.IsRegression) : needs;
+        var choice = new ColumnChoice(table, plan, needs, key);
+        (ColumnProfile Column, bool IsRequired)[] chosen = choice.Run();
         GroupColumn? groups = table.Options.Group is not { } group ? null
             : new(table.PlaceOf(SchemaFit.Require(table.Profile, group).Name)!.Value, new Cells(table.Options.MissingWords));
         var reader =
@@ -61,7 +69,7 @@ internal sealed class StudyTable
         return new(columns, [.. chosen.Select(each => each.IsRequired)], table.Lines, groups?.OfRows.ToArray(),
             new(() => rows.Fingerprints))
         {
-            Options = table.Options,
+            Options = table.Options, Skipped = choice.Skipped, TestShare = rows.Data.TestShare,
         };
     }
 
@@ -100,7 +108,7 @@ internal sealed class StudyTable
         Groups is { } groups ? Array.ConvertAll(rows, row => groups[row]) : null,
         new(() => Array.ConvertAll(rows, row => _fingerprints.Value[row])))
     {
-        Options = Options,
+        Options = Options, Skipped = Skipped, TestShare = TestShare,
     };
 
     private static ValueColumn FewLevels(ValueColumn column, string source)

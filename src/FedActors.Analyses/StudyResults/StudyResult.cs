@@ -8,6 +8,10 @@ internal sealed record StudyResult(Study Study, Participants Participants, IRead
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfTraining { get; init; }
+
+    /// <summary>Returns the result as people and exports get it: without the encoded trees, which have a file of their own.</summary>
+    public StudyResult WithoutTrees() =>
+        this with { Analyses = [.. Analyses.Select(each => each.Kind == StudyPlan.TreesKind ? each with { Model = null } : each)] };
 }
 
 /// <summary>
@@ -21,6 +25,9 @@ internal sealed record Participants(long Analysed, long? Incomplete)
 
     /// <summary>The number of missing values in each required column. Columns without missing values are not listed.</summary>
     public IReadOnlyDictionary<string, long?> Missing { get; init; } = new Dictionary<string, long?>();
+
+    /// <summary>The features with levels that no site may name, which count as missing values; null if there are none.</summary>
+    public IReadOnlyList<string>? WithRareLevels { get; init; }
 }
 
 internal sealed record SiteParticipants(string Site, long? Analysed, long? Incomplete)

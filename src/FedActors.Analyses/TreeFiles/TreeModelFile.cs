@@ -33,7 +33,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     /// <summary>Returns the ensemble in a run's result, or null if the run did not train trees.</summary>
     public static TreeModelFile? Of(StudyResult result, IReadOnlyList<string>? missingWords = null) =>
         result.Analyses.FirstOrDefault(analysis => analysis.Kind == "trees")?.Model is { } json
-            ? new TreeModelFile(TreeModel.Read(json), missingWords ?? []) : null;
+            ? new TreeModelFile(TreeModel.Read(json), missingWords ?? result.Study.MissingWords ?? []) : null;
 
     /// <summary>Returns the ensemble in a file, or null if the file has another kind of model.</summary>
     /// <exception cref="MalformedInputException">The file is damaged.</exception>

@@ -6,44 +6,40 @@ namespace FedActors.Analyses.Trees;
 /// <summary>Gradient-boosted trees, which a run file selects with <c>model.kind = trees</c>.</summary>
 internal sealed class TreesMethod : IPredictiveMethod
 {
-    public const string Name = "trees";
+    public const string Name = StudyPlan.TreesKind;
 
     public string Kind => Name;
 
     int IAnalysisMethod.RoundsMax => int.MaxValue;
 
+    /// <summary>Empty, because the configuration derives the settings from those of a training run.</summary>
     public IReadOnlyList<AnalysisSetting> Settings => [];
 
+    /// <remarks>A run may leave the label, and whether it is a number, to the sites' own settings.</remarks>
     public AnalysisNeeds Needs(AnalysisSettings settings)
     {
-        var options = TreeOptions.Read(settings);
-        return new AnalysisNeeds($"boosted trees that predict {options.Label}", [options.Label])
+        var options = TreeOptions.Read(settings.Has("label") ? settings : settings.With("label", ""));
+        var needs = new AnalysisNeeds(
+            $"boosted trees that predict {(options.Label is "" ? "the data set's label" : options.Label)} from the other columns", [])
         {
-            Outcome = options.Label, Categorical = options.IsRegression ? [] : [options.Label],
+            UsesFeatures = true,
         };
+        return options.Label is "" ? needs : needs.WithLabel(options.Label, options.IsRegression || !settings.Has("regression"));
     }
 
-    public Computation Create(AnalysisSettings settings, Study study) => Computation.Of(
+    public Computation Create(AnalysisSettings settings, Study study) =>
+        Computation.Of(new TreeTraining(new TreeProblem(TreeOptions.Read(settings), study)), TreeTrainingJson.Default);
+
+    /// <summary>A fold's model is sent to the sites, so it has only splits and leaves.</summary>
+    public Computation CreateForFold(AnalysisSettings settings, Study study) => Computation.Of(
         new BoostComputation(
             new TreeProblem(TreeOptions.Read(settings), study),
-            outcome => new AnalysisResult($"Boosted trees for {outcome.Model.Label.Name}") { Model = outcome.Model.ToJson() }),
+            outcome => new AnalysisResult(Name) { Model = TreePredictions.ForSites(outcome.Model) }),
         BoostJson.Default);
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) =>
         TreeOptions.Read(settings).IsRegression ? PredictionKind.Mean : PredictionKind.Classes;
 
-    public Predicted Predict(AnalysisSettings settings, Study study, JsonElement model, ISiteData data)
-    {
-        var trees = TreeModel.Read(model);
-        float[][] margins = [.. trees.BaseMargins.Select(margin => Enumerable.Repeat(margin, data.Rows).ToArray())];
-        SiteMargins.Add(trees.Trees, trees.Features, data, [.. Enumerable.Range(0, data.Rows)], margins);
-        int classes = trees.Label.Levels?.Count ?? 0;
-        double[] values = classes == 0 ? [.. margins[0].Select(margin => (double)margin)] : new double[data.Rows * classes];
-        for (int row = 0; row < data.Rows && classes > 0; row++)
-        {
-            TestMetrics.Probabilities(margins, row, values.AsSpan(row * classes, classes));
-        }
-
-        return new Predicted(values, data[trees.Label.Name].ToArray());
-    }
+    public Predicted Predict(AnalysisSettings settings, Study study, JsonElement model, ISiteData data) =>
+        TreePredictions.Of(TreeModel.Read(model), data, [.. Enumerable.Range(0, data.Rows)]);
 }

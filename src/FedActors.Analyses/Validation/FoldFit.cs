@@ -10,7 +10,7 @@ internal sealed record FoldFitQuery(JsonElement Fit);
 /// </summary>
 internal sealed class FoldFit(ValidatedModel model, FoldScheme scheme, int fold) : IComputation<FoldFitState, FoldFitQuery>
 {
-    private readonly Computation _fit = model.Fit();
+    private readonly Computation _fit = model.FitForFold();
 
     public FoldFitState Start() => new(_fit.Start(), null);
 

@@ -10,9 +10,11 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
     public AnalysisNeeds Needs => field ??= method.Needs(_settings);
 
     public PredictionTarget Target => field ??= method.KindOfPrediction(_settings) is var kind && kind == PredictionKind.Classes
-        ? new(kind, study.Column(Needs.Outcome!).Levels!.Count) : new(kind);
+        ? TrainedFolds.TargetOf(study.Column(Needs.Outcome!).Levels!.Count) : new(kind);
 
     public Computation Fit() => method.Create(_settings, study);
+
+    public Computation FitForFold() => method.CreateForFold(_settings, study);
 
     /// <summary>
     /// Returns the rows outside a fold. The fit to all rows has already passed the site's disclosure checks. With masks, the
@@ -47,7 +49,7 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
     {
         Study alone = study with { CellMin = 1, IsMasked = false };
         var open = new UncheckedRows(data, staysAtSite: true);
-        AnalysisResult fit = LocalComputation.Run(method.Create(_settings, alone), open.Subset(scheme.RowsOf(data, fold, false)));
+        AnalysisResult fit = LocalComputation.Run(method.CreateForFold(_settings, alone), open.Subset(scheme.RowsOf(data, fold, false)));
         if (fit.Terms?.Any(term => term.Note == "separation") == true)
         {
             warnings.Add("The site's own model has separation: its rows are too few or too uniform to estimate every term.");

@@ -114,7 +114,7 @@ internal sealed class ClusterConnection : IDisposable
         if (run.Model.From is { Digest: { } first } from)
         {
             // Upload the initial model, because seed nodes cannot read this machine's files.
-            Ask(client => client.KeepAsync(first, from.Open().Stored));
+            Ask(client => client.KeepAsync(first, run.Study is null ? from.Open().Stored : EarlierTrees.BlobOf(from)));
         }
 
         return RunSubmission.Send(run, settings => Ask(client => isConcurrent ? client.StartNowAsync(settings) : client.StartAsync(settings)));

@@ -13,7 +13,7 @@ internal static class RunCommand
             + "--out. Runs in one store with the same privacy.population share a privacy budget.");
         Option<bool> resume = Options.Flag("--resume", "Resume after the last committed round in --out.");
         Option<string?> progress = Options.Text(
-            "--progress", "FILE", "Write one line of JSON to this file for each committed round, for programs that follow the "
+            "--progress", "FILE", "Write one line of JSON to this file for each committed round or tree, for programs that follow the "
                 + "run.");
         var changes = new ChangeOptions("Override the random seed.");
         return new DocumentedCommand("run", "Train a model or compute analyses in real time, with all sites in one process.",
@@ -28,8 +28,9 @@ internal static class RunCommand
                 ConfigurationFile.Require(parsed.GetValue(file)!), changes.Of(parsed), parsed.GetValue(output), parsed.GetValue(store),
                 parsed.GetValue(resume), parsed.GetValue(Options.Report), parsed.GetValue(Options.Contributions));
             ConfigSection root = ConfigurationLoader.Load(request.File, request.Settings);
-            return !StudySettings.AreIn(root) ? training.Execute(() => FederationJob.Load(request, root))
-                : parsed.GetValue(progress) is null ? new LocalStudySession(parsed).Execute(request, root)
+            return !StudyRun.IsIn(root) ? training.Execute(() => FederationJob.Load(request, root))
+                : parsed.GetValue(progress) is null || TreeRun.IsIn(root)
+                ? new LocalStudySession(parsed, parsed.GetValue(progress)).Execute(request, root)
                 : throw new UsageException("--progress reports the scores of a training run and does not apply to a run of "
                     + "analyses. Use --json.");
         });

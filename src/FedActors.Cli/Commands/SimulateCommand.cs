@@ -23,7 +23,7 @@ internal static class SimulateCommand
             string path = ConfigurationFile.Require(parsed.GetValue(file)!);
             ScenarioOverrides overrides = changes.Of(parsed);
             ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides));
-            if (StudySettings.AreIn(root))
+            if (StudyRun.IsIn(root))
             {
                 return new SimulatedStudySession(parsed).Execute(path, overrides, root);
             }

@@ -10,6 +10,7 @@ internal sealed class ProgressFile : IDisposable
 {
     private readonly FileStream _file;
     private int _written;
+    private bool _hasFailed;
 
     public ProgressFile(string path)
     {
@@ -17,24 +18,47 @@ internal sealed class ProgressFile : IDisposable
         _file = new FileStream(path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
     }
 
-    public void Follow(RunLog log, int rounds) => log.Heard += (_, _) =>
+    public void Follow(RunLog log, int rounds) => log.Heard += (_, _) => Guarded(() =>
+    {
+        for (; _written < log.Rows.Count; _written++)
+        {
+            Write(JsonNode.Parse(RunSummaryJson.Write(log.Rows[_written]))!, rounds);
+        }
+    });
+
+    /// <summary>Writes an iteration of boosted trees as a round, with the properties that apply to it.</summary>
+    public void Write(IterationReport report)
+    {
+        double? Metric(string name) => report.Metrics.TryGetValue(name, out double value) ? value : null;
+        Guarded(() => Write(new JsonObject
+        {
+            ["round"] = report.Iteration, ["accuracy"] = Metric("accuracy"), ["loss"] = Metric("loss"),
+            ["measuredOn"] = report.Metrics.Count > 0 ? "test" : null,
+        }, report.IterationsMax));
+    }
+
+    public void Dispose() => _file.Dispose();
+
+    private void Write(JsonNode row, int rounds)
+    {
+        row["rounds"] = rounds;
+        _file.Write(Encoding.UTF8.GetBytes($"{row.ToJsonString()}\n"));
+    }
+
+    /// <summary>A failure to write progress must not stop training, so it only ends the file.</summary>
+    private void Guarded(Action write)
     {
         try
         {
-            for (; _written < log.Rows.Count; _written++)
+            if (!_hasFailed)
             {
-                JsonNode row = JsonNode.Parse(RunSummaryJson.Write(log.Rows[_written]))!;
-                row["rounds"] = rounds;
-                _file.Write(Encoding.UTF8.GetBytes($"{row.ToJsonString()}\n"));
+                write();
             }
         }
         catch (IOException error)
         {
-            // A failure to write progress must not stop training.
-            _written = int.MaxValue;
+            _hasFailed = true;
             ErrorLine.Warn([$"--progress is no longer written: {error.Message}"]);
         }
-    };
-
-    public void Dispose() => _file.Dispose();
+    }
 }

@@ -6,17 +6,16 @@ namespace FedActors.Cli.Studies;
 /// <c>fedactors run</c> for analyses. All sites run in this process; the journal, result, report and models go to one
 /// directory.
 /// </summary>
-internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parsed)
+internal sealed class LocalStudySession(ParseResult parsed, string? progressPath) : StudySession(parsed)
 {
     /// <returns>The exit code.</returns>
     public int Execute(FederationRequest request, ConfigSection root) => Interruptible(stop =>
     {
         stop.SayGoodbye = () => ErrorLine.Print("stopped without a result.");
-        StudyFile file = Load(root, SettingPlace.Run, request.Changes.DataDirectory);
+        StudyFile file = Load(root, SettingPlace.Run, request.Changes);
         FederationJob.SayWhatIsIgnored(request, root);
         LocalStudy study = file.Agree();
-        FederationOptions options = request.Changes.Threads is { } threads ? file.Options with { Threads = threads }
-            : file.Options;
+        FederationOptions options = file.Options;
         request = request is { OutputDirectory: null, Store: null, IsResumed: false }
             ? request with { OutputDirectory = Unused(options.Name) } : request;
         RunDirectory directory = RunDirectory.Prepare(request, options.Name);
@@ -50,6 +49,7 @@ internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parse
         [
             .. StudyFiles.Write(directory.Path, result, facts, ReportDirectory, options.Data.Csv.Table.MissingWords)
                 .Select(path => $"wrote {path}"),
+            .. options.Study!.TrainsTrees ? [$"predict each row of a table: {CommandText.Of("predict", "--model", directory.ModelPath, "--data", "FILE")}"] : (string[])[],
             $"check its {facts.Rounds} rounds: {CommandText.Of("verify", "--store", $"{directory.Store}")}",
         ]);
     });
@@ -61,7 +61,7 @@ internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parse
         Enumerable.Range(1, int.MaxValue).Select(number => RunFolder.Of(number == 1 ? name : $"{name}-{number}"))
         .First(path => !Path.Exists(path));
 
-    private static (QueryOutcome Outcome, RoundRecord? Last) Run(
+    private (QueryOutcome Outcome, RoundRecord? Last) Run(
         FederationOptions options, LocalStudy study, RunDirectory directory, CancellationToken stop)
     {
         var queries =
@@ -70,9 +70,10 @@ internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parse
             Names = study.Study.Sites,
         };
         using StoredRun stored = directory.Open(options, shape: null, columns: null);
-        QueryOutcome outcome = InProcessQueries.Run(
+        var exported = new ExportedRun { Options = options, Read = (from, countMax) => stored.Read(options.Run.RunId, from, countMax) };
+        QueryOutcome outcome = Follow(exported, study, progressPath, observe => InProcessQueries.Run(
             options.Run.ForQueries(queries), options.Configuration, study.Source, study.AnswererOf, options.ThreadCount, stored,
-            stored.Models, null, stop);
+            stored.Models, observe, stop));
         return (outcome, stored.Last(options.Run.RunId));
     }
 }

@@ -11,10 +11,10 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
         stop.SayGoodbye = () => ErrorLine.Print("stopped without a result.");
         if (new[] { "concurrent.runs", "table" }.FirstOrDefault(root.HasValue) is { } several)
         {
-            throw root.Error(several, "it compares or schedules training runs. A run of analyses is simulated alone; remove it.");
+            throw root.Error(several, "it compares or schedules training runs. A run of analyses or trees is simulated alone; remove it.");
         }
 
-        StudyFile file = Load(root, SettingPlace.Simulate, overrides.DataDirectory);
+        StudyFile file = Load(root, SettingPlace.Simulate, overrides);
         FederationOptions options = file.Options;
         ClusterOptions world = ScenarioReader.Read(
             root, options with { Run = options.Run with { CohortSize = options.Data.Centres, Encryption = null } },
@@ -25,9 +25,10 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
         {
             Names = study.Study.Sites, RowsOf = study.RowsOf, Configuration = file.Options.Configuration,
         };
-        SimulatedOutcome simulated = SimulatedQueries.Run(world, computation, null, stop.Token);
-        (QueryOutcome outcome, string command) =
-            (simulated.Outcome, CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]));
+        SimulatedOutcome simulated = null!;
+        QueryOutcome outcome = Follow(new ExportedRun { Options = options, IsVirtualTime = true }, study, null, observe =>
+            (simulated = SimulatedQueries.Run(world, computation, observe, stop.Token)).Outcome);
+        string command = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
         var summary = SummaryOf(options, outcome.End).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
             .And("uploadedBytes", simulated.UploadedBytes).And("downloadedBytes", simulated.DownloadedBytes);
         return outcome.Result is not { } bytes ? Fail(file, summary, outcome.End, stop, $"start again: {command}")

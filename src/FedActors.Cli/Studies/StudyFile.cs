@@ -12,15 +12,16 @@ internal sealed class StudyFile
     private readonly LocalTables _sites;
 
     /// <param name="place">The command that reads the file: run or simulate.</param>
-    public StudyFile(ConfigSection root, SettingPlace place, string? dataDirectory)
+    public StudyFile(ConfigSection root, SettingPlace place, ScenarioOverrides changes)
     {
         FederationOptions options = FederationReader.ReadLocalStudy(Root = root);
+        options = options with { Threads = changes.Threads ?? options.Threads };
         HostSettings.RejectUnknown(root);
         SettingWarnings.Print(IneffectiveSettings.In(place, root, options, place == SettingPlace.Simulate ? ScenarioSettings.Reference : null));
         Needs = StudyNeeds.Of(options.Study!, options.Methods);
         try
         {
-            _sites = LocalTables.Read(options, Needs, CountOf(options), dataDirectory);
+            _sites = LocalTables.Read(options, Needs, CountOf(options), changes.DataDirectory);
         }
         catch (DataRequestException error) when (error.Column is { } column && Place(options.Study!, column, error.Message) is { } placed)
         {
@@ -62,11 +63,12 @@ internal sealed class StudyFile
         }
         catch (AnalysisFailedException error)
         {
-            throw StudyReader.Place(StudyReader.SectionOf(Root, error.Analysis), error.Cause);
+            throw Place(error.Analysis, error.Cause);
         }
         catch (AgreementException error)
         {
-            ConfigSection[] sections = [Root.Section(StudySettings.One), .. Options.Study!.Analyses.Select(each => StudyReader.SectionOf(Root, each.Name))];
+            ConfigSection[] sections =
+                [Root.Section(StudySettings.One), Root.Section("model.trees"), .. Options.Study!.Analyses.Select(each => StudyReader.SectionOf(Root, each.Name))];
             throw error.Setting is { } setting ? sections.First(section => section.HasValue(setting)).Error(setting, error.Message)
                 : new MalformedInputException("the sites' tables", error.Message);
         }
@@ -78,8 +80,12 @@ internal sealed class StudyFile
         from setting in analysis.Settings.Keys
         let start = new AnalysisFailedException(analysis.Name, new AnalysisException("") { Setting = setting }).Message
         where failure.StartsWith(start, StringComparison.Ordinal)
-        select StudyReader.Place(StudyReader.SectionOf(Root, analysis.Name), new AnalysisException(failure[start.Length..]) { Setting = setting }).Message)
+        select Place(analysis.Name, new AnalysisException(failure[start.Length..]) { Setting = setting }).Message)
         .FirstOrDefault(failure);
+
+    private HoconException Place(string analysis, AnalysisException error) => TreeRun.IsIn(Root)
+        ? Root.Error(TreeRun.PathOf(Root, error.Setting), error.Message)
+        : StudyReader.Place(StudyReader.SectionOf(Root, analysis), error);
 
     /// <summary>Returns the number of sites that one table is divided into, or null for one site for each key.</summary>
     private int? CountOf(FederationOptions options)
@@ -109,8 +115,8 @@ internal sealed class StudyFile
             from text in setting.Value
             let match = name.Match(text)
             where match.Success
-            select StudyReader.Place(
-                StudyReader.SectionOf(Root, analysis.Name),
+            select Place(
+                analysis.Name,
                 new AnalysisException(text == column ? problem : $"at character {match.Index + 1}: {problem}") { Setting = setting.Key });
         return plan.Validation?.FoldColumn == column ? Root.Error("validation.fold-column", problem) : found.FirstOrDefault();
     }

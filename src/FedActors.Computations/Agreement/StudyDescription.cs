@@ -8,8 +8,14 @@ internal static class StudyDescription
     /// <summary>
     /// Describes a table. A numeric column that the study uses as a category keeps its kind and also lists its levels.
     /// </summary>
-    public static SiteTable Of(StudyTable table, int cellMin) => new("", [.. table.Columns.Select(column => Describe(table, column, cellMin))])
+    public static SiteTable Of(StudyTable table, int cellMin) => new(table.Options.Label ?? "",
+    [
+        .. table.Columns.Select(column => Describe(table, column, cellMin)),
+        .. table.Skipped.Select(column => new SiteColumn(column.Name, ColumnKind.Category) { Words = [], PassedOver = column.Reason }),
+    ])
     {
+        // The classes themselves are the levels of the label's column.
+        Classes = table.Options is { Label: not null, IsRegression: false } ? [] : null,
         CellMin = cellMin,
         GivesSums = false,
         MissingWords = table.Options.MissingWords,

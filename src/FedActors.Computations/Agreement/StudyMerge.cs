@@ -12,12 +12,18 @@ internal sealed class StudyMerge
     // its sites.
     private readonly (string Site, SiteTable Table)[] _members, _sites;
     private readonly List<string> _notes = [];
+    private readonly FeatureMerge? _features;
 
     private StudyMerge(StudyPlan plan, AnalysisNeeds needs, IEnumerable<(string Site, SiteTable Table)> sites)
     {
         (_plan, _needs, _members) = (plan, needs, [.. sites.OrderBy(each => each.Site, StringComparer.Ordinal)]);
         _sites = [.. _members.SelectMany(each => each.Table.Parts is not { Count: > 0 } parts ? [each]
             : parts.OrderBy(part => part.Key, StringComparer.Ordinal).Select(part => ($"{each.Site}/{part.Key}", part.Value)))];
+        if (needs.UsesFeatures)
+        {
+            _features = new FeatureMerge(plan, _sites, _notes);
+            (_needs, _sites) = (_features.WithLabel(needs), _features.Common());
+        }
     }
 
     /// <param name="sites">Each site's <see cref="StudyDescription"/>; at least one.</param>
@@ -34,6 +40,7 @@ internal sealed class StudyMerge
         // "." expands in table order. Otherwise use the order of the formulas, which readers expect.
         List<string> order = _needs.UsesAllColumns ? [] : [.. Named];
         List<StudyColumn> columns = [.. merge.Columns(notes).Where(IsUsable).Select(ColumnOf).OrderBy(column => (uint)order.IndexOf(column.Name))];
+        columns = _features is null ? columns : [.. _features.Arrange(columns, _needs.Outcome!)];
 
         // Drop notes about differing levels if differences are expected: in the site column, numeric levels and declared
         // levels.
@@ -59,17 +66,19 @@ internal sealed class StudyMerge
         return new Study(columns, names)
         {
             CellMin = merge.CellMin, Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
+            Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
         };
     }
 
     private IEnumerable<string> Named => _needs.Columns.Concat(_needs.OptionalColumns);
 
-    private static void RequireUsed(List<StudyColumn> columns, string setting, IEnumerable<string>? stated)
+    private void RequireUsed(List<StudyColumn> columns, string setting, IEnumerable<string>? stated)
     {
         string[] names = [.. columns.Select(column => column.Name)];
         if (stated?.FirstOrDefault(name => !DataRequest.Names(names, name)) is { } unused)
         {
-            throw new AgreementException($"analysis.{setting} names the column \"{unused}\", which no analysis uses."
+            throw new AgreementException((_features is null ? $"analysis.{setting} names the column \"{unused}\", which no analysis uses."
+                    : $"model.trees.{setting} names the column \"{unused}\", which is neither the label nor a feature.")
                 + $"{(Wording.Nearest(unused, names) is { } near ? $" Is it \"{near}\"?" : "")} Correct or remove it.")
             {
                 Setting = setting,

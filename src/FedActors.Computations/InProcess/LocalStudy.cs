@@ -24,12 +24,15 @@ internal sealed class LocalStudy
         described = regionOf is null ? described : [.. described.Index().GroupBy(each => regionOf(each.Index), each => each.Item)
             .Select(region => (region.Key, StudyDescription.OfRegion(region)))];
         Study = StudyMerge.Run(options.Study!, needs, described) with { IsMasked = options.Run.Encryption is not null, Seed = options.Seed };
-        Source = new StudySource(options.Study!, options.Methods, Study);
+        Source = options.SourceFor(Study with { Observe = report => Observe?.Invoke(report) });
     }
 
     public Study Study { get; }
 
     public StudySource Source { get; }
+
+    /// <inheritdoc cref="Study.Observe"/>
+    public Action<IterationReport>? Observe { get; set; }
 
     public int SiteCount => _sites.Length;
 
@@ -43,6 +46,7 @@ internal sealed class LocalStudy
         _options.Study!, _options.Methods, _sites[site.Value].Table, new StudySite(_regionOf?.Invoke(site.Value) ?? _sites[site.Value].Site)
         {
             IsMasked = Study.IsMasked,
+            Threads = new PoolRangeRunner(Math.Max(1, _options.ThreadCount / SiteCount)),
             Permissions = Enum.GetValues<SitePermissions>().Aggregate((all, one) => all | one),
             Keep = result => _kept[(site.Value, result.Name ?? result.Title)] = result,
             Explain = error => $"{error.GetType().Name}: {error.Message}",

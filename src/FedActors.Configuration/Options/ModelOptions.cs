@@ -1,9 +1,13 @@
+using FedActors.Analyses.TreeModels;
+
 namespace FedActors.Configuration.Options;
 
 /// <summary>The model's settings. Its inputs and outputs are determined by the data.</summary>
 internal sealed record ModelOptions
 {
     public const string NoSettings = "{}";
+
+    private static readonly TreeOptions NoTrees = new("", IsRegression: false);
 
     public Normalisation Normalisation { get; init; }
 
@@ -18,6 +22,13 @@ internal sealed record ModelOptions
     public InitialisationKind Initialisation { get; init; } = InitialisationKind.Auto;
 
     public StartingModel? From { get; init; }
+
+    /// <summary>The settings of <c>model.trees</c>. The label and the other settings that all models share are not set here.</summary>
+    public TreeOptions Trees { get; init; } = NoTrees;
+
+    /// <summary>The declared levels of categories and classes for trees, by column.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> TreeLevels { get; init; } =
+        System.Collections.ObjectModel.ReadOnlyDictionary<string, IReadOnlyList<string>>.Empty;
 
     public string? Script { get; init; }
 
@@ -79,7 +90,7 @@ internal sealed record ModelOptions
     };
 }
 
-internal enum ModelKind { Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript, Flower, Nvflare }
+internal enum ModelKind { Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript, Flower, Nvflare, Trees }
 
 internal enum InitialisationKind
 {

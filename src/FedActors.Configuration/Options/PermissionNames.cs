@@ -9,6 +9,7 @@ internal static class PermissionNames
         (SitePermissions.LeaveOneSiteOut, "sums over all sites but one, which reveal that site's contribution despite masks"),
         (SitePermissions.ChangedSites,
             "repeating a masked study with one or two sites added or removed, which reveals their contribution"),
+        (SitePermissions.UnmaskedHistograms, "histograms of boosted trees without masks, whose bins often hold a single row"),
     ];
 
     /// <summary>Every permission name with its meaning.</summary>

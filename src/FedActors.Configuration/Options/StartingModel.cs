@@ -18,6 +18,11 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
 
     public string Path => Stored ?? System.IO.Path.GetFullPath(System.IO.Path.Combine(BaseDirectory, Name));
 
+    /// <summary>Whether the name is a digest, so that only a store has the weights.</summary>
+    public bool IsStored => Name.StartsWith(DigestMark, StringComparison.Ordinal);
+
+    public StartingModel With(Sha256Digest digest) => this with { Digest = digest };
+
     /// <summary>Returns a copy that reads the weights from a store, if the store has them.</summary>
     /// <param name="find">Returns the store's file with a given digest, or null.</param>
     public StartingModel In(Func<Sha256Digest, string?> find) => Digest is { } known ? this with { Stored = find(known) } : this;
@@ -43,7 +48,7 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
     /// <exception cref="MalformedInputException">The file no longer exists.</exception>
     public WeightsFile Open()
     {
-        if (Stored is null && Name.StartsWith(DigestMark, StringComparison.Ordinal))
+        if (Stored is null && IsStored)
         {
             throw new MalformedInputException($"model.from = {Name}",
                 "these weights are no longer in the store. Set model.from to their file.");

@@ -113,7 +113,7 @@ internal static class CsvSettings
             (section, o) => o with { Files = section.Strings("files") },
             (o, _) => o.Files.Count == 0 ? [] : new() { ["files"] = Texts.Json(o.Files) },
             () => [new("files",
-                "For analyses, an alternative to file: one file per site. Each site is named after its "
+                "For analyses and trees, an alternative to file: one file per site. Each site is named after its "
                 + "file.", "list of texts, or null", "null", [])])
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate) & Source(DataSource.Csv))
         .Then((section, o) => o with { BaseDirectory = ConfigurationLoader.DirectoryOf(section.OriginOf(o.Files.Count > 0 ? "files" : "file")) })

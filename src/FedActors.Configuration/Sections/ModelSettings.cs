@@ -61,11 +61,12 @@ internal static class ModelSettings
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
-            "The kind of model. Built in: softmax, logistic (2 classes), linear (regression), mlp, cnn and resnet18 (images), "
-            + "lstm (character-level text). Your own network (docs/TRAINERS.md): python, torchscript, module. An existing "
+            "The kind of model. Built in: softmax, logistic (2 classes), linear (regression), mlp, trees (boosted trees, "
+            + "for tables), cnn and resnet18 (images), lstm (character-level text). Your own network (docs/TRAINERS.md): python, torchscript, module. An existing "
             + "client of another framework (docs/FLOWER-AND-NVFLARE.md): flower, nvflare. none: a flat vector with synthetic "
             + "updates, used with data.source = none.")
             .CountsAlways().In(Everywhere)
+        .With(TreeSettings.Section, o => o, (_, v) => v)
         .Set("script", OwnFile, o => o.Script,
             "The Python training script (kind = python or nvflare), the app's pyproject.toml (flower), or the network saved by "
             + "PyTorch (torchscript). Only nodes and single-process runs need it; seed nodes take the initial model from "
@@ -123,7 +124,7 @@ internal static class ModelSettings
             "A safetensors file with the initial weights, such as the result of an earlier run; null initialises new weights. "
             + "Tables are read with the file's schema unless data.schema is set. Only seed nodes need the file. With "
             + "training.parameters, a node takes the frozen tensors from its own copy if it has one, and otherwise downloads "
-            + "them.")
+            + "them. With kind = trees, training adds trees to those in the file.")
             .In(Drawing);
 
     private static string? FlawOf(IReadOnlyList<string> layers)

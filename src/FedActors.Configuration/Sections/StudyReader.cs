@@ -25,6 +25,12 @@ internal static class StudyReader
             return options;
         }
 
+        if (TreeRun.IsIn(root))
+        {
+            throw root.Error(several.Value.Fields.Count > 0 ? Several : One,
+                "a run either computes analyses or trains trees. Remove this section; trees take levels from model.trees.levels.");
+        }
+
         (string Name, ConfigSection Section)[] named =
             [.. Stated(several).Select(name => (RequireName(several, name), several.Section(PathOf(name))))];
         if (named.Length > 0 && Stated(one).FirstOrDefault(name => name is not (Reference or Levels)) is { } stray)
@@ -64,9 +70,9 @@ internal static class StudyReader
     public static HoconException Place(ConfigSection section, AnalysisException error) =>
         section.Error(PathOf(error.Setting ?? Kind), error.Message);
 
-    private static string PathOf(string key) => $"\"{JsonEncodedText.Encode(key)}\"";
+    public static string PathOf(string key) => $"\"{JsonEncodedText.Encode(key)}\"";
 
-    private static IEnumerable<string> Stated(ConfigSection section) =>
+    public static IEnumerable<string> Stated(ConfigSection section) =>
         section.Value.Fields.Keys.Where(key => section.HasValue(PathOf(key)));
 
     private static string RequireName(ConfigSection several, string name) =>
@@ -80,7 +86,12 @@ internal static class StudyReader
     private static AnalysisSpec ReadOne(ConfigSection section, string? name, MethodCatalogue methods)
     {
         string kind = section.HasValue(Kind) ? section.RequiredString(Kind) : throw section.Error(
-            Kind, $"this setting is required; choose one of {string.Join(", ", methods.Methods.Select(each => each.Kind))}.");
+            Kind, $"this setting is required; choose one of {string.Join(", ", methods.Kinds)}.");
+        if (kind == StudyPlan.TreesKind)
+        {
+            throw section.Error(Kind, "trees are a model, not an analysis. Set model.kind = trees and data.label instead.");
+        }
+
         IAnalysisMethod? method = methods.Find(kind);
         var values = new SortedDictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal);
         foreach (string key in Stated(section).Except(Common))
@@ -123,7 +134,7 @@ internal static class StudyReader
             + "or remove it.");
     }
 
-    private static IReadOnlyList<string> ReadLevels(ConfigSection section, string path) =>
+    public static IReadOnlyList<string> ReadLevels(ConfigSection section, string path) =>
         section.Strings(path) is [_, ..] levels && !levels.Any(string.IsNullOrWhiteSpace)
             && levels.DistinctBy(CategoryKey.Of).Count() == levels.Count
             ? levels : throw section.Error(

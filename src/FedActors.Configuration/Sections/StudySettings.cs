@@ -34,7 +34,7 @@ internal static class StudySettings
             new(One, "An analysis that the run computes instead of training a model (docs/ANALYSES.md).", "", "",
             [
                 Entry(Kind, "text",
-                    $"The method: {string.Join(", ", methods.Select(method => method.Kind))}, or one that the seed nodes and "
+                    $"The method: {string.Join(", ", MethodCatalogue.BuiltIn.Kinds)}, or one that the seed nodes and "
                     + "sites have installed."),
                 .. ofMethods,
                 Entry(Reference, "section",
@@ -52,7 +52,8 @@ internal static class StudySettings
 
     private static JsonObject Write(FederationOptions options, bool isIdentity)
     {
-        if (options.Study is not { } plan)
+        // The plan of trees is derived from other settings. The identity includes it, because it has the stopping criteria.
+        if (options.Study is not { } plan || (plan.TrainsTrees && !isIdentity))
         {
             return [];
         }

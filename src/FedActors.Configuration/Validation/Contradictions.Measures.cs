@@ -15,12 +15,7 @@ internal static partial class Contradictions
     /// </summary>
     private static void RefuseBest(ConfigSection root, FederationOptions options)
     {
-        Refuse(root, options.Run.Patience > 0 && options.Run.BestBy is null, "run.patience",
-            $"found {options.Run.Patience}, but no metric is selected; set run.best-by, for example best-by = loss.");
-        Refuse(root, options.Run is { Target: not null, BestBy: null }, "run.target",
-            $"found {options.Run.Target}, but no metric is selected; set run.best-by, for example best-by = loss.");
-        Refuse(root, options.Run is { BestDirection: not null, BestBy: null }, "run.best-direction",
-            "found a direction, but no metric; set run.best-by, or remove it.");
+        RefuseBestWithoutMetric(root, options.Run);
         if (options.Run.BestBy is not { } by)
         {
             return;
@@ -49,6 +44,16 @@ internal static partial class Contradictions
         Refuse(root, isDeclared && options.Run is { WithholdsLosses: true, Local.WantsMetrics: false }, Name,
             $"{found} the seed node has no test examples, and the run's privacy settings prevent sites from reporting metrics; "
             + "give the seed node test examples or remove it.");
+    }
+
+    private static void RefuseBestWithoutMetric(ConfigSection root, RunOptions run)
+    {
+        Refuse(root, run.Patience > 0 && run.BestBy is null, "run.patience",
+            $"found {run.Patience}, but no metric is selected; set run.best-by, for example best-by = loss.");
+        Refuse(root, run is { Target: not null, BestBy: null }, "run.target",
+            $"found {run.Target}, but no metric is selected; set run.best-by, for example best-by = loss.");
+        Refuse(root, run is { BestDirection: not null, BestBy: null }, "run.best-direction",
+            "found a direction, but no metric; set run.best-by, or remove it.");
     }
 
     private static void RefuseWeights(ConfigSection root, FederationOptions options)

@@ -1,7 +1,7 @@
 namespace FedActors.Configuration.Validation;
 
 /// <summary>
-/// The rules of an analysis run: its defaults, the settings that it rejects, and those that have no effect in it.
+/// The rules of a run of analyses or trees: its defaults, the settings that it rejects, and those that have no effect in it.
 /// </summary>
 internal static class StudyRun
 {
@@ -20,6 +20,8 @@ internal static class StudyRun
         "run.time-budget", "run.started-by",
     ];
 
+    public static bool IsIn(ConfigSection root) => StudySettings.AreIn(root) || TreeRun.IsIn(root);
+
     /// <summary>
     /// Returns the defaults. The sites hold the data, unless a single-process run names its tables in the file.
     /// </summary>
@@ -30,13 +32,13 @@ internal static class StudyRun
         bool hasKey = root.HasValue("data.csv.key") || root.HasValue("data.sql.key");
         return usual with
         {
-            Name = "study",
+            Name = TreeRun.IsIn(root) ? StudyPlan.TreesKind : "study",
             Partition = usual.Partition with { Kind = isLocal && hasKey ? PartitionKind.Natural : usual.Partition.Kind },
             Data = usual.Data with
             {
                 Source = !isLocal ? DataSource.Declared : hasFile ? DataSource.Csv
                     : root.HasValue("data.sql.query") ? DataSource.Sql : DataSource.Declared,
-                RunMayNameLabel = true,
+                RunMayNameLabel = !TreeRun.IsIn(root),
             },
         };
     }
@@ -50,6 +52,11 @@ internal static class StudyRun
             throw root.Error(path, problem);
         }
 
+        return options.Study is null ? TreeRun.Of(root, options, WithoutTraining(root, options)) : WithoutTraining(root, options);
+    }
+
+    private static FederationOptions WithoutTraining(ConfigSection root, FederationOptions options)
+    {
         FederationOptions usual = FederationSettings.Defaults;
         (DataOptions data, CsvOptions csv, RunOptions run) = (options.Data, options.Data.Csv, options.Run);
         return options with
@@ -87,6 +94,11 @@ internal static class StudyRun
     /// <exception cref="HoconException">The file describes analyses.</exception>
     public static void RequireTraining(ConfigSection root, FederationOptions options)
     {
+        if (options.Study is { TrainsTrees: true })
+        {
+            throw root.Error("model.kind", "found trees, which this command does not support. Use fedactors run, simulate, sweep or start.");
+        }
+
         if (options.Study is not null)
         {
             throw root.Error(root.HasValue(StudySettings.Several) ? StudySettings.Several : StudySettings.One,
@@ -95,10 +107,11 @@ internal static class StudyRun
     }
 
     /// <summary>Explains why a setting has no effect in an analysis run, or returns null if it may have one.</summary>
-    public static string? WhyIgnored(string path)
+    public static string? WhyIgnored(string path, StudyPlan plan)
     {
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
-        return StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) ? null : "has no effect in a run of analyses, which " + (
+        return StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) ? null : plan.TrainsTrees ? TreeRun.WhyIgnored(path)
+            : "has no effect in a run of analyses, which " + (
             path.EndsWith("test-share", StringComparison.Ordinal) ? "uses all rows. validation.folds holds rows out."
             : path.EndsWith("label", StringComparison.Ordinal) ? "takes its outcome from the formula."
             : path.EndsWith("missing-values", StringComparison.Ordinal) ? "excludes incomplete rows and counts them."
@@ -107,34 +120,37 @@ internal static class StudyRun
 
     private static (string Path, string Problem)? Contradiction(ConfigSection root, FederationOptions options)
     {
-        const string Noise =
-            "differential privacy needs a bound on the influence of one row or site, and no analysis method provides one. "
-            + "Remove it: analyses are protected by masks and the sites' disclosure thresholds.";
-        const string Exact = "an analysis needs the exact sum of all sites' answers to each query";
+        bool isTrees = options.Study is null;
+        string noise = "differential privacy needs a bound on the influence of one row or site, and " + (isTrees
+            ? "trees choose their bins and splits from exact sums, which have none. Remove it: trees"
+            : "no analysis method provides one. Remove it: analyses") + " are protected by masks and the sites' disclosure thresholds.";
+        string needs = isTrees ? "trees need" : "an analysis needs", exact = $"{needs} the exact sum of all sites' answers to each query";
         RunOptions run = options.Run;
         TimeSpan heartbeat = options.Clients.HeartbeatInterval;
         return options switch
         {
-            { Run.Privacy: not null } => ("privacy.mechanism", Noise),
-            _ when root.HasValue("privacy") && !root.HasValue("privacy.mechanism") => ("privacy", Noise),
-            { Run.Local.ExamplePrivacy: not null } => ("training.example-privacy", Noise),
+            { Run.Privacy: not null } => ("privacy.mechanism", noise),
+            _ when root.HasValue("privacy") && !root.HasValue("privacy.mechanism") => ("privacy", noise),
+            { Run.Local.ExamplePrivacy: not null } => ("training.example-privacy", noise),
             { Run.Encryption.Kind: SecAggKind.Paillier } =>
                 ("aggregation.encryption",
                     "found paillier, which supports only model updates. Set secagg, which also hides each site's answer."),
-            { Run.Rule: not null } => ("aggregation.rule", $"a robust rule alters or drops answers, and {Exact}. Remove it."),
+            { Run.Rule: not null } => ("aggregation.rule", $"a robust rule alters or drops answers, and {exact}. Remove it."),
             { Run.Versions: not null } => ("run.mode",
-                $"an asynchronous mode does not wait for every site, and {Exact}. Remove it."),
+                $"an asynchronous mode does not wait for every site, and {exact}. Remove it."),
             _ when run.Local.Compression != UpdateCompression.None || run.Download != UpdateCompression.None =>
-                ("compression", $"compression rounds values, and {Exact}. Remove it."),
-            { Model.From: not null } => ("model.from", "a run either computes analyses or uses a model. Remove one of the two."),
+                ("compression", $"compression rounds values, and {exact}. Remove it."),
+            { Model.From: not null } when !isTrees => ("model.from", "a run either computes analyses or uses a model. Remove one of the two."),
             { Data: { IsTable: false, Source: not DataSource.Declared } } => ("data.source",
-                $"found {SettingType.Kebab(options.Data.Source)}, but an analysis needs a table. Set csv or sql, or declared to "
+                $"found {SettingType.Kebab(options.Data.Source)}, but {needs} a table. Set csv or sql, or declared to "
                 + "use the sites' own tables."),
+            { Data.Schema: not null } when isTrees =>
+                ("data.schema", "trees do not use a schema. Select features with data.columns, and declare levels in model.trees.levels."),
             { Data.Schema: not null } =>
                 ("data.schema", "a schema describes the features of a trained model. Declare categories with analysis.levels."),
-            { Data.Request.Columns: [_, ..] } when Needs(options) is { UsesAllColumns: false, FollowsOtherAnalyses: false } =>
+            { Data.Request.Columns: [_, ..] } when !isTrees && Needs(options) is { UsesAllColumns: false, FollowsOtherAnalyses: false } =>
                 ("data.columns", "the analyses name their own columns, and no formula contains a \".\". Remove it."),
-            { Validation: not null } when options.Study!.Analyses.All(
+            { Validation: not null } when !isTrees && options.Study!.Analyses.All(
                 each => options.Methods.Find(each.Kind) is not (null or IPredictiveMethod)) =>
                 ("validation", "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove it."),
             _ when run.SilenceMax > TimeSpan.Zero && (heartbeat == TimeSpan.Zero || heartbeat >= run.SilenceMax) =>

@@ -23,6 +23,9 @@ internal sealed class ExportedRun
     /// <summary>Whether the records' timestamps are in simulated time.</summary>
     public bool IsVirtualTime { get; init; }
 
+    /// <summary>False for boosted trees, whose series have one step per iteration instead of per round.</summary>
+    internal bool ExportsRounds => Options.Study is not { TrainsTrees: true };
+
     /// <summary>The time at which this process started or resumed the run.</summary>
     internal DateTimeOffset StartedAt { get; } = TimeProvider.System.GetUtcNow();
 

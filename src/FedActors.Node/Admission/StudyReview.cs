@@ -49,7 +49,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
             throw new DataRequestException("data.source", $"{Problem}. Use source = csv or sql with centres = 1.", Problem);
         }
 
-        using SiteRows rows = SiteRows.OpenForStudy(options.Federation.Data, request, Needs.Columns);
+        using SiteRows rows = SiteRows.OpenForStudy(options.Federation.Data, request, Needs.Columns, Needs.UsesFeatures);
         StudyTable table = StudyTable.Read(rows, _plan, Needs);
         string[] columns = [.. table.Columns.Select(column => Wording.Key(column.Name)).Order(StringComparer.Ordinal)];
         bool isMasked = description.Protection.IsMasked;
@@ -66,14 +66,15 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     public SiteRequest Complete(SiteRequest request, SiteStudy study, StudyHistory history, bool hasRows)
     {
         string[] columns = [.. study.Table.Columns.Select(column => column.Name).Order(StringComparer.Ordinal)];
-        string[] required = [.. columns.Where(name => Needs.UsesAllColumns || DataRequest.Names(Needs.Columns, name))];
+        string[] required = [.. columns.Where(name => Needs.UsesAllColumns || DataRequest.Names(Needs.Columns, name)
+            || DataRequest.Names([study.Table.Options.Label ?? ""], name))];
         string[] summaries =
             [.. _plan.Analyses.Select(each => _methods.Find(each.Kind)!.Needs(new AnalysisSettings(each.Settings)).Summary)];
         return request with
         {
             Columns = columns,
             Rows = hasRows ? study.Table.Rows + study.Table.Incomplete : null,
-            Study = new StudyRequest(summaries, required, PermissionNames.Of(Needs.Permissions), study.Entry.IsBySite)
+            Study = new StudyRequest(summaries, required, PermissionNames.Of(StudyPolicy.Required(Needs, description.Protection.IsMasked)), study.Entry.IsBySite)
             {
                 CompleteRows = hasRows ? study.Table.Rows : null, EarlierSites = history.EarlierSites(study.Entry),
             },

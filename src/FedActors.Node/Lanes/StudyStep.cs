@@ -15,6 +15,7 @@ internal static class StudyStep
         {
             CellMin = rules.CellMin, IsMasked = guard.Approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
             Keep = result => node.Site.Keep(part.Run, result, node.Log),
+            Threads = new PoolRangeRunner(options.Federation.ThreadCount),
             Admit = guard.Admit,
             Explain = error => QuietAnswerer.Withhold(error, node.Log),
             Answered = (layout, answer) => release.Values = AnswerText.Of(layout, answer),

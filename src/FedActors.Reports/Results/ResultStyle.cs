@@ -27,6 +27,7 @@ internal static class ResultStyle
         .results .grid { stroke: var(--rule); } .results .axis { stroke: var(--ink); }
         .results .null { stroke: var(--soft); } .results .square .null { stroke-dasharray: 4 4; }
         .results .whisker { stroke: var(--c0); stroke-width: 1.6; } .results .mark { fill: var(--c0); }
+        .results .share { stroke: var(--c0); stroke-width: 12; } .results .plot:has(.share) { position: relative; width: 50%; min-width: 110px; }
         .results .open { fill: var(--card); stroke: var(--soft); stroke-width: 1.4; }
         .results .trace { fill: none; stroke: currentColor; stroke-width: 2; vector-effect: non-scaling-stroke; }
         .results .band { fill: currentColor; opacity: .13; }

@@ -23,12 +23,38 @@ internal static class StudyJson
     {
         static JsonNode? Of(AnalysisResult analysis) =>
             JsonSerializer.SerializeToNode(analysis, ResultJson.Default.AnalysisResult);
-        return new JsonObject
+        (TreeSummary? trees, result) = (TreeSummary.Of(result), result.WithoutTrees());
+        var json = new JsonObject
         {
             ["analysis"] = Of(result.Analyses.FirstOrDefault(analysis => analysis.Terms is { Count: > 0 }) ?? result.Analyses[0]),
             ["analyses"] = new JsonArray([.. result.Analyses.Select(Of)]),
             ["participants"] = JsonSerializer.SerializeToNode(result.Participants, ResultJson.Default.Participants),
             ["study"] = JsonSerializer.SerializeToNode(result.Study, ResultJson.Default.Study),
         };
+        if (trees is not null)
+        {
+            AddTo(json, trees);
+        }
+
+        return json;
+    }
+
+    /// <summary>Adds the properties that the summary of any trained model has.</summary>
+    private static void AddTo(JsonObject json, TreeSummary trees)
+    {
+        ModelMetrics? metrics = trees.Metrics;
+        (json["modelDigest"], json["accuracy"], json["loss"]) = ($"{trees.Model}", metrics?.Accuracy, metrics?.Loss);
+        (string Name, JsonNode? Value)[] optional =
+        [
+            ("measuredOn", metrics is null ? null : "test"),
+            ("metrics", JsonSerializer.SerializeToNode(metrics, ReportJson.Default.ModelMetrics)),
+            ("best", JsonSerializer.SerializeToNode(trees.Best, ReportJson.Default.BestRound)),
+            ("validation", trees.Validation is [] ? null
+                : JsonSerializer.SerializeToNode(trees.Validation, ResultJson.Default.IReadOnlyListValidationResult)),
+        ];
+        foreach ((string name, JsonNode? value) in optional.Where(each => each.Value is not null))
+        {
+            json[name] = value;
+        }
     }
 }

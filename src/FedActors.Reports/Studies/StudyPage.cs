@@ -105,6 +105,11 @@ internal static class StudyPage
                 pair => (StudyNumbers.StatisticName(pair.Key), Number(StudyNumbers.Statistic(pair.Key, pair.Value)))));
         }
 
+        if (analysis.Training is { } training)
+        {
+            TrainingSection.Draw(page, training);
+        }
+
         if (analysis.Validation is { Count: > 0 } validation)
         {
             page.Heading(3, "Validation");

@@ -13,6 +13,7 @@ internal static class StudyProse
                 + $"{Figures.Count(result.Study.Sites.Count, "site")} with FedActors.",
             facts.Data?.Where is { } filter ? $"Rows were eligible if {filter}." : null,
             result.Participants.Incomplete == 0 || result.IsOfTraining ? null
+                : result.Study.Label is not null ? "Rows without a label were excluded."
                 : "Rows with a missing value in a column that any analysis requires were excluded (complete-case analysis).",
             "All results were computed from sums over each site's rows, which were added across sites without rounding.",
             result.Analyses.Any(analysis => analysis.Terms?.Any(term => term.PValue is not null) == true)
@@ -55,6 +56,13 @@ internal static class StudyProse
                 + "contribution.");
         }
 
+        if (isCluster && study.Label is not null)
+        {
+            yield return ("Histograms", (study.IsMasked ? "The seed node saw the histograms of all sites together"
+                : "The sites permitted histograms without masks, so the seed node saw each site's")
+                + ". A bin can hold a single row. The sites received only splits and leaf values.");
+        }
+
         if (facts.Receipts is > 0 and { } receipts)
         {
             yield return ("Receipts", $"The journal holds the sites' signatures for {Figures.Count(receipts, "answer")}.");
@@ -75,6 +83,7 @@ internal static class StudyProse
             ("Random seed", $"{result.Study.Seed}", false), ("Rounds", facts.Rounds?.ToString(), false),
             ("Finished", facts.Finished?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'"), false),
             ("Description digest", facts.DescriptionDigest, true), ("Result digest", facts.ResultDigest, true),
+            ("Model digest", TreeSummary.Of(result)?.Model.ToString(), true),
             ("Last record's digest", facts.RecordDigest, true), ("Command", facts.Command, true),
             ("Report written by", $"FedActors {typeof(StudyProse).Assembly.GetName().Version!.ToString(3)}", false),
         ];

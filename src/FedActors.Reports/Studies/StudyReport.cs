@@ -15,7 +15,7 @@ internal static class StudyReport
         ResultDocument page = StudyPage.Draw(result, facts);
         return
         [
-            (ReportWriter.SummaryName, JsonSerializer.Serialize(result, ResultJson.Default.StudyResult)),
+            (ReportWriter.SummaryName, JsonSerializer.Serialize(result.WithoutTrees(), ResultJson.Default.StudyResult)),
             .. result.IsOfTraining ? [] : new[] { ResultCsv.File(result.Participants) },
             .. page.MethodTables.Select(table => ResultCsv.File(table.Key, table.Value)),
             .. ResultCsv.Files(result.Analyses),

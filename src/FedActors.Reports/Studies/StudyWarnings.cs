@@ -8,6 +8,10 @@ internal static class StudyWarnings
         .. participants.Sites.Where(site => site.HoldsBack).Select(site =>
             $"{site.Site} withholds a few complete rows, because its rows would otherwise differ from those of an earlier run "
             + "by fewer than its node.policy.cell-min."),
+        .. (participants.WithRareLevels ?? []).Select(column =>
+            $"Column \"{column}\" has levels that no site may name, because no site has {study.CellMin} rows of them "
+            + "(node.policy.cell-min). They count as missing values. To use them, list all levels in the run file: "
+            + $"model.trees.levels {{ \"{column}\" = [...] }}."),
         .. (study.Notes ?? []).Select(note => $"{StudyNumbers.Capitalised(note).TrimEnd('.')}."),
     ];
 }

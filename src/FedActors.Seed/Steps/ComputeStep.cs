@@ -6,7 +6,7 @@ internal sealed class ComputeStep : IRunStep
     public Task RunAsync(RunScope run, CancellationToken cancellation)
     {
         (Study study, QueryOptions cohort) = (run.Cohort!.Study, run.Cohort.ToQueryOptions());
-        var source = new StudySource(run.Options.Study!, run.Options.Methods, study);
+        StudySource source = run.Options.SourceFor(study);
         var rounds = new SupervisedRounds(run);
         run.Lane.Progress.Fix(cohort);
         run.Term.WhileLeading(() => run.Lane.Tables.Decisions.Restrict(study.Sites));

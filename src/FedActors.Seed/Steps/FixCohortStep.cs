@@ -37,7 +37,7 @@ internal sealed class FixCohortStep : IRunStep
             }
 
             // A formula that does not match the columns fails the run here, before any site computes.
-            _ = needs is null ? null : new StudySource(run.Options.Study!, run.Options.Methods, cohort.Study);
+            _ = needs is null ? null : run.Options.SourceFor(cohort.Study);
             cohort = cohort.Fix(run.Store, run.Options);
             LogFixed(run, cohort.Study);
         }
@@ -123,7 +123,8 @@ internal sealed class FixCohortStep : IRunStep
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
-                Description = $"{run.Lane.Tables.DescriptionDigest}", Permissions = needs?.Permissions ?? default,
+                Description = $"{run.Lane.Tables.DescriptionDigest}",
+                Permissions = needs is null ? default : StudyPolicy.Required(needs, study.IsMasked),
                 Table = needs is null ? StudyDescription.OfRegion(tables) : null,
             };
         }

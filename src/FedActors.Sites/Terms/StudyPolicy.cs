@@ -14,7 +14,7 @@ internal static class StudyPolicy
     /// </param>
     public static PolicyRefusal? Validate(RunDescription run, AnalysisNeeds needs, DataSetRules rules, out string? forOperator)
     {
-        (string Rule, string Problem)? broken = OwnRule(run.Study!, needs, rules);
+        (string Rule, string Problem)? broken = OwnRule(run.Study!, Required(needs, run.Protection.IsMasked), rules);
         PolicyRefusal? refusal = rules.Policy?.JudgeName(run.Run);
         if (refusal is null && broken is var (rule, problem))
         {
@@ -30,6 +30,10 @@ internal static class StudyPolicy
         return refusal;
     }
 
+    /// <summary>Returns the permissions that every site must grant.</summary>
+    public static SitePermissions Required(AnalysisNeeds needs, bool isMasked) =>
+        needs.Permissions | (needs.UsesFeatures && !isMasked ? SitePermissions.UnmaskedHistograms : 0);
+
     /// <summary>Returns a site's policy without the clip bound, which applies only to model updates.</summary>
     public static SitePolicy? ForQueries(SitePolicy? policy) => policy is null ? null : policy with { ClipMax = null };
 
@@ -41,12 +45,12 @@ internal static class StudyPolicy
         | (rules.Metrics is { Noise: 0 } exact && exact.Allows(SiteMetrics.TestScores) ? SitePermissions.TestScores : 0)
         | (rules.Metrics is { Noise: 0 } all && all.Allows(Scores | SiteMetrics.Examples) ? SitePermissions.FiguresBySite : 0);
 
-    private static (string Rule, string Problem)? OwnRule(StudyPlan plan, AnalysisNeeds needs, DataSetRules rules)
+    private static (string Rule, string Problem)? OwnRule(StudyPlan plan, SitePermissions required, DataSetRules rules)
     {
         if (rules.ExampleBudget is not null || rules.Policy is { PrivacyRequired: not PrivacyUnit.None }
             or { EpsilonMax: not null } or { TotalEpsilonMax: not null } or { NoiseMin: not null })
         {
-            return ("privacy-required", "analyses are exact, but the site requires differential privacy in "
+            return ("privacy-required", $"{(plan.TrainsTrees ? "trees" : "analyses")} are exact, but the site requires differential privacy in "
                 + (rules.ExampleBudget is null ? "node.policy.privacy" : "node.example-privacy"));
         }
 
@@ -57,12 +61,15 @@ internal static class StudyPolicy
 
         if (!rules.Metrics.Allows(Needed))
         {
-            return ("metrics", "analyses disclose column names and row counts, so the site must add columns and examples to "
+            return ("metrics", $"{(plan.TrainsTrees ? "trees" : "analyses")} disclose column names and row counts, so the site must add columns and examples to "
                 + "node.policy.metrics");
         }
 
-        return PermissionNames.Of(needs.Permissions & ~rules.Permissions) is [_, ..] lacking
-            ? ("permissions", $"the site must add {string.Join(" and ", lacking)} to node.policy.permissions") : null;
+        SitePermissions lacking = required & ~rules.Permissions;
+        string instead = !lacking.HasFlag(SitePermissions.UnmaskedHistograms) ? ""
+            : $", or the run must use masks, which need {SecAggSetting.CohortMin} or more sites";
+        return PermissionNames.Of(lacking) is [_, ..] names
+            ? ("permissions", $"the site must add {string.Join(" and ", names)} to node.policy.permissions{instead}") : null;
     }
 
     private static bool Lists(SitePolicy policy, string kind) =>

@@ -1,0 +1,114 @@
+using FedActors.Analyses.Boosting;
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Trees;
+
+/// <summary>Describes a trained ensemble for people: the method, feature importance, test scores and warnings.</summary>
+internal static class TreeResult
+{
+    public const string TestScheme = "hold-out validation";
+
+    // Scores this good are rarely real if they rest almost entirely on one feature.
+    private const double LeakScoreMin = 0.995, LeakShareMin = 0.9;
+
+    /// <param name="test">The scores of the final model, or null without test rows.</param>
+    public static AnalysisResult Of(TreeProblem problem, BoostOutcome outcome, ValidationResult? test)
+    {
+        TreeModel model = outcome.Model;
+        var training = new TrainingResult(outcome.Trained, outcome.Kept, ImportanceOf(model))
+        {
+            BestBy = problem.Options.BestBy, TestRows = outcome.Labels.TestRows,
+            Curves = outcome.History.Length == 0 ? null : outcome.Metrics.Index()
+                .ToDictionary(metric => metric.Item, metric => Array.ConvertAll(outcome.History, values => values[metric.Index])),
+        };
+        string[] warnings = [.. Warnings(problem, outcome, training, test?.All)];
+        return new AnalysisResult($"Boosted trees for {model.Label.Name}")
+        {
+            Method = MethodOf(problem, outcome),
+            Statistics = new Dictionary<string, double>
+            {
+                ["trees"] = model.Trees.Count, ["leaves"] = model.Trees.Sum(tree => tree.Nodes.Count(node => node.IsLeaf)),
+                ["features"] = model.Features.Count, ["trainingRows"] = outcome.Labels.Rows,
+            },
+            Training = training,
+            Validation = test is null ? null : [test with { Scheme = TestScheme }],
+            Warnings = warnings.Length == 0 ? null : warnings,
+            Model = model.ToJson(),
+        };
+    }
+
+    private static FeatureImportance[] ImportanceOf(TreeModel model)
+    {
+        (double[] gains, int[] splits) = (new double[model.Features.Count], new int[model.Features.Count]);
+        foreach (TreeNode node in model.Trees.SelectMany(tree => tree.Nodes).Where(node => !node.IsLeaf))
+        {
+            gains[node.Feature] += node.Gain;
+            splits[node.Feature]++;
+        }
+
+        double total = gains.Sum();
+        return [.. model.Features.Select((column, at) => new FeatureImportance(column.Name, total > 0 ? gains[at] / total : 0, gains[at], splits[at]))
+            .OrderByDescending(feature => feature.Gain)];
+    }
+
+    private static string MethodOf(TreeProblem problem, BoostOutcome outcome)
+    {
+        TreeOptions options = problem.Options;
+        int earlier = (outcome.Model.Trees.Count / problem.Outputs) - outcome.Kept;
+        string?[] sentences =
+        [
+            "Gradient-boosted trees predict " + problem.Label.Levels switch
+            {
+                null => $"{problem.Label.Name} with the squared error as the loss.",
+                [_, var positive] => $"the probability of {problem.Label.Name} = {positive} with the logistic loss.",
+                var classes => $"the {classes.Count} classes of {problem.Label.Name} with the softmax loss.",
+            },
+            $"{Trees(outcome.Kept)}{(problem.Outputs > 1 ? " per class" : "")} of depth at most {options.Depth} {(outcome.Kept == 1 ? "was" : "were")} "
+                + $"{(earlier > 0 ? $"added to the {earlier} of an earlier model" : "grown")}, with a learning rate of "
+                + $"{options.LearningRate}, an L2 penalty of {options.L2} and up to {options.Bins} bins per numeric feature.",
+            options is { RowShare: 1, ColumnShare: 1 } ? null
+                : $"Each tree used {options.RowShare:0.#%} of the rows and {options.ColumnShare:0.#%} of the features.",
+            options.BalancesClasses ? "The classes were weighted to equal totals." : options.ClassWeights.Count == 0 ? null
+                : $"The class weights were {string.Join(", ", options.ClassWeights.Zip(problem.Label.Levels!, (weight, level) => $"{weight} for {level}"))}.",
+            options.Increasing.Count == 0 ? null : $"The prediction cannot fall as {string.Join(" or ", options.Increasing)} rises.",
+            options.Decreasing.Count == 0 ? null : $"The prediction cannot rise as {string.Join(" or ", options.Decreasing)} rises.",
+            options.BestBy is not { } metric ? null : $"Training stopped after {Trees(outcome.Trained)}; the model keeps the number "
+                + $"with the best {metric} on the test rows, so its test scores are slightly optimistic.",
+        ];
+        return string.Join(' ', sentences.OfType<string>());
+    }
+
+    private static string Trees(int count) => count == 1 ? "1 tree" : $"{count} trees";
+
+    private static IEnumerable<string> Warnings(TreeProblem problem, BoostOutcome outcome, TrainingResult training, HeldOutScores? test)
+    {
+        if (training.Importance[0].Splits == 0)
+        {
+            yield return "No tree has a split, so every row gets the same prediction. Check the features, or lower min-gain, "
+                + "min-child-weight or min-rows in model.trees.";
+        }
+
+        if (problem.LeafRowsMin > problem.Options.MinRows)
+        {
+            yield return $"Each leaf has at least {problem.LeafRowsMin} rows, because that is the sites' highest node.policy.cell-min. "
+                + $"To get the same model from fedactors run, set model.trees.min-rows = {problem.LeafRowsMin}.";
+        }
+
+        if (test is null && problem.Options.TestShare > 0)
+        {
+            yield return "There are no test scores: too few rows are held out, or the sites' node.policy.metrics lack test-scores.";
+        }
+
+        if (test is not null && outcome.Labels.MostRowsRepeat)
+        {
+            yield return "Most rows have an identical row at their site. Identical rows are held out together, so the test rows "
+                + "may be unrepresentative. Check the scores with validation.folds.";
+        }
+
+        if ((test?.Auc ?? test?.R2)?.Estimate >= LeakScoreMin && training.Importance is [{ Share: >= LeakShareMin } first, _, ..])
+        {
+            yield return $"The test scores are nearly perfect and rest on the column \"{first.Feature}\". If it is known only after "
+                + "the outcome, add it to data.ignored.";
+        }
+    }
+}

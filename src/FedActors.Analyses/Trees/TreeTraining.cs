@@ -1,0 +1,85 @@
+using FedActors.Analyses.Boosting;
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Trees;
+
+/// <param name="Scores">Null until the last tree is grown, and if no site scores test rows.</param>
+internal sealed record TreeTrainingState(BoostState Boost, HeldOutState? Scores);
+
+/// <param name="Model">The final model without node statistics; set together with <paramref name="Scores"/>.</param>
+internal sealed record TreeTrainingQuery(BoostQuery? Boost, JsonElement? Model, HeldOutQuery? Scores);
+
+[JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(TreeTrainingState))]
+[JsonSerializable(typeof(TreeTrainingQuery))]
+internal sealed partial class TreeTrainingJson : JsonSerializerContext;
+
+/// <summary>Grows the trees, and then scores the final model on the sites' test rows.</summary>
+internal sealed class TreeTraining(TreeProblem problem) : IComputation<TreeTrainingState, TreeTrainingQuery>, IReportsProgress<TreeTrainingState>
+{
+    private readonly BoostComputation _boost = new(problem, outcome => TreeResult.Of(problem, outcome, test: null));
+    private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Classes);
+    private JsonElement? _forSites;
+
+    public TreeTrainingState Start() => new(_boost.Start(), null);
+
+    public TreeTrainingQuery? Ask(TreeTrainingState state) =>
+        state.Scores is not { } scores ? _boost.Ask(state.Boost) is { } growth ? new(growth, null, null) : null
+        : Scorer().Ask(scores) is { } query ? new(null, _forSites ??= TreePredictions.ForSites(_boost.Outcome(state.Boost).Model), query)
+        : null;
+
+    public string? Progress(TreeTrainingState state) => state.Scores is null ? _boost.Progress(state.Boost) : "scoring the test rows";
+
+    public SumLayout Layout(TreeTrainingQuery query) => query.Boost is { } growth ? _boost.Layout(growth) : Scorer().Layout(query.Scores!);
+
+    public void Answer(TreeTrainingQuery query, ISiteData data, SumWriter sum)
+    {
+        if (query.Boost is { } growth)
+        {
+            _boost.Answer(growth, data, sum);
+        }
+        else
+        {
+            Scorer(query.Model).Answer(query.Scores!, data, sum);
+        }
+    }
+
+    public TreeTrainingState Update(TreeTrainingState state, SumReader total)
+    {
+        if (state.Scores is { } scores)
+        {
+            return state with { Scores = Scorer().Update(scores, total) };
+        }
+
+        BoostState next = _boost.Update(state.Boost, total);
+        Report(state.Boost.Training, next);
+        bool scoresNext = next is { Training: { } training, Labels.TestRows: > 0 } && SeedBooster.IsFinished(training);
+        return new(next, scoresNext ? Scorer().Start() : null);
+    }
+
+    public AnalysisResult Finish(TreeTrainingState state) => state.Scores is not { } scores ? _boost.Finish(state.Boost)
+        : TreeResult.Of(problem, _boost.Outcome(state.Boost), Scorer().Finish(scores).Validation![0]);
+
+    /// <summary>Reports an iteration once its test metrics are known, which is one round after its last split.</summary>
+    private void Report(TrainingState? before, BoostState next)
+    {
+        if (problem.Study.Observe is not { } observe || before is null || next.Training is not { } after)
+        {
+            return;
+        }
+
+        if (after.History != before.History && before.Iteration > 0)
+        {
+            observe(new IterationReport(before.Iteration, problem.Options.Count, _boost.NewestMetrics(next)));
+        }
+        else if (after.History is null && after.Iteration > before.Iteration)
+        {
+            observe(new IterationReport(after.Iteration, problem.Options.Count, new Dictionary<string, double>()));
+        }
+    }
+
+    /// <param name="model">The model to score at a site; null at the seed node.</param>
+    private HeldOutScoring Scorer(JsonElement? model = null) => new(_target, problem.Study, data => data.Cached(
+        (this, Sha256Digest.Of(JsonMarshal.GetRawUtf8Value(model!.Value))),
+        () => HeldOut.Of(_target, [TreePredictions.Of(TreeModel.Read(model.Value), data, TrainingRows.Of(problem, data).HeldOut)])));
+}

@@ -1,0 +1,45 @@
+using System.Diagnostics;
+
+namespace FedActors.Cli.Studies;
+
+/// <summary>Follows the training of trees in this process: on the screen, in the progress file and in the exporters.</summary>
+/// <param name="say">Receives at most one line every few seconds.</param>
+internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, Action<string> say) : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    private readonly RunExports _exports = Begin(run);
+    private long _shownAt = Stopwatch.GetTimestamp();
+    private int _iteration;
+
+    public void Observe(Instant now, RunEvent happened) => _exports.Observe(now, happened);
+
+    public void Observe(IterationReport report)
+    {
+        if (report.Iteration <= _iteration)
+        {
+            return;
+        }
+
+        _iteration = report.Iteration;
+        _exports.Iterate(report);
+        file?.Write(report);
+        if (Stopwatch.GetElapsedTime(_shownAt) >= Interval)
+        {
+            _shownAt = Stopwatch.GetTimestamp();
+            say(IterationText.Of(report));
+        }
+    }
+
+    public void End(QueryOutcome outcome) => _exports.EndTrees(
+        outcome.End, outcome.Result is { } bytes ? JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult) : null);
+
+    public void Dispose() => _exports.Dispose();
+
+    private static RunExports Begin(ExportedRun run)
+    {
+        var exports = RunExports.Of(run.Options.Export, Environment.GetEnvironmentVariable, failure => ErrorLine.Warn([failure]));
+        exports.Begin(run);
+        return exports;
+    }
+}

@@ -1,0 +1,89 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>
+/// Agrees on the label and the features of a model that is trained as a study. Columns that cannot be features are skipped with a
+/// note. Features and levels get an order that does not depend on which site has which rows.
+/// </summary>
+internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table)[] sites, List<string> notes)
+{
+    private const int LevelsMax = 1000;
+
+    /// <summary>Returns the needs with the label that the sites have resolved.</summary>
+    /// <exception cref="AgreementException">The sites predict different columns, or one in different ways.</exception>
+    public AnalysisNeeds WithLabel(AnalysisNeeds needs)
+    {
+        static string Target(SiteTable table) => $"\"{table.Label}\" as {(table.Classes is null ? "a number" : "a class")}";
+        var targets = sites.GroupBy(each => (Wording.Key(each.Table.Label), each.Table.Classes is null)).ToArray();
+        SiteTable first = sites[0].Table;
+        return targets.Length == 1 ? needs.WithLabel(needs.Outcome ?? first.Label, isRegression: first.Classes is null)
+            : throw new AgreementException("the sites' own settings predict different things: "
+                + string.Join("; ", targets.Select(same => $"{Target(same.First().Table)} at {SchemaMerge.Names(same.Select(each => each.Site))}"))
+                + ". Set data.label and data.regression in the run file.");
+    }
+
+    /// <summary>Returns the tables with only the columns that every site offers, in the order that most sites have.</summary>
+    public (string Site, SiteTable Table)[] Common()
+    {
+        HashSet<string> skipped = [.. sites.SelectMany(each => each.Table.Columns).Select(column => column.Name)
+            .DistinctBy(Wording.Key).Where(IsSkipped).Select(Wording.Key)];
+        List<string> order = sites
+            .Select(each => each.Table.Columns.Select(column => Wording.Key(column.Name)).Except(skipped).ToList())
+            .GroupBy(keys => string.Join('\n', keys)).MaxBy(same => same.Count())!.First();
+        return [.. sites.Select(each => (each.Site, each.Table with
+        {
+            Columns = [.. each.Table.Columns.IntersectBy(order, column => Wording.Key(column.Name))
+                .OrderBy(column => order.IndexOf(Wording.Key(column.Name)))],
+        }))];
+    }
+
+    /// <summary>Orders the levels of the merged columns, and skips features with too many.</summary>
+    public IEnumerable<StudyColumn> Arrange(IEnumerable<StudyColumn> columns, string label)
+    {
+        foreach (StudyColumn column in columns)
+        {
+            bool isLabel = column.Name == label;
+            if (column.Levels is not { } levels || StudyNeeds.For(plan.Levels, column.Name) is not null || Wording.AreYesNo(levels))
+            {
+                yield return column;
+            }
+            else if (isLabel)
+            {
+                // The second of two classes is the positive one, as for other models.
+                yield return levels.Count == 2 ? column with { Levels = [.. levels.Order(StringComparer.Ordinal)] } : column;
+            }
+            else if (levels.Count > LevelsMax)
+            {
+                notes.Add($"column \"{column.Name}\" is skipped: the sites have {levels.Count} different values in it, and the limit is {LevelsMax}");
+            }
+            else
+            {
+                // Which spelling is the most frequent depends on the sites, so the order ignores spelling.
+                yield return StudyLevels.AreNumbers(levels) ? column : column with { Levels = [.. levels.OrderBy(CategoryKey.Of, StringComparer.Ordinal)] };
+            }
+        }
+    }
+
+    /// <summary>Returns the markers for missing values that predictions must recognise, or null if there are none.</summary>
+    public IReadOnlyList<string>? MissingWords(IEnumerable<StudyColumn> columns) =>
+        MissingUnion.Of(sites, columns.SelectMany(column => column.Levels ?? []), []) is [_, ..] words ? words : null;
+
+    private bool IsSkipped(string name)
+    {
+        string key = Wording.Key(name);
+        (string Site, SiteColumn? Column)[] found = [.. sites.Select(each =>
+            (each.Site, each.Table.Columns.FirstOrDefault(column => Wording.Key(column.Name) == key)))];
+        string[] without = [.. found.Where(each => each.Column is null).Select(each => each.Site)];
+        (string Site, SiteColumn? Column)[] against = [.. found.Where(each => each.Column?.PassedOver is not null)];
+        string? reason = without.Length > 0
+            ? $"{SchemaMerge.Have(without)} no such column. To use it, map its name there with data.csv.spellings, or add an empty column"
+            : against.Length == 0 ? null
+            : against.Length == sites.Length ? against[0].Column!.PassedOver
+            : $"at {SchemaMerge.Names(against.Select(each => each.Site))} {against[0].Column!.PassedOver}";
+        if (reason is not null)
+        {
+            notes.Add($"column \"{name}\" is skipped: {reason}");
+        }
+
+        return reason is not null;
+    }
+}

@@ -1,0 +1,86 @@
+using System.Text.Json.Nodes;
+using FedActors.Analyses.TreeModels;
+using static FedActors.Configuration.Declarations.Scopes;
+using static FedActors.Configuration.Reading.SettingType;
+
+namespace FedActors.Configuration.Sections;
+
+/// <summary>The <c>model.trees</c> section. It is written only for trees, so that earlier releases can read other runs.</summary>
+internal static class TreeSettings
+{
+    public const string Name = "trees", Levels = "levels";
+
+    private static readonly ModelOptions Usual = new();
+
+    private static readonly SettingSection<TreeOptions> Growth = new SettingSection<TreeOptions>()
+        .Set("count", Whole(1, TreeOptions.CountMax), o => o.Count,
+            "The number of trees to grow, or of trees per class if there are three or more classes. With model.from, they are "
+            + "added to the earlier model's. run.patience can stop training sooner.")
+        .Set("depth", Whole(1, TreeOptions.DepthMax), o => o.Depth,
+            "The maximum number of splits between a tree's root and a leaf. Each level takes one round.")
+        .Set("learning-rate", Number(1e-6, 1), o => o.LearningRate,
+            "The factor that scales each tree's leaf values. A lower rate needs more trees and usually predicts better.")
+        .Set("l2", Number(0, 1e9), o => o.L2, "The L2 penalty on leaf values (lambda in XGBoost).")
+        .Set("min-gain", Number(0, 1e30), o => o.MinGain, "The minimum loss reduction of a split (gamma in XGBoost).")
+        .Set("min-child-weight", Number(0, 1e9), o => o.MinChildWeight,
+            "The minimum sum of the Hessians in a leaf. For regression, this is a number of rows.")
+        .Set("min-rows", Whole(1), o => o.MinRows,
+            "The minimum number of training rows in a leaf. On a cluster, the sites' highest node.policy.cell-min applies if it "
+            + "is larger.")
+        .Set("bins", Whole(2, TreeOptions.BinsMax), o => o.Bins,
+            "The maximum number of bins of a numeric column. Fewer bins mean smaller messages and coarser splits.")
+        .Set("row-share", Number(0.001, 1), o => o.RowShare,
+            "The fraction of the training rows that each tree uses, drawn from the random seed.")
+        .Set("column-share", Number(0.001, 1), o => o.ColumnShare,
+            "The fraction of the features that each tree uses, drawn from the random seed.")
+        .Set("increasing", Texts, o => o.Increasing,
+            "Numeric columns in which a larger value must never lower the prediction. The label must be a number or have two "
+            + "classes.")
+        .Set("decreasing", Texts, o => o.Decreasing, "Numeric columns in which a larger value must never raise the prediction.")
+        .Set("edges", ByColumn(ReadEdges, edges => new JsonArray([.. edges.Select(edge => (JsonNode)edge)])), o => o.Edges,
+            "The bin edges of numeric columns in ascending order, such as { age = [30, 45, 60] }. The edges of other columns "
+            + "are found from summed counts.");
+
+    private static readonly SettingSection<ModelOptions> Inner = new SettingSection<ModelOptions>()
+        .With(Growth, o => o.Trees)
+        .Set(Levels, ByColumn(StudyReader.ReadLevels, Texts.Json), o => o.TreeLevels,
+            "All levels of categories, or the label's classes in order, such as { region = [north, south, islands] }. A "
+            + "feature's level that is not listed here and is too rare for any site to name is treated as a missing value.");
+
+    public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
+        .Several(
+            (model, o) => Inner.Read(model.Section(Name), o) is var read && o.Kind == ModelKind.Trees ? read : o,
+            (o, isIdentity) => o.Kind == ModelKind.Trees ? new JsonObject { [Name] = Inner.Write(o, Usual, isIdentity) } : [],
+            () => [new SettingEntry(Name, "Gradient-boosted trees (docs/TREES.md).", "", "", Inner.Describe(Usual))])
+            .In(TheRun & Model(ModelKind.Trees));
+
+    /// <summary>Returns the settings as the method reads them, including those at their defaults.</summary>
+    public static IEnumerable<(string Name, IReadOnlyList<string> Values)> ValuesOf(TreeOptions trees) =>
+        Growth.Write(trees, Usual.Trees, isIdentity: false).SelectMany(setting => setting.Value is JsonObject byColumn
+            ? byColumn.Select(column => ($"{setting.Key}.{column.Key}", TextsOf(column.Value!)))
+            : [(setting.Key, TextsOf(setting.Value!))]);
+
+    private static IReadOnlyList<string> TextsOf(JsonNode value) => value is JsonArray list ? [.. list.Select(each => $"{each}")] : [$"{value}"];
+
+    private static float[] ReadEdges(ConfigSection section, string path) => [.. section.Doubles(path).Select(TreeModel.FeatureValue)];
+
+    private static SettingType<IReadOnlyDictionary<string, T>> ByColumn<T>(Func<ConfigSection, string, T> read, Func<T, JsonNode?> write)
+        where T : class
+    {
+        JsonObject Json(IReadOnlyDictionary<string, T> lists) => new(lists.Select(each => KeyValuePair.Create(each.Key, write(each.Value))));
+        return new("section with a list for each column", (section, name, _) => Read(section.Section(name)), Json, lists => Json(lists).ToJsonString());
+
+        SortedDictionary<string, T> Read(ConfigSection columns)
+        {
+            var lists = new SortedDictionary<string, T>(StringComparer.Ordinal);
+            foreach (string column in StudyReader.Stated(columns))
+            {
+                string path = StudyReader.PathOf(column);
+                lists[column] = StudyNeeds.For(lists, column) is null ? read(columns, path)
+                    : throw columns.Error(path, "this column is listed twice in different spellings; remove one.");
+            }
+
+            return lists;
+        }
+    }
+}

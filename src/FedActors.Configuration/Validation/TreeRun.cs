@@ -1,0 +1,117 @@
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Configuration.Validation;
+
+/// <summary>
+/// The rules of a run with <c>model.kind = trees</c>. Hosts execute it as a study with one analysis, whose settings are derived
+/// from the settings that all models share.
+/// </summary>
+internal static class TreeRun
+{
+    private const string Label = "label", From = "from", Weights = "class-weights";
+
+    private static readonly string[] Used =
+    [
+        "model.kind", "model.trees", "model.from", "training.class-weights", "run.best-by", "run.best-direction", "run.patience",
+        "run.target", "export",
+        .. new[] { Label, "regression", "test-share" }.SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
+    ];
+
+    public static bool IsIn(ConfigSection root) => root.Choice("model.kind", ModelKind.Softmax) == ModelKind.Trees;
+
+    /// <summary>Completes the options that <see cref="StudyRun"/> has reset with the settings that trees use.</summary>
+    /// <param name="stated">The options as the file states them.</param>
+    /// <exception cref="HoconException">A setting is not supported for trees.</exception>
+    public static FederationOptions Of(ConfigSection root, FederationOptions stated, FederationOptions study)
+    {
+        Contradictions.RefuseForTrees(root, stated);
+        FederationOptions options = study with
+        {
+            Model = study.Model with
+            {
+                Kind = ModelKind.Trees, Trees = stated.Model.Trees, TreeLevels = stated.Model.TreeLevels,
+                From = stated.Model.From is { } from ? EarlierTrees.Identify(from) : null,
+            },
+            Data = stated.Data with { Split = default },
+            Run = study.Run with { Local = study.Run.Local with { ClassWeights = stated.Run.Local.ClassWeights } },
+        };
+        StudyPlan plan = PlanOf(options);
+        try
+        {
+            _ = StudyNeeds.Of(plan, options.Methods);
+            return options with { Study = plan };
+        }
+        catch (AnalysisException error)
+        {
+            throw root.Error(PathOf(root, error.Setting), error.Message);
+        }
+    }
+
+    /// <summary>Returns the path in the run file of one of the method's settings.</summary>
+    public static string PathOf(ConfigSection root, string? setting) => setting switch
+    {
+        null => "model.kind",
+        From => "model.from",
+        Weights => $"training.{Weights}",
+        "best-by" or "patience" or "target" => $"run.{setting}",
+        Label or "regression" or "test-share" => root.HasValue($"data.{setting}") ? $"data.{setting}" : $"data.csv.{setting}",
+        _ when setting.StartsWith(TreeOptions.EdgesPrefix, StringComparison.Ordinal) =>
+            $"model.trees.edges.{StudyReader.PathOf(setting[TreeOptions.EdgesPrefix.Length..])}",
+        _ => $"model.trees.{setting}",
+    };
+
+    /// <summary>Explains why a setting that analyses ignore has no effect on trees either, or returns null if it has one.</summary>
+    public static string? WhyIgnored(string path)
+    {
+        bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
+        return Used.Any(IsUnder) ? null : "has no effect with model.kind = trees. " + path.Split('.') switch
+        {
+            ["run", "rounds"] => "Each level of a tree takes one round; set the number of trees in model.trees.count.",
+            ["run", "target-accuracy" or "target-loss"] => "Use run.best-by and run.target.",
+            ["training", "learning-rate"] => "Set model.trees.learning-rate.",
+            [.., "missing-values"] => "Each split learns which way missing values go.",
+            [.., "standardise"] => "Trees do not depend on the scale of a column.",
+            ["data", "split"] or ["partition", "test-share"] =>
+                "Test rows are drawn from their values and the random seed; set their share in data.test-share.",
+            _ => "Trees are grown from exact sums over all sites in every round. Their settings are in model.trees.",
+        };
+    }
+
+    private static StudyPlan PlanOf(FederationOptions options)
+    {
+        (DataOptions data, RunOptions run) = (options.Data, options.Run);
+
+        // If the sites hold the tables, their own settings decide whatever the run leaves open.
+        DataRequest request = !data.IsTable ? data.RequestForSites
+            : new DataRequest { Label = data.Label, Regression = data.IsRegression, TestShare = data.TestShare };
+        static IReadOnlyList<string> One(object? value) => value is null ? [] : [value is bool flag ? (flag ? "true" : "false") : $"{value}"];
+        (string Name, IReadOnlyList<string> Values)[] settings =
+        [
+            .. TreeSettings.ValuesOf(options.Model.Trees),
+            (Label, One(request.Label)), ("regression", One(request.Regression)), ("test-share", One(request.TestShare)),
+            ("best-by", One(run.BestBy?.Name())), ("patience", One(run.Patience > 0 ? run.Patience : null)), ("target", One(run.Target)),
+            (From, One(options.Model.From is { } from ? EarlierTrees.PublicNameOf(from) : null)),
+            (Weights, run.Local.ClassWeights is not { } weights ? [] : weights.IsBalanced ? ["balanced"] : [.. weights.Numbers.SelectMany(weight => One(weight))]),
+        ];
+        var values = new SortedDictionary<string, IReadOnlyList<string>>(
+            settings.Where(each => each.Values.Count > 0 || each.Name.StartsWith(TreeOptions.EdgesPrefix, StringComparison.Ordinal))
+                .ToDictionary(), StringComparer.Ordinal);
+        return new StudyPlan([new AnalysisSpec(StudyPlan.TreesKind, StudyPlan.TreesKind, values)])
+        {
+            Validation = options.Validation, Levels = LevelsOf(options),
+        };
+    }
+
+    /// <summary>Returns the declared levels. As for other models, <c>data.csv.categories</c> can order the classes.</summary>
+    private static SortedDictionary<string, IReadOnlyList<string>>? LevelsOf(FederationOptions options)
+    {
+        var levels = new SortedDictionary<string, IReadOnlyList<string>>(options.Model.TreeLevels.ToDictionary(), StringComparer.Ordinal);
+        if (options.Data is { IsTable: true, IsRegression: false, Label: { } label } && StudyNeeds.For(levels, label) is null
+            && StudyNeeds.For(options.Data.Csv.Table.Categories, label) is { } classes)
+        {
+            levels[label] = classes;
+        }
+
+        return levels.Count == 0 ? null : levels;
+    }
+}

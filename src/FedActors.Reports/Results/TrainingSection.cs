@@ -1,0 +1,70 @@
+using static FedActors.Reports.Results.ResultDocument;
+
+namespace FedActors.Reports.Results;
+
+/// <summary>The feature importance and the learning curve of boosted trees.</summary>
+internal static class TrainingSection
+{
+    // The CSV file has all features and iterations.
+    private const int FeaturesShownMax = 20, PointsMax = 500;
+
+    /// <summary>Returns the table of the most important features, or null if the trees have no splits.</summary>
+    public static ResultTable? ImportanceOf(TrainingResult training)
+    {
+        FeatureImportance[] shown = Shown(training);
+        int others = training.Importance.Count - shown.Length;
+        return shown.Length == 0 ? null : new ResultTable(
+            "Feature importance", ["Feature", "Share of gain", "Splits"],
+            [.. shown.Select(feature => new[] { feature.Feature, $"{feature.Share:0.0%}", StudyNumbers.Count(feature.Splits) })])
+        {
+            Note = "The gain of a split is the reduction of the training loss."
+                + (others == 0 ? "" : $" Not shown: {Figures.Count(others, "feature")} with {training.Importance.Skip(shown.Length).Sum(each => each.Share):0.0%} of the gain."),
+        };
+    }
+
+    public static void Draw(ResultDocument page, TrainingResult training)
+    {
+        if (ImportanceOf(training) is { } table)
+        {
+            FeatureImportance[] shown = Shown(training);
+            page.Table(table.Title, [table.Header[0], "", .. table.Header.Skip(1)], table.Rows.Select((row, at) =>
+                Row(row[0], row.Skip(1).Select(Text), Bar(shown[at].Share / shown[0].Share))), table.Note);
+        }
+
+        if (training.Curves is { } curves)
+        {
+            IEnumerable<string> panels = new[] { "loss", training.BestBy ?? "loss" }.Distinct().Select(name => Curve(name, curves[name], training));
+            page.Figure(
+                $"Learning curve on {Figures.Count(training.TestRows, "test row")}."
+                    + (training.BestBy is null ? "" : $" The vertical line marks the {training.Kept} iterations that the model keeps."),
+                $"<div class=\"panels\">\n{string.Concat(panels)}</div>\n");
+        }
+    }
+
+    private static FeatureImportance[] Shown(TrainingResult training) =>
+        [.. training.Importance.Where(feature => feature.Share > 0).Take(FeaturesShownMax)];
+
+    private static string Bar(double length)
+    {
+        var plot = new FluidPlot("", description: null);
+        plot.Line(0, 50, 100 * length, 50, "share");
+        return plot.Finish();
+    }
+
+    private static string Curve(string metric, double[] values, TrainingResult training)
+    {
+        Axis along = new(0, 100, 0, Math.Max(1, values.Length - 1), 5, isWhole: true, isTight: true);
+        Axis across = new(100, 0, values.Min(), values.Max(), 5);
+        var plot = new FluidPlot("wide", $"Test {metric} by iteration, from {StudyNumbers.Value(values[0])} to {StudyNumbers.Value(values[^1])}");
+        plot.Axes(FluidPlot.TicksOf(along), FluidPlot.TicksOf(across), "Iteration");
+        int step = 1 + (values.Length / PointsMax);
+        plot.Path(values.Index().Where(point => point.Index % step == 0 || point.Index == values.Length - 1)
+            .Select(point => (along[point.Index], across[point.Item])), "trace c0");
+        if (training.BestBy is not null)
+        {
+            plot.Line(along[training.Kept], 0, along[training.Kept], 100, "null");
+        }
+
+        return plot.Framed($"Test {metric}");
+    }
+}

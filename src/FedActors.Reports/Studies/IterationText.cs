@@ -1,0 +1,11 @@
+namespace FedActors.Reports.Studies;
+
+/// <summary>Formats the progress of boosted trees for screens and logs.</summary>
+internal static class IterationText
+{
+    private static readonly string[] Shown = ["loss", "accuracy", "auc", "r2"];
+
+    /// <summary>Returns a line such as "tree 12 of 100  test loss 0.431  test accuracy 0.85".</summary>
+    public static string Of(IterationReport report) => $"tree {report.Iteration} of {report.IterationsMax}"
+        + string.Concat(Shown.Where(report.Metrics.ContainsKey).Select(name => $"  test {name} {report.Metrics[name]:G4}"));
+}

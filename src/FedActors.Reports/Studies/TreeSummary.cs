@@ -1,0 +1,35 @@
+using FedActors.Analyses.TreeFiles;
+using FedActors.Analyses.Trees;
+
+namespace FedActors.Reports.Studies;
+
+/// <summary>The figures of boosted trees that the summary of any trained model has.</summary>
+/// <param name="Validation">The cross-validation, without the scores on the test rows.</param>
+internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, HeldOutScores? Test, ValidationResult[] Validation)
+{
+    /// <summary>Returns the summary, or null if the run did not train trees.</summary>
+    public static TreeSummary? Of(StudyResult result)
+    {
+        if (result.Analyses is not [{ Training: { } training } trees])
+        {
+            return null;
+        }
+
+        ILookup<bool, ValidationResult> schemes = (trees.Validation ?? []).ToLookup(each => each.Scheme == TreeResult.TestScheme);
+        return new(TreeModelFile.Of(result)!.Digest, training, schemes[true].FirstOrDefault()?.All, [.. schemes[false]]);
+    }
+
+    public BestRound? Best => Training.BestBy is { } by ? new(by, Training.Kept, $"{Model}", ValueOf(by)!.Value) : null;
+
+    /// <summary>The final model's metrics on the test rows, or null without test rows.</summary>
+    public ModelMetrics? Metrics => Training.Curves is not { } curves ? null : new()
+    {
+        Examples = Training.TestRows, Loss = ValueOf("loss"), Accuracy = ValueOf("accuracy"), Auc = ValueOf("auc"),
+        MeanAbsoluteError = ValueOf("mean-absolute-error"), MeanSquaredError = curves.ContainsKey("r2") ? ValueOf("loss") : null,
+        R2 = ValueOf("r2"),
+    };
+
+    /// <summary>Returns a test metric of the final model by its name in <c>run.best-by</c>, or null if it was not measured.</summary>
+    public double? ValueOf(string metric) =>
+        (metric == "auc" ? Test?.Auc?.Estimate : null) ?? Training.Curves?.GetValueOrDefault(metric)?[Training.Kept];
+}
