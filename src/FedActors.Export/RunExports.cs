@@ -1,3 +1,5 @@
+using FedActors.Analyses.Primitive;
+
 namespace FedActors.Export;
 
 /// <summary>
@@ -162,17 +164,17 @@ internal sealed class RunExports : IDisposable
         }
     }
 
-    /// <summary>Reports the end of a run of trees, with the final model's digest and metrics.</summary>
-    /// <param name="result">Null if the run has no result.</param>
-    public void EndTrees(RunEnd end, StudyResult? result)
+    /// <summary>Reports the end of the run.</summary>
+    /// <param name="trees">The final model if the run has trained trees; otherwise null.</param>
+    public void End(RunEnd end, TreeSummary? trees)
     {
-        TreeSummary? trees = result is null ? null : TreeSummary.Of(result);
         if (trees?.Metrics is { } metrics)
         {
             Judge(trees.Training.Kept, metrics);
         }
 
-        End(trees is not null ? RunOutcome.Done : end.Reason == RunEndReason.Failed ? RunOutcome.Failed : RunOutcome.Stopped, $"{trees?.Model}");
+        End(end.Reason switch { RunEndReason.Failed => RunOutcome.Failed, RunEndReason.Stopped => RunOutcome.Stopped, _ => RunOutcome.Done },
+            $"{trees?.Model ?? end.Model}");
     }
 
     /// <summary>Returns a task's W3C trace context, or null if the task is not traced.</summary>

@@ -14,11 +14,12 @@ internal static class ClusterResults
     /// <param name="run">The run's name, or null for the newest run of analyses.</param>
     /// <param name="waits">Whether to wait for a run that has not ended.</param>
     /// <exception cref="ProblemException">The run has no result, or has none yet.</exception>
-    public static StoredStudy Fetch(ClusterConnection connection, string? run, bool waits)
+    public static StoredStudy Fetch(ClusterConnection connection, string? run, bool waits, CancellationToken stop = default)
     {
         long began = Stopwatch.GetTimestamp(), answered = began;
         for (string? shown = null; ;)
         {
+            stop.ThrowIfCancellationRequested();
             string state;
             try
             {

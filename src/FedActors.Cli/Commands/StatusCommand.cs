@@ -106,6 +106,9 @@ internal static class StatusCommand
     {
         string model = SiteScoreText.Quality(run, centres, best) is { } quality ? $", {quality}" : "";
         string done = !run.IsStudy ? $"{run.Committed} of {run.RoundsMax} rounds committed{model}"
+            : run.TreesMax is { } count ? $"{run.Trees} of {count} trees in {Figures.Count(run.Committed, "round")}"
+                + (run.Loss is null ? "" : $", test loss {Figures.Loss(run.Loss)}")
+                + (run.Accuracy is null ? "" : $", test accuracy {Figures.Percent(run.Accuracy)}")
             : $"{Figures.Count(run.Committed, "round")} of analyses committed{(run.Sites is { } sites ? $" over {string.Join(", ", sites)}" : "")}";
         yield return $"run {run.RunId}: {run.Phase}, {done}{(run.IsConcurrent ? "; concurrent" : "")}";
         if (run.Detail is { } detail)

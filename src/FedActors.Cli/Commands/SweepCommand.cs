@@ -33,8 +33,9 @@ internal static class SweepCommand
             string path = ConfigurationFile.Require(parsed.GetValue(file)!);
             ScenarioOverrides overrides = changes.Of(parsed);
             ModelMeasure? measure = parsed.GetValue(by) is { } name ? (ModelMeasure)ModelMeasures.Names.ToList().IndexOf(name) : null;
-            SweepPlan plan = SweepPlan.Of(path, overrides, parsed.GetValue(tries) ?? [], parsed.GetValue(search), parsed.GetValue(trials), measure);
             string? cluster = parsed.GetValue(kit);
+            SweepPlan plan = SweepPlan.Of(
+                path, overrides, parsed.GetValue(tries) ?? [], parsed.GetValue(search), parsed.GetValue(trials), measure, cluster is not null);
             if (cluster is not null && (overrides.DataDirectory ?? (object?)overrides.Threads) is not null)
             {
                 throw new UsageException("--data and --threads apply only to simulations: with --kit, each node has its own "
@@ -47,9 +48,16 @@ internal static class SweepCommand
                     + "--tensorboard DIR, and remove the option here.");
             }
 
-            SettingWarnings.Print(IneffectiveSettings.InAll(plan.Sweep.Trials.Select(trial => Scenario.Ineffective(
-                path, overrides with { Settings = [.. overrides.Settings, .. trial.Settings] }, cluster is null ? SettingPlace.Simulate : SettingPlace.Start))));
+            SettingWarnings.Print(IneffectiveSettings.InAll(plan.Sweep.Trials.Select(trial => Ineffective(
+                plan, path, overrides with { Settings = [.. overrides.Settings, .. trial.Settings] }, cluster is null ? SettingPlace.Simulate : SettingPlace.Start))));
             var session = new SweepSession(parsed, plan, CommandText.Of(["sweep", path, .. parsed.Tokens.SkipWhile(token => token.Value != parsed.GetValue(file)).Skip(1).Select(token => token.Value)]));
+            if (plan.IsOfTrees)
+            {
+                using ClusterConnection? remote = cluster is null ? null : ClusterConnection.Open(cluster);
+                var trees = new TreeTrials(path, overrides, remote is null ? null : (remote, cluster!));
+                return session.Execute(trees.Train, trees.CommandOf);
+            }
+
             if (cluster is null)
             {
                 SettingWarnings.OfValidation(plan.Options, "a simulated sweep");
@@ -62,5 +70,17 @@ internal static class SweepCommand
             var real = new ClusterTrials(connection, path, overrides, plan.Options.Name, cluster, session.Note);
             return session.Execute(real.Train, real.CommandOf);
         });
+    }
+
+    private static IneffectiveSetting[] Ineffective(SweepPlan plan, string path, ScenarioOverrides changes, SettingPlace place)
+    {
+        if (!plan.IsOfTrees)
+        {
+            return Scenario.Ineffective(path, changes, place);
+        }
+
+        ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(changes));
+        bool isOnCluster = place == SettingPlace.Start;
+        return IneffectiveSettings.In(place, root, TreeTrials.Read(root, isOnCluster), isOnCluster ? null : ScenarioSettings.Reference);
     }
 }

@@ -29,10 +29,9 @@ internal sealed class ProgressFile : IDisposable
     /// <summary>Writes an iteration of boosted trees as a round, with the properties that apply to it.</summary>
     public void Write(IterationReport report)
     {
-        double? Metric(string name) => report.Metrics.TryGetValue(name, out double value) ? value : null;
         Guarded(() => Write(new JsonObject
         {
-            ["round"] = report.Iteration, ["accuracy"] = Metric("accuracy"), ["loss"] = Metric("loss"),
+            ["round"] = report.Iteration, ["accuracy"] = report.Find("accuracy"), ["loss"] = report.Find("loss"),
             ["measuredOn"] = report.Metrics.Count > 0 ? "test" : null,
         }, report.IterationsMax));
     }

@@ -9,26 +9,33 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
 
     public const int TrialsUsual = 20;
 
-    private const string Rounds = "run.rounds";
+    public bool IsOfTrees => Options.Study is not null;
+
+    /// <summary>What the length of a trial counts.</summary>
+    public string Unit => IsOfTrees ? "tree" : "round";
 
     /// <exception cref="UsageException">A setting cannot be swept, or the metric does not apply.</exception>
-    public static SweepPlan Of(string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials, ModelMeasure? by)
+    public static SweepPlan Of(string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials, ModelMeasure? by,
+        bool isOnCluster = false)
     {
+        bool isOfTrees = TreeRun.IsIn(ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides)));
+        string lengthPath = isOfTrees ? TreeTrials.Count : "run.rounds";
+        int LengthOf(FederationOptions run) => isOfTrees ? run.Model.Trees.Count : run.Run.RoundsMax;
         FederationOptions options = Read([]);
         try
         {
             SweptSetting[] settings = [.. tries.Select(SweptSetting.Parse).Select(setting => WithFractions(setting, Read))];
             bool isListed = trials is null && settings.All(setting => setting.Range is null);
             search ??= isListed ? Grid : Drawn;
-            if ((Conflict(settings, overrides, search, trials) ?? Unmeasurable(by, options.Data)) is { } conflict)
+            if ((Conflict(settings, overrides, search, trials, lengthPath) ?? Unmeasurable(by, options.Data)) is { } conflict)
             {
                 throw new UsageException(conflict);
             }
 
             IReadOnlyList<Trial> sets = search == Grid || (search == Halving && isListed) ? Sweep.Grid(settings) : Sweep.Random(settings, Math.Min(trials ?? TrialsUsual, Sweep.TrialsMax), options.Seed);
-            bool triesRounds = settings.Any(setting => setting.Path == Rounds);
-            Trial[] all = [.. sets.Select(trial => Read(trial.Settings) is var own && triesRounds ? trial with { Rounds = own.Run.RoundsMax } : trial)];
-            return new SweepPlan(options, settings, search == Halving ? Sweep.Halving(all, options.Run.RoundsMax) : Sweep.Whole(all, options.Run.RoundsMax), by ?? options.Run.BestBy);
+            bool triesRounds = settings.Any(setting => setting.Path == lengthPath);
+            Trial[] all = [.. sets.Select(trial => Read(trial.Settings) is var own && triesRounds ? trial with { Rounds = LengthOf(own) } : trial)];
+            return new SweepPlan(options, settings, search == Halving ? Sweep.Halving(all, LengthOf(options)) : Sweep.Whole(all, LengthOf(options)), by ?? options.Run.BestBy);
         }
         catch (FormatException error)
         {
@@ -39,7 +46,9 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
         {
             try
             {
-                return Scenario.ReadOptions(path, overrides with { Settings = [.. overrides.Settings, .. tried] }).Options;
+                ScenarioOverrides changes = overrides with { Settings = [.. overrides.Settings, .. tried] };
+                return isOfTrees ? TreeTrials.Read(ConfigurationLoader.Load(path, Scenario.SettingsOf(changes)), isOnCluster)
+                    : Scenario.ReadOptions(path, changes).Options;
             }
             catch (HoconException error) when (tried.Count > 0)
             {
@@ -67,16 +76,16 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
         }
     }
 
-    private static string? Conflict(SweptSetting[] settings, ScenarioOverrides overrides, string search, int? trials)
+    private static string? Conflict(SweptSetting[] settings, ScenarioOverrides overrides, string search, int? trials, string rounds)
     {
         bool Tries(string path) => settings.Any(setting => setting.Path == path);
         return settings.GroupBy(setting => setting.Path).FirstOrDefault(same => same.Count() > 1) is { Key: { } twice } ?
             $"--try names {twice} twice; list all its values in one --try."
             : search == Grid && trials is not null ? "a grid tries every combination: remove --trials, or use --search random "
                 + "or halving."
-            : Tries(Rounds) && search == Halving ? $"halving determines how long each trial trains: remove --try {Rounds}, or "
+            : Tries(rounds) && search == Halving ? $"halving determines how long each trial trains: remove --try {rounds}, or "
                 + "use --search grid or random."
-            : Tries(Rounds) && overrides.Rounds is not null ? $"--rounds applies to all trials, and --try names {Rounds}; "
+            : Tries(rounds) && overrides.Rounds is not null ? $"--rounds applies to all trials, and --try names {rounds}; "
                 + "remove one of them."
             : Tries("seed") && overrides.Seed is not null ? "--seed applies to all trials, and --try names seed; remove one of "
                 + "them."

@@ -16,7 +16,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         {
             stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped after {Figures.Count(results.Count, "run")} of "
                 + $"{_sweep.Runs}. To repeat the sweep: {command}");
-            string length = _sweep.Trials[0].Rounds is null ? $" of {string.Join(", then ", _sweep.Rungs)} rounds" : "";
+            string length = _sweep.Trials[0].Rounds is null ? $" of {string.Join(", then ", _sweep.Rungs)} {plan.Unit}s" : "";
             Say($"{plan.Options.Name}: {Figures.Count(_sweep.Trials.Count, "trial")}, {Figures.Count(_sweep.Runs, "run")}{length}");
             MetricGoal? metric = plan.By == ModelMeasure.Named ? plan.Options.Run.Goal : null;
             foreach (TrialResult result in _sweep.Run((trial, rounds) => train(trial, rounds, plan.By, stop.Token) with { Metric = metric }))
@@ -50,7 +50,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
     private void SayResult(TrialResult result)
     {
         string measure = result.By is ModelMeasure.Accuracy or ModelMeasure.Loss ? "" : $"{result.Goal.Name} {SweepReport.Show(result.By, result.Value),7}  ";
-        Say($"trial {result.Trial.Number,3}  {Figures.Count(result.Rounds, "round"),10}  {measure}accuracy {Figures.Percent(result.Accuracy),7}  loss {Figures.Loss(result.Loss),7}  {string.Join("  ", result.Trial.Settings)}");
+        Say($"trial {result.Trial.Number,3}  {Figures.Count(result.Rounds, plan.Unit),10}  {measure}accuracy {Figures.Percent(result.Accuracy),7}  loss {Figures.Loss(result.Loss),7}  {string.Join("  ", result.Trial.Settings)}");
         if (result.EndReason != "rounds-done")
         {
             Note(ShownText.Shorten(result.EndDetail is { } detail ? $"{result.EndReason}: {detail}" : result.EndReason, ReasonLengthMax));
@@ -65,7 +65,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
             Say($"The best by {report.Goal.Name}:");
             foreach (TrialResult result in report.Ranked.Where(result => result.Value is not null).Take(ShownMax))
             {
-                Say($"  {report.Show(result.Value),8}  trial {result.Trial.Number,3}  {(_sweep.Rungs.Count > 1 ? $"{Figures.Count(result.Rounds, "round"),10}  " : "")}{string.Join("  ", result.Trial.Settings)}");
+                Say($"  {report.Show(result.Value),8}  trial {result.Trial.Number,3}  {(_sweep.Rungs.Count > 1 ? $"{Figures.Count(result.Rounds, plan.Unit),10}  " : "")}{string.Join("  ", result.Trial.Settings)}");
             }
 
             foreach (string doubt in report.Doubts())

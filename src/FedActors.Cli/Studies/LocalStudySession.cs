@@ -71,9 +71,11 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
         };
         using StoredRun stored = directory.Open(options, shape: null, columns: null);
         var exported = new ExportedRun { Options = options, Read = (from, countMax) => stored.Read(options.Run.RunId, from, countMax) };
-        QueryOutcome outcome = Follow(exported, study, progressPath, observe => InProcessQueries.Run(
+        using TreeProgress? progress = TreeProgress.Follow(study, exported, progressPath, Say);
+        QueryOutcome outcome = InProcessQueries.Run(
             options.Run.ForQueries(queries), options.Configuration, study.Source, study.AnswererOf, options.ThreadCount, stored,
-            stored.Models, observe, stop));
+            stored.Models, progress is null ? null : progress.Observe, stop);
+        progress?.End(outcome);
         return (outcome, stored.Last(options.Run.RunId));
     }
 }

@@ -16,18 +16,8 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
 
         StudyFile file = Load(root, SettingPlace.Simulate, overrides);
         FederationOptions options = file.Options;
-        ClusterOptions world = ScenarioReader.Read(
-            root, options with { Run = options.Run with { CohortSize = options.Data.Centres, Encryption = null } },
-            Path.GetDirectoryName(Path.GetFullPath(path))!);
-        HostSettings.RejectUnknown(root);
-        LocalStudy study = file.Agree(world.Regions);
-        var computation = new SimulatedComputation(study.Source, study.SiteCount, study.AnswererOf, study.Study.IsMasked)
-        {
-            Names = study.Study.Sites, RowsOf = study.RowsOf, Configuration = file.Options.Configuration,
-        };
-        SimulatedOutcome simulated = null!;
-        QueryOutcome outcome = Follow(new ExportedRun { Options = options, IsVirtualTime = true }, study, null, observe =>
-            (simulated = SimulatedQueries.Run(world, computation, observe, stop.Token)).Outcome);
+        (LocalStudy study, SimulatedOutcome simulated) = SimulatedStudy.Run(file, path, Say, stop.Token);
+        QueryOutcome outcome = simulated.Outcome;
         string command = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
         var summary = SummaryOf(options, outcome.End).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
             .And("uploadedBytes", simulated.UploadedBytes).And("downloadedBytes", simulated.DownloadedBytes);

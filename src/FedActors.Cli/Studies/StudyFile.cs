@@ -11,13 +11,13 @@ internal sealed class StudyFile
 {
     private readonly LocalTables _sites;
 
-    /// <param name="place">The command that reads the file: run or simulate.</param>
-    public StudyFile(ConfigSection root, SettingPlace place, ScenarioOverrides changes)
+    /// <param name="check">Inspects the options before the tables are read.</param>
+    public StudyFile(ConfigSection root, ScenarioOverrides changes, Action<FederationOptions>? check = null)
     {
         FederationOptions options = FederationReader.ReadLocalStudy(Root = root);
         options = options with { Threads = changes.Threads ?? options.Threads };
         HostSettings.RejectUnknown(root);
-        SettingWarnings.Print(IneffectiveSettings.In(place, root, options, place == SettingPlace.Simulate ? ScenarioSettings.Reference : null));
+        check?.Invoke(options);
         Needs = StudyNeeds.Of(options.Study!, options.Methods);
         try
         {

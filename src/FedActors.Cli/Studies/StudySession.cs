@@ -20,30 +20,14 @@ internal abstract class StudySession : Session
 
     protected StudyFile Load(ConfigSection root, SettingPlace place, ScenarioOverrides changes)
     {
-        var file = new StudyFile(root, place, changes);
+        var file = new StudyFile(root, changes, options =>
+            SettingWarnings.Print(IneffectiveSettings.In(place, root, options, place == SettingPlace.Simulate ? ScenarioSettings.Reference : null)));
         foreach (string note in file.Notes)
         {
             (WantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable(note));
         }
 
         return file;
-    }
-
-    /// <summary>Runs a study, and follows its progress if it trains trees.</summary>
-    protected QueryOutcome Follow(
-        ExportedRun exported, LocalStudy study, string? progressPath, Func<Action<Instant, RunEvent>?, QueryOutcome> run)
-    {
-        if (!exported.Options.Study!.TrainsTrees)
-        {
-            return run(null);
-        }
-
-        using ProgressFile? file = progressPath is null ? null : new ProgressFile(progressPath);
-        using var progress = new TreeProgress(exported, file, Say);
-        study.Observe = progress.Observe;
-        QueryOutcome outcome = run(progress.Observe);
-        progress.End(outcome);
-        return outcome;
     }
 
     protected static StudyFacts FactsOf(StudyFile file, StudyHost host, QueryOutcome outcome, string command) =>

@@ -1,9 +1,9 @@
 using System.Diagnostics;
+using FedActors.Computations.InProcess;
 
 namespace FedActors.Cli.Studies;
 
 /// <summary>Follows the training of trees in this process: on the screen, in the progress file and in the exporters.</summary>
-/// <param name="say">Receives at most one line every few seconds.</param>
 internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, Action<string> say) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
@@ -11,6 +11,15 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, Action<s
     private readonly RunExports _exports = Begin(run);
     private long _shownAt = Stopwatch.GetTimestamp();
     private int _iteration;
+
+    /// <summary>Starts to follow a study. Returns null if it does not train trees.</summary>
+    /// <param name="say">Receives at most one line every few seconds.</param>
+    public static TreeProgress? Follow(LocalStudy study, ExportedRun run, string? progressPath, Action<string> say)
+    {
+        TreeProgress? progress = run.Options.Study!.TrainsTrees ? new(run, progressPath is null ? null : new ProgressFile(progressPath), say) : null;
+        study.Observe = progress is null ? null : progress.Observe;
+        return progress;
+    }
 
     public void Observe(Instant now, RunEvent happened) => _exports.Observe(now, happened);
 
@@ -31,10 +40,13 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, Action<s
         }
     }
 
-    public void End(QueryOutcome outcome) => _exports.EndTrees(
-        outcome.End, outcome.Result is { } bytes ? JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult) : null);
+    public void End(QueryOutcome outcome) => _exports.End(outcome.End, outcome.Result is { } json ? TreeSummary.Of(json) : null);
 
-    public void Dispose() => _exports.Dispose();
+    public void Dispose()
+    {
+        _exports.Dispose();
+        file?.Dispose();
+    }
 
     private static RunExports Begin(ExportedRun run)
     {

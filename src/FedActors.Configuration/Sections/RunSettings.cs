@@ -112,7 +112,8 @@ internal static class RunSettings
         .Set("receipts", OneOf<ReceiptDemand>(), o => o.Receipts,
             "Whether updates have receipts, which the site signs and the aggregator countersigns. off: no receipts. accepted: "
             + "nodes sign receipts, and these are kept. required: updates without a receipt are also refused. A single-process "
-            + "run creates receipts only with required; a simulation never does.")
+            + "run creates receipts only with required; a simulation never does. The default for model.kind = trees is "
+            + "off, because each of its many rounds would leave a file at every site.")
             .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Seed | SettingPlace.Start | SettingPlace.Region))
         .Set("attempts-max", Whole(1, 1000), o => o.AttemptsMax,

@@ -33,6 +33,9 @@ internal static class StudyRun
         return usual with
         {
             Name = TreeRun.IsIn(root) ? StudyPlan.TreesKind : "study",
+
+            // Each receipt is a file at its site, and trees take hundreds of rounds.
+            Run = TreeRun.IsIn(root) ? usual.Run with { Receipts = ReceiptDemand.Off } : usual.Run,
             Partition = usual.Partition with { Kind = isLocal && hasKey ? PartitionKind.Natural : usual.Partition.Kind },
             Data = usual.Data with
             {

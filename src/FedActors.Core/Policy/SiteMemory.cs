@@ -11,17 +11,36 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     /// <summary>The maximum number of unmasked sums that are recorded by starting model, over all runs.</summary>
     public const int OpeningsMax = 1024;
 
+    // The number of changes by a run of many short rounds that a crash can lose.
+    private const int UnsavedMax = 500;
+
     private readonly Lock _gate = new();
     private SiteState _state = state ?? SiteState.Empty;
 
     // The last round started today, by run. Concurrent runs alternate, and a repeated task must not count as another round.
     private readonly Dictionary<string, RoundNumber> _begunToday = [];
 
+    private readonly HashSet<string> _batched = [];
+    private int _unsaved;
+
     /// <summary>
     /// Whether a total privacy cost is within the site's budget; null for no limit. Tasks are checked before training, but
     /// another run may spend budget in the meantime.
     /// </summary>
     public Func<SpentPrivacy, bool>? Affords { get; init; }
+
+    /// <summary>
+    /// Saves the round numbers of a run only now and then, until the result is disposed. This suits queries, whose rounds take
+    /// milliseconds and can be repeated without disclosing more. Limits, cohorts and contradictions are still saved at once.
+    /// </summary>
+    public IDisposable SaveInBatches(string runId)
+    {
+        lock (_gate)
+        {
+            _batched.Add(runId);
+            return new Batching(this, runId);
+        }
+    }
 
     public SeenRun? Find(string runId)
     {
@@ -76,7 +95,8 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
 
             IEnumerable<(string RunId, SeenRun Seen)> runs = isKnown ? _state.Runs : _state.Runs.Append((runId, new SeenRun(default, null))).TakeLast(RunsMax);
             runs = runs.Select(run => run.RunId == runId ? (runId, run.Seen with { Begun = round, BegunModel = model, IsLinked = run.Seen.IsLinked || isLinked }) : run);
-            bool isSaved = Change(_state with { Day = day, BegunToday = begun + (isSame ? 0 : 1), LastBegun = (runId, round), Runs = [.. runs] }, mustBeSaved: perDayMax is not null);
+            bool isSaved = Change(_state with { Day = day, BegunToday = begun + (isSame ? 0 : 1), LastBegun = (runId, round), Runs = [.. runs] }, mustBeSaved: perDayMax is not null,
+                mayWait: isKnown && perDayMax is null && _batched.Contains(runId));
             if (!isSaved && perDayMax is not null)
             {
                 return false;
@@ -158,7 +178,7 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
 
             (string RunId, SeenRun Seen)[] runs = [.. _state.Runs];
             runs[index] = (runId, after);
-            Change(_state with { Runs = runs }, mustBeSaved: false);
+            Change(_state with { Runs = runs }, mustBeSaved: false, mayWait: after.Flaw is null && _batched.Contains(runId));
             return seen.Flaw is null ? after.Flaw : null;
         }
     }
@@ -176,9 +196,10 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
         return index;
     }
 
-    private bool Change(SiteState next, bool mustBeSaved)
+    private bool Change(SiteState next, bool mustBeSaved, bool mayWait = false)
     {
-        bool isSaved = save?.Invoke(next) ?? true;
+        _unsaved = mayWait && _unsaved < UnsavedMax ? _unsaved + 1 : 0;
+        bool isSaved = _unsaved > 0 || (save?.Invoke(next) ?? true);
         if (isSaved || !mustBeSaved)
         {
             // A state that could not be saved still applies for the lifetime of this process.
@@ -186,6 +207,20 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
         }
 
         return isSaved;
+    }
+
+    private sealed class Batching(SiteMemory memory, string runId) : IDisposable
+    {
+        public void Dispose()
+        {
+            lock (memory._gate)
+            {
+                if (memory._batched.Remove(runId) && memory._unsaved > 0)
+                {
+                    memory.Change(memory._state, mustBeSaved: false);
+                }
+            }
+        }
     }
 }
 

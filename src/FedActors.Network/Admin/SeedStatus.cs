@@ -65,6 +65,14 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStudy { get; init; }
 
+    /// <summary>The finished iterations of boosted trees; null for other runs. Loss and accuracy are then on the sites' test rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Trees { get; init; }
+
+    /// <summary>The run's <c>model.trees.count</c>; set together with <see cref="Trees"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? TreesMax { get; init; }
+
     /// <summary>What the current round of analyses computes, such as "glm: iteration 3".</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Purpose { get; init; }

@@ -23,6 +23,9 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     /// <summary>Whether a blob is withheld from operators.</summary>
     public Func<Sha256Digest, bool>? IsWithheld { get; init; }
 
+    /// <summary>Whether a blob in the store is withheld from nodes.</summary>
+    public Func<Sha256Digest, bool>? IsWithheldFromNodes { get; init; }
+
     /// <summary>
     /// The lanes whose attachments and deltas are also served; set by the server. Any lane can answer, because blobs are
     /// identified by digest.
@@ -55,6 +58,11 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
                 await step.Send(context, metrics);
                 return null;
             }
+        }
+
+        if (Peer.Of(context).Identity.Role == PeerRole.Node && IsWithheldFromNodes?.Invoke(digest) == true)
+        {
+            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} describes the rows of all sites, so only operators get it.", Retryable: false);
         }
 
         if (_small.TryGetValue(digest, out byte[]? bytes))

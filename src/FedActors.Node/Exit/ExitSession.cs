@@ -10,6 +10,7 @@ internal sealed class ExitSession(
     NodeLink link, RunGate gate, MetricsPolicy metrics, SumRelease? sum, SiteExit exit, TimeProvider time)
     : IClientPort, IInbox<ClientInput>, IAsyncDisposable
 {
+    private readonly AnswerSeries _series = new(exit, time);
     private volatile ClientMessage.TrainTask? _task;
 
     // The last logged message of each kind. The client resends messages until they are answered, and repeats are not logged.
@@ -96,6 +97,7 @@ internal sealed class ExitSession(
     public async ValueTask DisposeAsync()
     {
         await link.DisposeAsync();
+        _series.Close();
         exit.Record(null);
     }
 
@@ -149,7 +151,7 @@ internal sealed class ExitSession(
     {
         switch (message)
         {
-            case AggregatorMessage.TaskAccepted accepted when _answered != (part, accepted.Key, null):
+            case AggregatorMessage.TaskAccepted accepted when _answered != (part, accepted.Key, null) && sum is not { IsHistogram: true }:
                 _answered = (part, accepted.Key, null);
                 exit.Note(Request(part, accepted.Key, "accepted", sum is null ? "train" : "add up"));
                 return true;
@@ -204,7 +206,13 @@ internal sealed class ExitSession(
             Masked = update?.IsHidden,
             Values = values is null ? null : SiteExit.ElementOf(values),
         };
-        bool isWritten = exit.Record(entry, first: part.PrepareUpdate);
+        bool Write(SiteLogEntry written) => exit.Record(written, first: part.PrepareUpdate);
+        if (sum is not { IsHistogram: true })
+        {
+            _series.Close();
+        }
+
+        bool isWritten = sum is { IsHistogram: true } ? _series.Record(entry, Write) : Write(entry);
         _uploaded = isWritten ? (part, key, note.Body) : default;
         return isWritten;
     }

@@ -22,6 +22,9 @@ internal sealed class SumRelease(string kind, string summary, bool needsMasks)
     /// <summary>The values of the most recently computed contribution.</summary>
     public JsonNode? Values { get => _values; set => _values = value; }
 
+    /// <summary>Whether that contribution is one of the many histograms of boosted trees, which are logged in blocks.</summary>
+    public bool IsHistogram { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Completes if the site's policy declines a task of the session.</summary>
     public Task Declined => _declined.Task;
 

@@ -11,6 +11,7 @@ internal static class StudyStep
         DataSetRules rules = options.Rules;
         var guard = new StudyGuard(part, brief.Sites!, node.Site.Ledgers.Studies(options), node.Log) { Region = brief.Region };
         var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", guard.Approved.IsMasked);
+        bool trainsTrees = part.Description!.Study!.TrainsTrees;
         var site = new StudySite(brief.Region?.Name ?? node.Kit.Identity.Name)
         {
             CellMin = rules.CellMin, IsMasked = guard.Approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
@@ -18,17 +19,23 @@ internal static class StudyStep
             Threads = new PoolRangeRunner(options.Federation.ThreadCount),
             Admit = guard.Admit,
             Explain = error => QuietAnswerer.Withhold(error, node.Log),
-            Answered = (layout, answer) => release.Values = AnswerText.Of(layout, answer),
+            Answered = (layout, answer) =>
+            {
+                release.IsHistogram = trainsTrees && layout.Fields.Any(field => field.Name.EndsWith("/histograms", StringComparison.Ordinal));
+                release.Values = release.IsHistogram ? null : AnswerText.Of(layout, answer);
+            },
         };
-        var answerer = new StudyAnswerer(part.Description!.Study!, options.Federation.Methods, part.Data!.Study!.Table, site);
+        var answerer = new StudyAnswerer(part.Description.Study, options.Federation.Methods, part.Data!.Study!.Table, site);
         var run = new HostedRun(brief.Run)
         {
             Sum = release, HasServed = hasServed, Queries = (guard.Approved, new QuietAnswerer(answerer, node.Log)),
+            HasManyRounds = trainsTrees,
         };
         NodeOptions own = options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };
         node.Log.Event(LogLevel.Information, "computing",
             $"run {part.Run}: {Figures.Count(part.Data.Study.Table.Rows, "row")} here, summed with "
             + $"{(site.IsMasked ? "" : "no ")}masks over {SafeText.Line(string.Join(", ", brief.Sites!))}", ("run", part.Run));
+        using IDisposable? batching = trainsTrees ? node.Site.Ledgers.Memory(options).SaveInBatches(brief.Run) : null;
         return NodeHost.RunOnce(node with { Options = own }, task: null, new SingleRunGate(part), run).Exit;
     }
 }

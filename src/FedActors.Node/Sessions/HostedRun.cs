@@ -22,6 +22,9 @@ internal sealed record HostedRun(string? Name)
     /// </summary>
     public bool EndsForScores { get; init; }
 
+    /// <summary>Whether rounds are so many and so short that the log shows only some of them.</summary>
+    public bool HasManyRounds { get; init; }
+
     /// <summary>Whether this process has taken part in a run before.</summary>
     public bool HasServed { get; init; }
 

@@ -34,7 +34,7 @@ internal sealed class NodeHost : IAsyncDisposable
         _training = task is null ? null : new RunTraining(node, task, gate, needsSlot: !addsUp);
         _answering = run.Queries is { } queries ? new(_ => new QueryWork(queries.Answerer), threads: 1, waitingMax: 4) : null;
         bool omitsEnd = (addsUp && run.Queries is null) || run.IsOfFolds || !node.Lane.IsQueue;
-        _lines = new NodeLines(node.Log, _training?.Trainer, TimeProvider.System, omitsEnd);
+        _lines = new NodeLines(node.Log, _training?.Trainer, TimeProvider.System, omitsEnd) { HasManyRounds = run.HasManyRounds };
         _fit = FitOf(node, task);
         var link = new NodeLinkOptions
         {

@@ -8,10 +8,16 @@ namespace FedActors.Node.Sessions;
 /// </param>
 internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider time, bool omitsEnd)
 {
+    private static readonly TimeSpan ManyRoundsInterval = TimeSpan.FromSeconds(5);
+
     private readonly LinkWords _words = new(time);
     private bool _isEvaluation, _hasLoggedCap;
     private long? _weightMax;
     private string _purpose = "";
+    private long? _loggedAt;
+
+    /// <inheritdoc cref="HostedRun.HasManyRounds"/>
+    public bool HasManyRounds { get; init; }
 
     public void LogStart(PeerIdentity node, NodeTask task, IReadOnlyList<string> seeds) => log.Event(
         LogLevel.Information, "started",
@@ -78,7 +84,9 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
         }
 
         bool isTrouble = ended.Answer is UpdateAnswer.RefusedInvalid;
-        log.Event(isTrouble ? LogLevel.Warning : LogLevel.Information, "task", $"round {round}: {figures}; {outcome}",
+        bool isRoutine = HasManyRounds && ended.Answer == UpdateAnswer.Counted && _loggedAt is { } at && time.GetElapsedTime(at) < ManyRoundsInterval;
+        _loggedAt = isRoutine ? _loggedAt : time.GetTimestamp();
+        log.Event(isTrouble ? LogLevel.Warning : isRoutine ? LogLevel.Debug : LogLevel.Information, "task", $"round {round}: {figures}; {outcome}",
             ("round", round), ("attempt", ended.Key.Attempt), ("answer", ended.Answer?.ToString()), ("detail", ended.Detail),
             ("examples", trainer?.Last?.Examples), ("loss", trainer?.Last?.Loss), ("seconds", trainer?.Last?.Took.TotalSeconds));
     }

@@ -19,6 +19,14 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
         return new(TreeModelFile.Of(result)!.Digest, training, schemes[true].FirstOrDefault()?.All, [.. schemes[false]]);
     }
 
+    /// <inheritdoc cref="Of(StudyResult)"/>
+    /// <param name="json">The stored result.</param>
+    public static TreeSummary? Of(byte[] json) => Of(JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!);
+
+    /// <summary>Returns the iteration that the model ends with.</summary>
+    public IterationReport Final(int iterationsMax) =>
+        new(Training.Kept, iterationsMax, Training.Curves?.ToDictionary(curve => curve.Key, curve => curve.Value[Training.Kept]) ?? []);
+
     public BestRound? Best => Training.BestBy is { } by ? new(by, Training.Kept, $"{Model}", ValueOf(by)!.Value) : null;
 
     /// <summary>The final model's metrics on the test rows, or null without test rows.</summary>

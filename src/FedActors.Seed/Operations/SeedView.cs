@@ -96,6 +96,9 @@ internal sealed class SeedView : ISeedView, IRunResults
     /// <inheritdoc cref="RunModels.HoldsRawTotals"/>
     public bool HoldsRawTotals(Sha256Digest blob) => _models.HoldsRawTotals(blob) || Studies.IsIntermediate(blob);
 
+    /// <inheritdoc cref="StudyResults.IsWithheldFromSites"/>
+    public bool IsWithheldFromSites(Sha256Digest blob) => Studies.IsWithheldFromSites(blob);
+
     public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) => Results.Rounds(run, from, countMax);
 
     public CentresSummary? Centres(string run) => Results.Centres(run);

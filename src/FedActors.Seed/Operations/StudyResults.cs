@@ -66,6 +66,22 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
     }
 
     /// <summary>
+    /// Whether a blob is the result or a checkpoint of a computation, or the trees that one continues from. These describe the
+    /// rows of other sites, and a commit message tells every site the digest of the result.
+    /// </summary>
+    public bool IsWithheldFromSites(Sha256Digest blob)
+    {
+        if (state.Runs.Any(run => run.Asks(blob)))
+        {
+            return false;
+        }
+
+        IRoundJournal journal = runs.Journal();
+        return runs.Store.JournalRuns().Any(run => journal.Last(run) is { } last && QueryBlob.IsOfComputation(last)
+            && (last.ServerVectors == blob || (QueryBlob.IsResult(last) && last.NextModel == blob) || runs.Find(run)?.StartingWeights == blob));
+    }
+
+    /// <summary>
     /// Returns the newest run with results. The seed node's own run is stored only when it begins; until then it counts as
     /// newer than the runs of earlier processes.
     /// </summary>

@@ -121,20 +121,29 @@ internal sealed class RunScope
     public void Wait(RunNotice notice) => Term.WhileLeading(() => Lane.Progress.Wait(notice));
 
     /// <summary>Reports the end of training. Later steps may still evaluate the model.</summary>
-    public void ReportEnd(RunEnd end) => Term.WhileLeading(() =>
+    public void ReportEnd(RunEnd end)
+    {
+        TreeSummary? trees = StoredEnds.TreesOf(Store, Options, end);
+        ReportEnd(trees is null ? end : end with { Detail = StoredEnds.GrownDetail }, trees);
+    }
+
+    private void ReportEnd(RunEnd end, TreeSummary? trees) => Term.WhileLeading(() =>
     {
         bool isFailed = end.Reason == RunEndReason.Failed;
         End = end;
+        if (trees is not null)
+        {
+            Lane.Progress.Show(trees.Final(Options.Model.Trees.Count));
+        }
+
         Lane.Progress.End(end);
-        RunOutcome outcome = isFailed ? RunOutcome.Failed
-            : end.Reason == RunEndReason.Stopped ? RunOutcome.Stopped : RunOutcome.Done;
-        Lane.Progress.Exports.End(outcome, $"{end.Model}");
+        Lane.Progress.Exports.End(end, trees);
         string rounds = end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ";
         string made = Options.Study is null ? $"; {rounds}model {end.Model}"
             : end.Reason == RunEndReason.TargetReached ? "; `fedactors results` shows them" : "";
         Log.Event(isFailed ? LogLevel.Error : LogLevel.Information, "run-ended",
             $"the run {(isFailed ? "has failed" : "has ended")}: {end.Detail.TrimEnd('.')}{made}",
-            ("rounds", end.CommittedRounds), ("model", end.Model.ToString()), ("reason", end.Reason.ToString()),
+            ("rounds", end.CommittedRounds), ("model", (trees?.Model ?? end.Model).ToString()), ("reason", end.Reason.ToString()),
             ("detail", end.Detail));
         Term.NotifyChanged();
     });

@@ -4,6 +4,21 @@ namespace FedActors.Seed.Runs;
 internal static class StoredEnds
 {
     public const string StoppedDetail = "an operator stopped the run", ComputedDetail = "its analyses are computed";
+    public const string GrownDetail = "its trees are grown";
+
+    /// <summary>Returns the summary of a finished run of trees, or null for any other run or if the store is unavailable.</summary>
+    public static TreeSummary? TreesOf(FederationStore store, FederationOptions options, RunEnd end)
+    {
+        try
+        {
+            return options is { Study.TrainsTrees: true, Run.IsRegion: false } && end.Reason == RunEndReason.TargetReached
+                && StoredColumns.Read(store, end.Model) is { } blob ? TreeSummary.Of(QueryBlob.Unpack(blob)) : null;
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>
     /// Returns how the run ended under these options, or null if it has rounds left. A failed run is retried unless its failure

@@ -29,6 +29,7 @@ internal sealed class RunProgress
     private RoundMetrics? _metrics;
     private double? _epsilon;
     private RunNotice? _notice;
+    private IterationReport? _iteration;
 
     public RunProgress(Func<Instant> clock, RunOptions run, RunExports exports)
     {
@@ -91,7 +92,7 @@ internal sealed class RunProgress
         lock (_gate)
         {
             (_runId, _roundsMax, _run, _privacy, _needed) = (run.RunId, isStudy ? 0 : run.RoundsMax, run, run.Privacy, null);
-            (_isStudy, _cohort) = (isStudy, null);
+            (_isStudy, _cohort, _iteration) = (isStudy, null, null);
             (_phase, _wish, _end, _open, _committed, _notice, _metrics, _epsilon) = ("waiting", "run", null, null, null, null, null, null);
             (_members, IsQuorumGiven) = (_members is null ? null : 0, false);
             (IsAsynchronous, _isStarted) = (run.Versions is not null, run.StartedBy is not null);
@@ -103,6 +104,19 @@ internal sealed class RunProgress
 
     /// <summary>Sets the cohort that answers every query of the current run.</summary>
     public void Fix(QueryOptions cohort) => _gate.Read(() => _cohort = cohort);
+
+    /// <summary>Shows and exports a finished iteration of boosted trees.</summary>
+    public void Iterate(IterationReport report)
+    {
+        Show(report);
+        Exports.Iterate(report);
+    }
+
+    /// <summary>Shows the number of trees and their test metrics in the status.</summary>
+    public void Show(IterationReport report) => _gate.Read(() => _iteration = report);
+
+    /// <summary>Whether the open round gives this model or query to its sites.</summary>
+    public bool Asks(Sha256Digest blob) => _gate.Read(() => _open?.Model == blob);
 
     public void Lead(Epoch epoch)
     {
@@ -290,7 +304,8 @@ internal sealed class RunProgress
             next = _notice?.SitesPresent is { } sites && FewerSites.Advice(_run, sites) is { } advice ?
                 $"{next}. If they do not return: {advice}" : next;
             return new RunStatus(
-                _runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss, _metrics?.Accuracy, _epsilon, _privacy?.EpsilonMax,
+                _runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss ?? _iteration?.Find("loss"),
+                _metrics?.Accuracy ?? _iteration?.Find("accuracy"), _epsilon, _privacy?.EpsilonMax,
                 _privacy?.Delta, cause, _metrics?.MeasuredOn)
             {
                 Measured = _metrics,
@@ -300,6 +315,8 @@ internal sealed class RunProgress
                 IsConcurrent = IsConcurrent,
                 Members = _end is null ? _members : null,
                 IsStudy = _isStudy,
+                Trees = _iteration?.Iteration,
+                TreesMax = _iteration?.IterationsMax,
                 Purpose = _open?.Query?.Purpose,
                 Sites = _cohort?.Names,
             };

@@ -6,14 +6,22 @@ internal sealed class ComputeStep : IRunStep
     public Task RunAsync(RunScope run, CancellationToken cancellation)
     {
         (Study study, QueryOptions cohort) = (run.Cohort!.Study, run.Cohort.ToQueryOptions());
-        StudySource source = run.Options.SourceFor(study);
+        StudyLines? lines = null;
+        StudySource source = run.Options.SourceFor(study with
+        {
+            Observe = report =>
+            {
+                run.Lane.Progress.Iterate(report);
+                lines?.Observe(report);
+            },
+        });
         var rounds = new SupervisedRounds(run);
         run.Lane.Progress.Fix(cohort);
         run.Term.WhileLeading(() => run.Lane.Tables.Decisions.Restrict(study.Sites));
         return rounds.RunAsync(async () =>
         {
-            AggregatorHostOptions options =
-                rounds.Observed(run.Aggregator.OptionsFor(run.Options, source, cohort), new StudyLines(run, cohort).Observe);
+            lines = new StudyLines(run, cohort);
+            AggregatorHostOptions options = rounds.Observed(run.Aggregator.OptionsFor(run.Options, source, cohort), lines.Observe);
             AggregatorHost host = run.Aggregator.Start(options);
             run.Brief(new RunBrief(run.Name, RunStage.Compute) { Sites = study.Sites, IsMasked = study.IsMasked });
             RunEnd end = await host.Result.WaitAsync(cancellation);

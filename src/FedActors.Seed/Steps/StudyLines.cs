@@ -5,8 +5,13 @@ namespace FedActors.Seed.Steps;
 /// </summary>
 internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 {
+    // Trees take hundreds of rounds, so the log shows only some of them.
+    private static readonly TimeSpan TreesInterval = TimeSpan.FromSeconds(2);
+
     private readonly RunLines _others = new(run.Log, run.Lane.NameOf, roundsMax: 0);
     private string? _purpose;
+    private long? _loggedAt;
+    private volatile IterationReport? _iteration;
 
     public static void LogWait(RunScope run, RunNotice notice)
     {
@@ -14,6 +19,9 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
         run.Log.Event(LogLevel.Warning, "waiting", $"run {run.Name}: {notice.Cause.TrimEnd('.')}. What to do: {next}",
             ("run", run.Name), ("reason", notice.Cause));
     }
+
+    /// <summary>Keeps the test metrics for the next line. May be called on any thread.</summary>
+    public void Observe(IterationReport report) => _iteration = report;
 
     public void Observe(Instant now, RunEvent happened)
     {
@@ -35,11 +43,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                 // A region has only recorded the next query.
                 break;
             case RunEvent.RoundCommitted { Record: var record }:
-                double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
-                run.Log.Event(LogLevel.Information, "round",
-                    $"round {record.Round}  {_purpose}  {Figures.Count(record.Accepted.Count, "answer")}  {Figures.Seconds(seconds)}",
-                    ("round", record.Round.Value), ("purpose", _purpose), ("counted", record.Accepted.Count), ("seconds", seconds),
-                    ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value));
+                LogRound(record);
                 break;
             case RunEvent.RoundFailed failed:
                 // Debug level only: the next message names the missing or refusing site.
@@ -50,5 +54,17 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                 _others.Observe(now, happened);
                 break;
         }
+    }
+
+    private void LogRound(RoundRecord record)
+    {
+        bool isRoutine = run.Options.Study!.TrainsTrees && _loggedAt is { } at && TimeProvider.System.GetElapsedTime(at) < TreesInterval;
+        _loggedAt = isRoutine ? _loggedAt : TimeProvider.System.GetTimestamp();
+        double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
+        run.Log.Event(isRoutine ? LogLevel.Debug : LogLevel.Information, "round",
+            $"round {record.Round}  {_purpose}  {Figures.Count(record.Accepted.Count, "answer")}  {Figures.Seconds(seconds)}"
+                + IterationText.Metrics(_iteration),
+            ("round", record.Round.Value), ("purpose", _purpose), ("counted", record.Accepted.Count), ("seconds", seconds),
+            ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value));
     }
 }

@@ -8,7 +8,7 @@ internal static class StudyRequestSummary
         StudyPlan plan = request.Description.Study!;
         foreach ((int i, AnalysisSpec analysis) in plan.Analyses.Index())
         {
-            yield return (plan.Analyses.Count == 1 ? "Analysis" : $"Analysis {i + 1}",
+            yield return (plan.TrainsTrees ? "Method" : plan.Analyses.Count == 1 ? "Analysis" : $"Analysis {i + 1}",
                 Analysis(analysis, request.Study?.Summaries.ElementAtOrDefault(i)));
         }
 
@@ -65,13 +65,18 @@ internal static class StudyRequestSummary
         yield return "the number of analysed rows at this site, and how many rows lack each column";
         yield return "counts and sums over the analysed rows in each round"
             + (request.Description.Protection.IsMasked ? ", masked" : "");
+        if (request.Description.Study!.TrainsTrees)
+        {
+            yield return "those sums are histograms of each feature, for every node of every tree, and a bin can hold a single row";
+        }
+
         if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })
         {
             yield return "figures of this site alone, because the run groups by site, uses the site as a model term or leaves "
                 + "one site out";
         }
 
-        if (request.Description.Study!.Validation is not null && request.Allowed.HasFlag(SiteMetrics.TestScores))
+        if (request.Description.Study is { Validation: not null } or { TrainsTrees: true } && request.Allowed.HasFlag(SiteMetrics.TestScores))
         {
             yield return "scores of held-out predictions, also for this site alone as far as node.policy.metrics allows";
         }

@@ -1,0 +1,60 @@
+namespace FedActors.Cli.Running;
+
+/// <summary>Runs the trials of a sweep over boosted trees. The length of a trial is its number of trees.</summary>
+/// <param name="cluster">The connection and the kit's directory, or null to simulate the trials.</param>
+internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (ClusterConnection Connection, string Kit)? cluster)
+{
+    public const string Count = "model.trees.count";
+
+    // A timestamp in the run names keeps a repeated sweep from finding the runs of an earlier one.
+    private readonly string _begun = cluster is null ? "trial" : DateTimeOffset.UtcNow.ToString("MMddHHmmss", CultureInfo.InvariantCulture);
+    private readonly Dictionary<Trial, string> _runs = [];
+
+    /// <summary>Reads a run of trees as its trials will, without opening any table.</summary>
+    public static FederationOptions Read(ConfigSection root, bool isOnCluster)
+    {
+        FederationOptions options = isOnCluster ? FederationReader.Read(root) : FederationReader.ReadLocalStudy(root);
+        HostSettings.RejectUnknown(root);
+        return options;
+    }
+
+    public TrialResult Train(Trial trial, int trees, ModelMeasure? by, CancellationToken stop)
+    {
+        ScenarioOverrides changes = Of(trial, $"{Count}={trees}");
+        ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(changes));
+        string name = _runs[trial] = $"{Read(root, cluster is not null).Name}-{_begun}-{trial.Number}{(_runs.ContainsKey(trial) ? $"-{trees}" : "")}";
+        root = ConfigurationLoader.Load(path, [.. Scenario.SettingsOf(changes), HoconDocument.Assignment("name", name)]);
+        long began = Environment.TickCount64;
+        (TreeSummary? model, string? failure) = cluster is { Connection: var connection } ? Start(connection, root, stop) : Simulate(root, changes, stop);
+        TrialResult result = TrialResult.Of(
+            trial, trees, model?.ValueOf("accuracy"), model?.ValueOf("loss"), metrics: null, by, (Environment.TickCount64 - began) / 1e3,
+            model is null ? "failed" : "rounds-done");
+        return result with { Value = model?.ValueOf(result.By.Name()), EndDetail = failure };
+    }
+
+    public string CommandOf(Trial trial) => cluster is { Kit: var kit }
+        ? CommandText.Of("results", "--kit", kit, "--run", _runs[trial], "--to", "DIR")
+        : CommandText.Of(["run", path, .. CommandText.Changes(Of(trial))]);
+
+    private static (TreeSummary?, string?) Start(ClusterConnection connection, ConfigSection root, CancellationToken stop)
+    {
+        string run = connection.Start(Read(root, isOnCluster: true)).RunId;
+        try
+        {
+            return (TreeSummary.Of(ClusterResults.Fetch(connection, run, waits: true, stop).Result), null);
+        }
+        catch (ProblemException error) when (error.Problem.Reason == Reasons.RunEnded)
+        {
+            return (null, error.Problem.Detail);
+        }
+    }
+
+    private (TreeSummary?, string?) Simulate(ConfigSection root, ScenarioOverrides changes, CancellationToken stop)
+    {
+        QueryOutcome outcome = SimulatedStudy.Run(new StudyFile(root, changes), path, _ => { }, stop).Simulated.Outcome;
+        stop.ThrowIfCancellationRequested();
+        return outcome.Result is { } json ? (TreeSummary.Of(json), null) : (null, outcome.End.Detail);
+    }
+
+    private ScenarioOverrides Of(Trial trial, params string[] more) => overrides with { Settings = [.. overrides.Settings, .. trial.Settings, .. more] };
+}

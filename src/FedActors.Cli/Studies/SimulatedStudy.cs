@@ -1,0 +1,27 @@
+using FedActors.Computations.InProcess;
+
+namespace FedActors.Cli.Studies;
+
+/// <summary>Runs a study in the simulated world that its file describes.</summary>
+internal static class SimulatedStudy
+{
+    /// <param name="path">The run file, to which the world's files are relative.</param>
+    /// <param name="say">Receives the progress of trees.</param>
+    public static (LocalStudy Study, SimulatedOutcome Simulated) Run(StudyFile file, string path, Action<string> say, CancellationToken stop)
+    {
+        FederationOptions options = file.Options;
+        ClusterOptions world = ScenarioReader.Read(
+            file.Root, options with { Run = options.Run with { CohortSize = options.Data.Centres, Encryption = null } },
+            Path.GetDirectoryName(Path.GetFullPath(path))!);
+        HostSettings.RejectUnknown(file.Root);
+        LocalStudy study = file.Agree(world.Regions);
+        var computation = new SimulatedComputation(study.Source, study.SiteCount, study.AnswererOf, study.Study.IsMasked)
+        {
+            Names = study.Study.Sites, RowsOf = study.RowsOf, Configuration = file.Options.Configuration,
+        };
+        using TreeProgress? progress = TreeProgress.Follow(study, new ExportedRun { Options = options, IsVirtualTime = true }, null, say);
+        SimulatedOutcome simulated = SimulatedQueries.Run(world, computation, progress is null ? null : progress.Observe, stop);
+        progress?.End(simulated.Outcome);
+        return (study, simulated);
+    }
+}

@@ -1,0 +1,54 @@
+namespace FedActors.Node.Exit;
+
+/// <summary>
+/// Logs the histograms of boosted trees in blocks, because a run sends thousands. One entry announces a block before its first
+/// answer is sent, and another gives its totals afterwards. Thread-safe.
+/// </summary>
+internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
+{
+    private const int AnswersMax = 250;
+
+    private readonly Lock _gate = new();
+    private readonly List<SiteLogEntry> _block = [];
+
+    /// <summary>Adds the entry of an answer to the open block, or announces a new block with it.</summary>
+    /// <param name="write">Writes an entry and returns whether that succeeded.</param>
+    /// <returns>Whether the answer may be sent.</returns>
+    public bool Record(SiteLogEntry answer, Func<SiteLogEntry, bool> write)
+    {
+        lock (_gate)
+        {
+            if (_block is not [var first, ..] || _block.Count == AnswersMax || (first.Run, first.Masked) != (answer.Run, answer.Masked))
+            {
+                Close();
+                if (!write(answer with { Summary = $"{answer.Summary}; up to {AnswersMax - 1} more histograms follow without entries" }))
+                {
+                    return false;
+                }
+            }
+
+            _block.Add(answer);
+            return true;
+        }
+    }
+
+    /// <summary>Queues the totals of the open block. Its digest is that of the answers' digests, one per line.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            if (_block is [var first, .., var last])
+            {
+                exit.Note(last with
+                {
+                    Time = time.GetUtcNow(),
+                    Summary = $"sent {_block.Count} answers with histograms in rounds {first.Round} to {last.Round}",
+                    Bytes = _block.Sum(answer => answer.Bytes),
+                    Digest = $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(string.Concat(_block.Select(answer => $"{answer.Digest}\n"))))}",
+                });
+            }
+
+            _block.Clear();
+        }
+    }
+}
