@@ -17,7 +17,7 @@ internal static class MetricsSection
         string note = classes.Count > ClassesMax ? $"<p class=\"soft\">The {ClassesMax} of {classes.Count} classes with the "
             + "lowest recall; summary.json has all of them.</p>\n" : "";
         return note + ReportPage.Table(
-            ["class", "rows", "found", "recall", "precision", "F1", "AUC"],
+            ["class", "rows", "correct", "recall", "precision", "F1", "AUC"],
             classes.OrderBy(one => one.Recall ?? 2).Take(ClassesMax).Select(one => (string[])
             [
                 Name(one), Figures.Count(one.Examples), Figures.Count(one.Found), Figures.Percent(one.Recall), Figures.Percent(one.Precision),

@@ -116,8 +116,8 @@ internal sealed class ReportPage(ReportContents contents)
     {
         if (Summary.Metrics is { } metrics)
         {
-            Section("Quality of the model, measured "
-                + $"{(MetricText.Basis(Summary) is null ? "after the last round" : On())}", MetricsSection.Draw(metrics));
+            string basis = MetricText.Basis(Summary) is { } rows ? $"<p class=\"soft\">Measured on {Text(rows)}.</p>\n" : "";
+            Section("Model quality", basis + MetricsSection.Draw(metrics));
         }
 
         if (Summary.Validation is { } validation)
@@ -167,7 +167,7 @@ internal sealed class ReportPage(ReportContents contents)
         Section("Outcomes of the selected sites", chart is null
             ? "<p class=\"soft\">No round was committed.</p>\n"
             : SvgCanvas.Legend([("counted", "counted"), ("carried", "carried over from an earlier round"), ("straggler", "late"),
-                ("dropped-out", "dropped out or declined"), ("refused", "refused"), ("failed", "failed attempt")]) + chart);
+                ("dropped-out", "dropped out or declined"), ("refused", "refused"), ("failed", "failed attempt")]) + Broad(chart));
     }
 
     private void DrawTimeline()
@@ -183,7 +183,7 @@ internal sealed class ReportPage(ReportContents contents)
             + $"began{(chart.HasOneScale ? "" : ", each round on its own scale")}, and are labelled with site numbers. At most "
             + $"{TimelineChart.BarsMax} sites are drawn per round.{left}</p>\n";
         Section("Timeline of the rounds",
-            note + SvgCanvas.Legend([.. OutcomeText.Ended.Select(outcome => (OutcomeText.Key(outcome), OutcomeText.Name(outcome)))]) + chart.Svg);
+            note + SvgCanvas.Legend([.. OutcomeText.Ended.Select(outcome => (OutcomeText.Key(outcome), OutcomeText.Name(outcome)))]) + Broad(chart.Svg));
     }
 
     private void DrawMembers()
@@ -264,6 +264,9 @@ internal sealed class ReportPage(ReportContents contents)
         _html.Append("Data files in this folder: rounds.csv, rounds.jsonl, timeline.csv, centres.csv, "
             + "summary.json.</p></section>\n");
     }
+
+    /// <summary>Lets a full-width chart scroll on a phone instead of shrinking until its labels are unreadable.</summary>
+    private static string Broad(string svg) => $"<div class=\"scroll broad\">{svg}</div>\n";
 
     private void Section(string title, string body) => _html.Append($"<section>\n<h2>{Text(title)}</h2>\n{body}</section>\n");
 

@@ -1,6 +1,6 @@
 // PageScriptTests runs each scene on a fresh page, whose source is `html`. A scene changes the seed node's response, waits for a poll, and checks the page.
 const numbers = Array.from({ length: 12 }, (_, i) => i + 1), each = value => numbers.map(() => value);
-const site = (client, name, examples, seconds) => ({ client, name, examples, state: 'idle', asked: 12, counted: 12, tasks: numbers.map(round => [round, seconds, 0]), judged: [[4, 0.5]] });
+const site = (client, name, examples, seconds) => ({ client, name, examples, state: 'idle', asked: 12, counted: 12, tasks: numbers.map(round => [round, seconds, 0]), judged: [[2, 0.5], [4, 0.5]] });
 const usual = () => ({
   federation: 'trial', seed: 'seed-1', reader: '', mayWish: true, now: '2026-01-01T12:00:00Z', standing: 'leading', alarms: [], news: [], queued: [], measures: ['accuracy'], measure: 'accuracy', judged: [[4, 0.5]], heard: 1,
   run: { runId: 'trial', wish: 'run', phase: 'collecting', committed: 12, roundsMax: 62, measuredOn: 'test' },
@@ -166,6 +166,19 @@ const scenes = {
     await press('#zoom');
     equal('1.00', drop().toFixed(2));
   },
+  async 'the pooled line skips values that mix new and old evaluations'() {
+    const long = Array.from({ length: 60 }, (_, i) => i + 1);
+    Object.assign(seed, { rounds: { numbers: long, seconds: long.map(() => 1) }, judged: [[1, 0.5], [20, 0.6], [22, 0.8], [40, 0.8], [43, 0.9]] });
+    await look();
+    equal(3, find('#chart .whole').getAttribute('d').split('L').length);
+  },
+  async 'a stored run with only final values has no empty chart'() {
+    Object.assign(seed, { measures: ['accuracy', 'loss'], rounds: { numbers, seconds: each(2) }, run: { ...seed.run, phase: 'ended', measuredOn: null } });
+    for (const one of seed.sites) one.judged = [[12, 0.5]];
+    await look();
+    equal(true, find('#chart').hasAttribute('hidden'));
+    says('#curve', 'Select Loss to see the training curve.');
+  },
   async 'the axis of a loss starts at zero'() {
     Object.assign(seed, { measures: ['loss'], measure: 'loss' });
     await look();
@@ -228,6 +241,7 @@ const scenes = {
     says('#bar', 'Site anna');
     equal('12/62 trial – site anna', frame.contentDocument.title);
     says('#sites', 'This site');
+    says('#facts', 'Accuracy at this site 50.0 %');
     lacks('#pace', 'responded');
   },
   async 'rounds without the region count for no time'() {

@@ -106,14 +106,17 @@ function missingLinesText(hasRunLine) {
 
 function drawChart(lines) {
   const last = rounds.numbers.at(-1) ?? 0, first = firstShown(), hasMetric = data.measures.length > 0 && last > 1;
-  // A masked run has only one final value, which is not worth a chart.
-  const hasChart = hasMetric && (!data.sitesHidden || lines.some(line => line.points.length > 1));
+  // Masked runs and stored runs may have only one final value, which is not worth a chart.
+  const series = [...lines.map(line => line.points), ...allSites().map(site => site.judged)];
+  const hasChart = hasMetric && series.some(points => points.length > 1);
   $('curve').hidden = data.run?.isStudy || (!hasMetric && !(data.sitesHidden && last) && !data.metricsProblem);
   for (const id of ['lines', 'choices']) $(id).hidden = !hasMetric;
   for (const id of ['chart', 'range', 'zoom-label', 'point']) $(id).toggleAttribute('hidden', !hasChart);
-  $('hidden-sites').textContent = missingLinesText(lines.length > 0);
+  $('hidden-sites').textContent = missingLinesText(lines.length > 0)
+    + (!hasChart && hasEnded() && measure !== 'loss' && data.measures.includes('loss') && !data.sitesHidden && !data.reader
+      ? 'Only the final value of this metric is stored. Select Loss to see the training curve.' : '');
   $('curve-title').textContent = !hasMetric ? 'Model quality'
-    : `${titleOf(measure)} ${hasChart ? 'by round' : 'of the final model'}`;
+    : `${titleOf(measure)} ${hasChart ? 'by round' : `of the ${hasEnded() ? 'final' : 'latest'} model`}`;
   if (!hasMetric) return;
   if ([...$('measure').options].map(option => option.value).join() !== data.measures.join()) {
     $('measure').replaceChildren(...data.measures.map(name => element('option', titleOf(name), { value: name })));
@@ -124,9 +127,10 @@ function drawChart(lines) {
     const points = from < 0 ? [] : line.points.slice(Math.max(0, from - 1));
     return points.length ? [{ ...line, points: points.map(([round, value]) => [Math.max(round, first), value]) }] : [];
   };
-  const own = allSites().flatMap(site => clipped({ site, isPicked: picked.includes(site.client), points: site.judged }));
+  const own = allSites()
+    .flatMap(site => clipped({ site, isPicked: !!data.reader || picked.includes(site.client), points: site.judged }));
   drawLines(lines.flatMap(clipped), own, first, last);
-  drawLegend(lines, own);
+  drawLegend(lines, hasChart || data.reader ? own : []);
 }
 
 function moveMark(to) {

@@ -14,7 +14,7 @@ function stateText(site) {
 
 function nameCell(site) {
   const attributes = { type: 'button', 'data-site': site.client, 'aria-pressed': picked.includes(site.client) };
-  return !site.judged.length ? element('td', site.name)
+  return site.judged.length < 2 || data.reader ? element('td', site.name)
     : holding(element('td'), element('button', site.name, { ...attributes, title: 'Highlight this site in the chart' }));
 }
 

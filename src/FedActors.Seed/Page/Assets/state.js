@@ -84,11 +84,23 @@ const sources = {
 const isPartial = line => line.on === 'sites' && data.judgedBy > 0 && data.judgedBy < data.siteCount;
 const sourceOf = line => isPartial(line) ? `on the test rows of ${data.judgedBy} of ${data.siteCount} sites` : sources[line.on];
 
+// Sites evaluate at intervals, and their reports arrive a few rounds apart. Until the last one arrives, the pooled value mixes
+// new and old evaluations. Keeping only the end of each burst prevents a staircase below all the sites' own lines.
+function burstEnds(points) {
+  const kept = points.slice(0, 1);
+  for (let i = 1; i < points.length; i++) {
+    const start = points[i][0], slack = (start - points[i - 1][0]) / 3;
+    while (points[i + 1]?.[0] - start < slack) i++;
+    kept.push(points[i]);
+  }
+  return kept;
+}
+
 // Returns the run-level series: the sites' pooled test rows, and either the seed node's test rows or the training rows.
 function runLines() {
   const isOfSeed = data.run?.measuredOn === 'test', lines = [];
   const isMedian = data.best?.by === measure && !data.sitesHidden && !data.isPooled;
-  if (judged.length) lines.push({ on: isMedian ? 'best' : 'sites', points: judged });
+  if (judged.length) lines.push({ on: isMedian ? 'best' : 'sites', points: isMedian || data.isPooled ? judged : burstEnds(judged) });
   // Sites evaluate the model that a round starts from, which is that of the previous round.
   const lag = isOfSeed || measure?.startsWith('train_') ? 0 : 1;
   const points = rounds.numbers.map((round, i) => [round - lag, rounds.values[i]])

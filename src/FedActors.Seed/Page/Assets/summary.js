@@ -17,14 +17,15 @@ function runCard(each) {
   const [label, colour] = statusOf(each), isActive = !['ended', 'queued'].includes(each.phase);
   const facts = [
     each.phase !== 'queued' && (each.roundsMax ? `${roundsOf(each)} rounds` : counted(each.committed, 'round')),
-    each.isConcurrent && isActive && 'concurrent', each.createdAt && `added ${timeOf(new Date(each.createdAt))}`,
+    each.isConcurrent && isActive && 'concurrent',
   ];
+  const added = each.createdAt && new Date(each.createdAt).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' });
   const badge = element('span', label, { class: `state ${colour}` });
   return holding(
     element('button', null, { type: 'button', 'data-run': each.runId, 'aria-current': each.runId === run }),
     holding(element('span', null, { class: 'top' }), element('strong', each.runId), badge),
     isActive && each.roundsMax ? element('progress', null, { value: each.committed / each.roundsMax, 'aria-hidden': true }) : '',
-    element('small', facts.filter(Boolean).join(', ')));
+    element('small', facts.filter(Boolean).join(', ')), added ? element('small', added) : '');
 }
 
 function drawRuns() {
@@ -100,7 +101,7 @@ function drawAlarms() {
 function* roundFacts() {
   const seconds = rounds.seconds.filter((_, i) => !rounds.skipped[i]).slice(-100), recent = seconds.slice(-20);
   const mean = seconds.reduce((sum, each) => sum + each, 0) / seconds.length, left = data.run.roundsMax - data.run.committed;
-  const hasEstimate = recent.length && left > 0 && !hasEnded() && !data.run.isFailing;
+  const hasEstimate = recent.length && left > 0 && statusOf(data.run)[0] === 'Running';
   if (stage && !hasEnded()) {
     const roundsLeft = data.run.committed / stage.done * (stage.total - stage.done);
     const estimate = stage.done > 2 && recent.length ? `about ${duration(mean * roundsLeft)} left` : '';
@@ -123,6 +124,8 @@ function* modelFacts(lines) {
     const note = `${isMixed ? 'up to ' : ''}round ${grouped(round)}, ${sourceOf(line)}`;
     yield [titleOf(measure), (isMixed ? about : '') + metricText(value), note];
   }
+  const own = data.reader && allSites()[0]?.judged.at(-1);
+  if (own) yield [`${titleOf(measure)} at this site`, about + metricText(own[1]), `round ${grouped(own[0])}, on its test rows`];
   if (!data.best) return;
   const { by, round, value } = data.best;
   const source = data.run.measuredOn === 'test' ? 'seed' : data.sitesHidden || !metricTitles.has(by) ? 'sites' : 'best';
