@@ -6,7 +6,7 @@ using FedActors.Core.Rounds;
 
 namespace Contracts;
 
-/// <content>What every journal keeps together with its privacy ledger.</content>
+/// <content>Contract tests for a journal together with its privacy ledger.</content>
 public abstract partial class RoundJournalContract
 {
     /// <summary>Returns the privacy ledger that the given seed node writes to.</summary>

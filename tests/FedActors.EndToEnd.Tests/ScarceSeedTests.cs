@@ -1,9 +1,9 @@
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A seed whose process gets too little of what it needs.</summary>
+/// <summary>Tests a seed node whose process is short of resources.</summary>
 public sealed class ScarceSeedTests
 {
-    // Model and sum take 72 MB.
+    // The model and the sum take 72 MB.
     private const string Large = """
         name = trial
         seed = 7
@@ -31,13 +31,13 @@ public sealed class ScarceSeedTests
         first.Kill();
         int committed = first.LastRound();
 
-        // Enough for model and sum, but not for anything beside them.
+        // The heap limit fits the model and the sum, but nothing else.
         HostProcess poor = cluster.PoorSeed("DOTNET_GCHeapHardLimit", "0x4500000");
         Assert.Contains("not enough memory", poor.Until("aggregator-failed").GetProperty("reason").GetString(), StringComparison.Ordinal);
         Assert.False(poor.HasSaid("round"));
         poor.Kill();
 
-        // One more may have been committed and not yet told.
+        // One more round may have been committed but not yet logged.
         Site next = cluster.Seed();
         Assert.InRange(next.Until("round").GetProperty("round").GetInt32(), committed + 1, committed + 2);
     }

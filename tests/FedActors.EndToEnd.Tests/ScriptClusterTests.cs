@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Runs whose models only the sites' scripts know.</summary>
+/// <summary>Tests runs whose model is defined only by the sites' scripts.</summary>
 public sealed class ScriptClusterTests
 {
     private const string Script = """
@@ -44,7 +44,7 @@ public sealed class ScriptClusterTests
         OperatorCommand.Ask("model", "export", "--run", "second", "--round", "0", "--to", Path.Combine(directory, "begun.safetensors"), "--kit", kit);
         Assert.Equal(File.ReadAllBytes(Path.Combine(directory, "second.safetensors"))[^8..], File.ReadAllBytes(Path.Combine(directory, "begun.safetensors"))[^8..]);
 
-        // After so many rounds that their first models are not kept.
+        // Run enough rounds that the early models are pruned.
         OperatorCommand.Ask("start", cluster.RunFile, "--set", "name=third", "--set", "run.rounds=12", "--set", $"model.from=\"{Path.Combine(directory, "second.safetensors")}\"", "--kit", kit);
         seed.Until("run-ended", line => line.GetProperty("rounds").GetInt32() == 12);
         seed.Terminate();

@@ -1,9 +1,10 @@
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>What a run passes to the sites' scripts, and what those keep, on a cluster.</summary>
+/// <summary>Tests the settings that a cluster run passes to the sites' scripts, and the state that the scripts keep.</summary>
 public sealed class ScriptSettingsClusterTests
 {
-    // It cannot start without a run's settings and arguments. It adds step x factor x the number of the site's rounds so far.
+    // The script requires the run's settings and arguments. It adds step x factor x the number of rounds that the site has
+    // trained.
     private const string Script = """
         import argparse, array, fedactors
         parser = argparse.ArgumentParser()
@@ -96,7 +97,7 @@ public sealed class ScriptSettingsClusterTests
         Assert.Equal((10 * 10, 200 * 10), (Weight(cluster, kit, "first"), Weight(cluster, kit, "beside")));
     }
 
-    /// <summary>Writes the script and the first model, and returns a node's settings.</summary>
+    /// <summary>Writes the script and the initial model, and returns a node's settings.</summary>
     private static string[] Prepare(Cluster cluster)
     {
         ScriptClusterTests.RequirePython();

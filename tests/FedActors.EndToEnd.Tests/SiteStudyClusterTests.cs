@@ -4,7 +4,7 @@ using Microsoft.Data.Sqlite;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>What the sites of a cluster allow, refuse and record in runs of analyses.</summary>
+/// <summary>Tests what the sites of a cluster allow, refuse and record in runs of analyses.</summary>
 public sealed class SiteStudyClusterTests
 {
     private const string Header = "age,ward,pressure,outcome", Manual = "node.policy.approval=manual";

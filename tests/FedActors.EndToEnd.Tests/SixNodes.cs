@@ -6,8 +6,8 @@ using FedActors.Storage.Opening;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>
-/// Three seeds on one PostgreSQL and six nodes, all of which count in every round: whatever is done to the processes, the models must be those of
-/// an undisturbed run.
+/// Three seed nodes on one PostgreSQL store, and six nodes that all count in every round. Whatever faults are injected, the
+/// models must equal those of a run without faults.
 /// </summary>
 internal sealed class SixNodes : IDisposable
 {
@@ -20,12 +20,14 @@ internal sealed class SixNodes : IDisposable
     private readonly Site?[] _nodes = new Site?[Nodes];
     private readonly bool _nodesDie;
 
-    /// <param name="server">Where the store is.</param>
-    /// <param name="isProxied">Whether proxies stand before the seeds.</param>
-    /// <param name="storePort">Where the seeds dial the store, if not directly.</param>
-    /// <param name="epochs">How long the nodes train.</param>
-    /// <param name="nodesDie">Whether nodes are processes, which can be killed, as the seeds are.</param>
-    /// <param name="settings">Further lines of the run's configuration.</param>
+    /// <param name="server">The server that hosts the store.</param>
+    /// <param name="isProxied">Whether there is a proxy in front of each seed node.</param>
+    /// <param name="storePort">The port of a proxy in front of the store, or null to connect directly.</param>
+    /// <param name="epochs">The number of local epochs, which determines the training time.</param>
+    /// <param name="nodesDie">
+    /// Whether the nodes run as separate processes, so that they can be killed like the seed nodes.
+    /// </param>
+    /// <param name="settings">Additional lines for the run file.</param>
     public SixNodes(PostgresServer server, bool isProxied = false, int? storePort = null, int epochs = 60, bool nodesDie = false, string settings = "")
     {
         _nodesDie = nodesDie;
@@ -34,10 +36,9 @@ internal sealed class SixNodes : IDisposable
         Cluster = new Cluster($"{Run(epochs)}\n{settings}", new ClusterShape { Seeds = Seeds, Store = server.Address(schema, storePort), IsProxied = isProxied });
     }
 
-    /// <summary>The cluster.</summary>
     public Cluster Cluster { get; }
 
-    /// <summary>What all say.</summary>
+    /// <summary>The cluster's log.</summary>
     public ClusterLog Log => Cluster.Log;
 
     private string Store { get; }
@@ -58,23 +59,26 @@ internal sealed class SixNodes : IDisposable
         UntilRound(2);
     }
 
-    /// <summary>Starts a seed, or starts it again; from 1.</summary>
+    /// <summary>Starts or restarts the seed node with the given one-based number.</summary>
     public void StartSeed(int number) => _seeds[number - 1] = Cluster.SeedOf(number);
 
-    /// <summary>Starts a node, or starts it again; from 0.</summary>
+    /// <summary>Starts or restarts the node with the given zero-based number.</summary>
     public void StartNode(int number)
     {
         string[] settings = ["node.log.level=debug", "node.exit-when-run-ends=true"];
         _nodes[number] = _nodesDie ? Cluster.NodeProcess(number, settings) : Cluster.Node(number, settings);
     }
 
-    /// <summary>The present process of a seed.</summary>
+    /// <summary>Returns the current process of a seed node.</summary>
     public HostProcess SeedAt(int number) => _seeds[number - 1]!;
 
-    /// <summary>The present life of a node.</summary>
+    /// <summary>Returns the current incarnation of a node.</summary>
     public Site NodeAt(int number) => _nodes[number]!;
 
-    /// <summary>The number of the seed that leads in the latest epoch and has not taken it back; null where none has. Lines of two seeds may come in another order than they were written.</summary>
+    /// <summary>
+    /// Returns the number of the latest epoch's leader, or null if there is none or it has stepped down. Lines of different
+    /// seed nodes may be read out of order.
+    /// </summary>
     public int? Leader()
     {
         SaidLine[] said = Log.All(line => line.Event is "leads" or "stepped-down");
@@ -84,7 +88,9 @@ internal sealed class SixNodes : IDisposable
             : Array.IndexOf(_seeds, last.Who) is >= 0 and var index ? index + 1 : null;
     }
 
-    /// <summary>The same; on a busy machine the lead may change while all start, so that it waits for one.</summary>
+    /// <summary>
+    /// Waits until there is a leader and returns its number. On a busy machine, leadership may change during start-up.
+    /// </summary>
     public int UntilLed()
     {
         while (true)
@@ -99,19 +105,21 @@ internal sealed class SixNodes : IDisposable
         }
     }
 
-    /// <summary>Waits until any seed says that a round at least that late is committed, after so many lines of the log.</summary>
+    /// <summary>
+    /// Waits until any seed node logs the commit of the given round or a later one, searching from the given index of the log.
+    /// </summary>
     public SaidLine UntilRound(int round, int after = 0) =>
         Log.Until($"round {round} is committed", line => line.Event == "round" && line.Int("round") >= round, after);
 
-    /// <summary>Waits until another seed leads than that one.</summary>
+    /// <summary>Waits until a seed node other than the given one becomes the leader.</summary>
     public SaidLine UntilOtherLeads(Site than, int after) => Log.Until($"another than {than.Name} leads", line => line.Event == "leads" && line.Who != than, after);
 
-    /// <summary>The last round that any seed said was committed.</summary>
+    /// <summary>Returns the last round that any seed node logged as committed.</summary>
     public int LastRound() => Log.All(line => line.Event == "round").Max(line => line.Int("round"));
 
-    /// <summary>Ends the run as an operator does and waits for all processes to end as they should.</summary>
-    /// <param name="except">A seed that was killed and is not started again; null for none.</param>
-    /// <returns>How many rounds were committed, and the last model.</returns>
+    /// <summary>Stops the run as an operator would, and waits for all processes to exit cleanly.</summary>
+    /// <param name="except">A seed node that was killed and not restarted, or null.</param>
+    /// <returns>The number of committed rounds and the last model's digest.</returns>
     public (int Rounds, string Model) Finish(Site? except = null)
     {
         int mark = Log.Count;
@@ -132,7 +140,7 @@ internal sealed class SixNodes : IDisposable
         return (end.Int("rounds"), end.Text("model")!);
     }
 
-    /// <summary>Holds what was committed against everything that was said, and against an undisturbed run.</summary>
+    /// <summary>Checks the committed rounds against the logs and against a run without faults.</summary>
     public void Check(int rounds, string model) => Verdict.Check(Cluster, RunId, Nodes, rounds, model);
 
     /// <inheritdoc/>

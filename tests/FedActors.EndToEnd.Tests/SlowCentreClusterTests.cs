@@ -6,10 +6,10 @@ using FedActors.Storage;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Centres of very different speed as real processes, with the settings that the project offers for them.</summary>
+/// <summary>Tests real processes of very different speeds, with the recommended settings for heterogeneous sites.</summary>
 public sealed class SlowCentreClusterTests
 {
-    // On a quiet machine the third round shows it; on a busy one everybody is slow at times.
+    // An idle machine needs three rounds. On a busy machine every site is slow at times, so allow more.
     private const int RoundsMax = 60;
 
     private static readonly ClientId Slow = new(0);
@@ -43,14 +43,16 @@ public sealed class SlowCentreClusterTests
         }
     }
 
-    /// <summary>Whether the slow centre was asked for less in some round, and what it did for that round counts, in time or late.</summary>
+    /// <summary>
+    /// Whether the slow site got a smaller task in some round and its update for that round was counted, on time or late.
+    /// </summary>
     private static bool HasCountedForLess(RoundRecord[] records)
     {
         RoundNumber[] lighter = [.. records.Where(record => record.Sized.Any(sized => record.Cohort[sized.Slot] == Slow)).Select(record => record.Round)];
         return records.Any(record => record.Accepted.Any(update => update.Client == Slow && lighter.Contains(update.TrainedFor)));
     }
 
-    /// <summary>Lets the process run for a tenth of the time, for as long as it lives.</summary>
+    /// <summary>Throttles a process to a tenth of the time until it exits.</summary>
     private static Process Brake(HostProcess process) => Process.Start("sh", ["-c", string.Create(
         CultureInfo.InvariantCulture, $"while kill -STOP {process.Id} 2>/dev/null; do sleep 0.09; kill -CONT {process.Id} 2>/dev/null; sleep 0.01; done")]);
 }

@@ -4,7 +4,7 @@ using FedActors.Sites.Records;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Operators are told which run is the present one, and which site keeps it from going on.</summary>
+/// <summary>Tests that operators can see which run is active and which site is blocking it.</summary>
 public sealed class StalledRunTests
 {
     private const string Run = """

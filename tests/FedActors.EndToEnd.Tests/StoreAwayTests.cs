@@ -3,7 +3,7 @@ using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A store that is not there for a while: seeds say so, stop deciding, and go on by themselves.</summary>
+/// <summary>Tests a temporary store outage. Seed nodes must report it, stop making decisions, and resume automatically.</summary>
 public sealed class StoreAwayTests
 {
     private static readonly TimeSpan Away = TimeSpan.FromSeconds(5);
@@ -43,7 +43,7 @@ public sealed class StoreAwayTests
         (line.IsRefusing, line.IsSilent) = (false, false);
         if (!isRefusing)
         {
-            // What was swallowed comes never; connections that were silent are as good as gone.
+            // The proxy has discarded bytes on these connections, so they cannot recover.
             line.CutAll();
         }
 

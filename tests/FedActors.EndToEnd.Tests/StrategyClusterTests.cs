@@ -1,6 +1,8 @@
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Strategies that remember, at the server or at the centres, as real processes that are killed on the way.</summary>
+/// <summary>
+/// Tests stateful strategies, with state on the server or at the sites, between real processes that are killed during the run.
+/// </summary>
 public sealed class StrategyClusterTests
 {
     [Theory]

@@ -11,17 +11,19 @@ using My.Strategies;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>All that can be named in a configuration to deal with centres that differ, each by its line, in the simulator and with real nodes over TLS.</summary>
+/// <summary>
+/// Tests every named option for heterogeneous sites, each set by one line, in the simulator and with real nodes over TLS.
+/// </summary>
 public sealed class StrategyListTests
 {
     private const int Nodes = 8, Rounds = 3;
 
-    // Nodes whose sessions are shorter take their time before they dial again.
+    // After a shorter session, a node backs off before it reconnects.
     private static readonly TimeSpan LastingSession = TimeSpan.FromSeconds(0.5);
 
     private static readonly string Own = $"strategy.assembly=\"{typeof(Damped).Assembly.Location}\"";
 
-    // Who is quick decides there, so that no run is like another.
+    // These settings depend on timing, so their runs are not reproducible.
     private static readonly string[] Unrepeatable = ["selection.name=fedcs", "selection.name=oort", "run.mode=fedbuff", "run.mode=fedasync"];
 
     [Fact]
@@ -51,7 +53,7 @@ public sealed class StrategyListTests
         }
     }
 
-    /// <summary>A seed leads a run of its own until some rounds are committed, and goes; the nodes stay.</summary>
+    /// <summary>Starts a seed node with a new run and stops it after some rounds. The nodes keep running.</summary>
     private static string[] Lead(Cluster cluster, string run, string[] settings)
     {
         Site seed = cluster.Seed([$"name=\"{run}\"", .. settings]);
@@ -77,7 +79,7 @@ public sealed class StrategyListTests
         .. Each<RunMode>("run.mode"),
     ];
 
-    /// <summary>All but the first, which holds where nothing is said.</summary>
+    /// <summary>Returns a setting for each choice except the first, which is the default.</summary>
     private static IEnumerable<string[]> Each<TChoice>(string path)
         where TChoice : struct, Enum => Enum.GetNames<TChoice>().Skip(1).Select(name => new[] { $"{path}={JsonNamingPolicy.KebabCaseLower.ConvertName(name)}" });
 }

@@ -2,12 +2,12 @@ using System.Text.Json;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A seed whose own run never begins, and an operator who starts studies beside it.</summary>
+/// <summary>A seed node whose configured run stays idle, and an operator who starts concurrent studies.</summary>
 internal sealed class StudyCluster : IDisposable
 {
     private int _started;
 
-    /// <param name="seedSettings">Called before the seed starts.</param>
+    /// <param name="seedSettings">Returns additional settings. Called before the seed node starts.</param>
     public StudyCluster(ClusterShape? shape = null, Func<Cluster, string[]>? seedSettings = null)
     {
         Cluster = new Cluster("", shape);
@@ -28,7 +28,7 @@ internal sealed class StudyCluster : IDisposable
 
     public string TableOf(int site) => PathOf($"table-{site}.csv");
 
-    /// <summary>Starts a node whose file names its table and nothing else of a run.</summary>
+    /// <summary>Starts a node whose configuration specifies only its table and no run settings.</summary>
     public Site Node(int site, params string[] settings) =>
         Cluster.Node(site, ["data.source=csv", $"data.csv.file=\"{TableOf(site)}\"", .. settings]);
 
@@ -40,7 +40,7 @@ internal sealed class StudyCluster : IDisposable
         OperatorCommand.Ask("start", PathOf("study.conf"), "--now", "--kit", Kit);
     }
 
-    /// <summary>Waits for the end of the last study, and returns the seed's sentence about it.</summary>
+    /// <summary>Waits for the last study to end and returns the seed node's log message about it.</summary>
     public string End() => Cluster.Log.Until(
         $"the end of {Run}", line => line.Who == Seed && line.Event == "run-ended" && line.Text("run") == Run).Sentence;
 

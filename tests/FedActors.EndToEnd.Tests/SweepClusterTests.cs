@@ -8,7 +8,7 @@ using FedActors.Storage;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>A sweep whose trials a cluster trains.</summary>
+/// <summary>Tests a sweep whose trials run on a cluster.</summary>
 public sealed class SweepClusterTests
 {
     private const string Run = """

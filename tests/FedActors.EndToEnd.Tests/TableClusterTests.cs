@@ -5,7 +5,7 @@ using FedActors.Storage.Audit;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Sites with tables of their own agree on how they are read, between real processes.</summary>
+/// <summary>Tests schema agreement between real processes whose sites have separate tables.</summary>
 public sealed class TableClusterTests
 {
     [Fact]
@@ -100,7 +100,7 @@ public sealed class TableClusterTests
         Assert.All(nodes, node => Assert.Single(node.Said("run-ended")));
         Assert.All(nodes, node => Assert.Empty(node.Said("disconnected")));
 
-        // Each site knows its own part, and no seed does.
+        // Each site knows its own counts, but the seed node does not.
         (double Examples, double Right)[] parts = [.. nodes.Select(node => node.Said("model").Last(line => line.Int("round") == 5)).Select(line => (line.Double("examples"), line.Double("examples") * line.Double("accuracy")))];
         Assert.Equal(parts.Sum(part => part.Examples), together.GetProperty("examples").GetDouble());
         Assert.Equal(parts.Sum(part => part.Right) / parts.Sum(part => part.Examples), together.GetProperty("accuracy").GetDouble(), 1e-9);

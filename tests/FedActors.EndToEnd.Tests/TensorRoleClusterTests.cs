@@ -4,7 +4,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Tensor roles on a cluster, whose seed knows the model only from a file.</summary>
+/// <summary>Tests tensor roles on a cluster whose seed node knows the model only from a file.</summary>
 public sealed class TensorRoleClusterTests
 {
     private const string Run = """
@@ -59,7 +59,7 @@ public sealed class TensorRoleClusterTests
         using var cluster = new Cluster(Run);
         string directory = Path.GetDirectoryName(cluster.RunFile)!;
 
-        // As an earlier release wrote it: the integers are in the vector.
+        // The format of an earlier release, which stored integer tensors in the float vector.
         var first = new ModelVector(ModelShape.Of(("base", [1]), ("mean", [1]), ("order", [1]), ("w", [1])), [5, 0, 10, 0]);
         File.WriteAllBytes(Path.Combine(directory, "first.safetensors"), SafetensorsWriter.ToArray(first));
         Site seed = cluster.Seed("strategy.name=fedavg"), node = cluster.Node(0, Settings(directory, "same", Script));

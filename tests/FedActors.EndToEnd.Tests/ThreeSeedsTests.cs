@@ -2,10 +2,12 @@ using Contracts.Postgres;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>Three seeds on one PostgreSQL and six nodes, as real processes: whatever becomes of the leader, the run goes on.</summary>
+/// <summary>
+/// Tests that a run survives any failure of the leader, with three seed nodes on PostgreSQL and six nodes as real processes.
+/// </summary>
 public sealed class ThreeSeedsTests
 {
-    // What takes a second on a quiet machine; these bounds tell a take-over from a wait for something that never comes.
+    // A failover takes a second on an idle machine. This bound only distinguishes a failover from a hang.
     private static readonly TimeSpan TakeOverMax = TimeSpan.FromSeconds(20);
 
     public ThreeSeedsTests() => PostgresServer.Require();
@@ -30,7 +32,7 @@ public sealed class ThreeSeedsTests
         six.StartSeed(leader);
         six.SeedAt(leader).Until("follows");
 
-        // Its rehearsal of a take-over has run to the end, and the checks below show that it has left no trace in the run.
+        // The seed node has finished its warm-up, a simulated failover. The checks below show that it did not affect the run.
         six.SeedAt(leader).Until("warmed-up");
         six.UntilRound(round.Int("round") + 3);
         Assert.Empty(Verdict.BegunTwice(six.Log));

@@ -5,15 +5,15 @@ using FedActors.Storage.Audit;
 
 namespace FedActors.EndToEnd.Tests;
 
-/// <summary>What a cluster committed, held against everything that its processes ever said and against a run that nothing disturbed.</summary>
+/// <summary>Checks a cluster's committed rounds against all log lines and against a run without faults.</summary>
 internal static class Verdict
 {
-    /// <summary>Checks it.</summary>
-    /// <param name="cluster">The cluster; its seeds have ended.</param>
-    /// <param name="runId">Its run.</param>
-    /// <param name="updates">How many updates each round counts.</param>
-    /// <param name="rounds">How many rounds a seed said were committed in all.</param>
-    /// <param name="model">The last model that it named.</param>
+    /// <summary>Checks a finished run.</summary>
+    /// <param name="cluster">The cluster, whose seed nodes must have exited.</param>
+    /// <param name="runId">The run's name.</param>
+    /// <param name="updates">The number of updates that each round counts.</param>
+    /// <param name="rounds">The total number of committed rounds, according to the log.</param>
+    /// <param name="model">The last model's digest, according to the log.</param>
     public static void Check(Cluster cluster, string runId, int updates, int rounds, string model)
     {
         using FederationStore store = cluster.OpenStore();
@@ -34,9 +34,12 @@ internal static class Verdict
         Assert.Equal((rounds, alone.Model.ToString()), (alone.CommittedRounds, model));
     }
 
-    /// <summary>Lets two nodes train, kills one of them and then the seed, and starts both again: the last model must be that of one process.</summary>
-    /// <param name="cluster">The cluster; none of its processes has been started.</param>
-    /// <param name="rounds">How many rounds its run has.</param>
+    /// <summary>
+    /// Trains with two nodes, kills and restarts one node and then the seed node, and checks that the final model equals that
+    /// of a single process.
+    /// </summary>
+    /// <param name="cluster">The cluster, with no process started yet.</param>
+    /// <param name="rounds">The number of rounds in the run.</param>
     public static void CheckThroughKills(Cluster cluster, int rounds)
     {
         HostProcess seed = cluster.SeedProcess();
@@ -52,13 +55,18 @@ internal static class Verdict
         Assert.Equal((RunEndReason.RoundsDone, rounds, alone.Model.ToString()), (alone.Reason, alone.CommittedRounds, model));
     }
 
-    /// <summary>Which nodes trained which round to its end more than once, in all their lives together.</summary>
+    /// <summary>Returns the nodes and rounds for which training finished more than once, across all incarnations.</summary>
     public static string[] TrainedTwice(ClusterLog log) => Repeated(log, "trained", line => line.Who.Name);
 
-    /// <summary>The same within one life, where nodes are killed too: what has not reached the disk then is trained again.</summary>
+    /// <summary>
+    /// Like <see cref="TrainedTwice"/>, but within one incarnation. A killed node retrains an update that had not reached the
+    /// disk.
+    /// </summary>
     public static string[] TrainedTwiceInOneLife(ClusterLog log) => Repeated(log, "trained", line => line.Who);
 
-    /// <summary>Which nodes began to train which round more than once: none, as long as only seeds die.</summary>
+    /// <summary>
+    /// Returns the nodes and rounds for which training started more than once. There must be none if only seed nodes fail.
+    /// </summary>
     public static string[] BegunTwice(ClusterLog log) => Repeated(log, "training", line => line.Who.Name);
 
     private static string[] Repeated(ClusterLog log, string step, Func<SaidLine, object> whose) =>

@@ -14,12 +14,12 @@ using FedActors.Network.Identity;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>
-/// Stands between a test's nodes and its seed, and keeps the plain text that the nodes send. It uses the seed's kit towards
-/// a node and that node's kit towards the seed.
+/// A TLS-terminating proxy that records the plain text that a test's nodes send to their seed node. It uses the seed node's kit
+/// towards each node, and that node's kit towards the seed node.
 /// </summary>
 internal sealed partial class WireTap : IDisposable
 {
-    // Bytes that are handed out twice, so that a value which arrives in two pieces is still found.
+    // The number of bytes that consecutive results share, so that a value split between two results is still found.
     private const int Overlap = 32;
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -38,11 +38,12 @@ internal sealed partial class WireTap : IDisposable
         _ = AcceptAsync(_stopping.Token);
     }
 
-    /// <summary>What the nodes must dial and the seed must advertise.</summary>
+    /// <summary>The address that the nodes must connect to and the seed node must advertise.</summary>
     public string Address { get; }
 
     /// <summary>
-    /// What has been sent on each connection since the last call, and what its base64 fields hold, such as enclosed updates.
+    /// Returns the bytes sent on each connection since the last call, and the decoded contents of base64 fields such as inline
+    /// updates.
     /// </summary>
     public List<(string Node, byte[] Bytes)> Take() =>
     [
@@ -64,7 +65,7 @@ internal sealed partial class WireTap : IDisposable
         .Matches(Encoding.Latin1.GetString(sent).Replace("\\u002B", "+", StringComparison.Ordinal))
         .Select(field => field.Groups[1].Value).Where(text => Base64.IsValid(text)).Select(Convert.FromBase64String);
 
-    // Signatures, certificates and hexadecimal digests are random bytes, which would match a short pattern now and then.
+    // Excludes signatures, certificates and hexadecimal digests, whose random bytes would occasionally match a short pattern.
     [GeneratedRegex("""(?<!"signature"|"certificate"):"(?![0-9a-f]+")([A-Za-z0-9+/=]{16,})(?=")""")]
     private static partial Regex Base64Field();
 
@@ -113,7 +114,7 @@ internal sealed partial class WireTap : IDisposable
         }
         catch (Exception error) when (IsEnd(error))
         {
-            // One side has gone, and the other is closed with it.
+            // One side has disconnected, so the other is closed too.
         }
     }
 
@@ -128,7 +129,7 @@ internal sealed partial class WireTap : IDisposable
     }
 
     /// <summary>
-    /// One connection: HTTP/1.1 as it is, and after an upgrade the payloads of the WebSocket frames without their masks.
+    /// Records one connection: raw HTTP/1.1, and after an upgrade the unmasked payloads of the WebSocket frames.
     /// </summary>
     private sealed class Recording(string node)
     {
@@ -155,7 +156,7 @@ internal sealed partial class WireTap : IDisposable
                     return;
                 }
 
-                // A client sends no frame before its upgrade is answered, so the request's end is the end of a piece.
+                // A client sends no frame before its upgrade is answered, so the request ends at the end of a read.
                 _plain.AddRange(bytes);
                 ReadOnlySpan<byte> all = CollectionsMarshal.AsSpan(_plain);
                 _isUpgraded = all.EndsWith("\r\n\r\n"u8) && all.IndexOf("Sec-WebSocket-Key:"u8) >= 0;
@@ -172,7 +173,7 @@ internal sealed partial class WireTap : IDisposable
             }
         }
 
-        /// <returns>The length of the first pending frame; 0 if it is not whole yet.</returns>
+        /// <returns>The length of the first pending frame, or 0 if it is incomplete.</returns>
         private int Unmask()
         {
             int size = _pending.Length < 2 ? 0 : _pending[1] & 0x7F;

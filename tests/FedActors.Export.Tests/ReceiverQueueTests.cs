@@ -4,7 +4,7 @@ using FedActors.Export.Receivers;
 
 namespace FedActors.Export.Tests;
 
-/// <summary>A round never waits for a receiver, and a slow one misses nothing in the end.</summary>
+/// <summary>Tests that a round never waits for a receiver, and that a slow receiver eventually gets all data.</summary>
 public sealed class ReceiverQueueTests
 {
     [Theory]
@@ -103,7 +103,7 @@ public sealed class ReceiverQueueTests
 
         public void Dispose()
         {
-            // The test looks at it afterwards.
+            // Nothing to release: the test inspects this object after disposal.
         }
     }
 }

@@ -8,15 +8,15 @@ using FedActors.Export.Receivers;
 
 namespace FedActors.Export.Tests;
 
-/// <summary>A made-up run of two sites that exporters are told of.</summary>
+/// <summary>A fictitious run with two sites whose events are sent to exporters.</summary>
 internal sealed class ToldRun(string salt = "")
 {
     private readonly List<RoundRecord> _records = [];
 
     public IReadOnlyList<RoundRecord> Records => _records;
 
-    /// <summary>As a process knows it that begins to lead it.</summary>
-    /// <param name="hasJournal">False as in a simulation, whose rounds cannot be read again.</param>
+    /// <summary>Returns the run as a new leader passes it to the exporters.</summary>
+    /// <param name="hasJournal">False for a simulation, whose rounds cannot be read again.</param>
     public ExportedRun Exported(bool hasJournal = true) => new()
     {
         Options = new FederationOptions
@@ -29,7 +29,7 @@ internal sealed class ToldRun(string salt = "")
         ReadsEveryRound = hasJournal,
     };
 
-    /// <summary>The next round, in which one site is asked.</summary>
+    /// <summary>Plans the next round, with one site.</summary>
     public RoundPlan Plan() => new()
     {
         Round = new RoundNumber(_records.Count + 1),
@@ -52,7 +52,7 @@ internal sealed class ToldRun(string salt = "")
         return _records[^1];
     }
 
-    /// <summary>Commits rounds and tells of them.</summary>
+    /// <summary>Commits rounds and sends their events to the exporters.</summary>
     public void Tell(RunExports exports, int rounds)
     {
         for (int i = 0; i < rounds; i++)

@@ -7,14 +7,14 @@ using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests;
 
-/// <summary>What a run within this process, with stores in memory, has left behind.</summary>
+/// <summary>The results of an in-process run with in-memory stores.</summary>
 internal sealed record Outcome(RunEnd End, RunLog Log, IRoundJournal Journal, IModelStore Models)
 {
-    /// <summary>Runs it to its end.</summary>
+    /// <summary>Runs a federation to completion.</summary>
     /// <param name="options">The run.</param>
-    /// <param name="log">Told what happens; null for a new one.</param>
-    /// <param name="stop">Ends it early; null for the test's own.</param>
-    /// <param name="task">What it works on; null for what the options say.</param>
+    /// <param name="log">The log that receives the run's events, or null for a new log.</param>
+    /// <param name="stop">Stops the run early. If null, the test's cancellation token is used.</param>
+    /// <param name="task">The task, or null to create it from the options.</param>
     public static Outcome Of(FederationOptions options, RunLog? log = null, CancellationToken? stop = null, FederatedTask? task = null)
     {
         log ??= new RunLog(() => 0);

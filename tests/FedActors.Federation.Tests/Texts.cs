@@ -4,7 +4,7 @@ using FedActors.Hocon;
 
 namespace FedActors.Federation.Tests;
 
-/// <summary>Options from a text, as a file would give them.</summary>
+/// <summary>Parses options from configuration text.</summary>
 internal static class Texts
 {
     public static ConfigSection Section(string text, string source = "run.conf") => new(HoconDocument.ParseText(text, source));

@@ -1,6 +1,8 @@
 namespace FedActors.Federation.Tests;
 
-/// <summary>Programs that were compiled against a release ask for a type by its assembly and full name of that time.</summary>
+/// <summary>
+/// Programs compiled against an earlier release look for each type by its assembly and full name in that release.
+/// </summary>
 public sealed class TypeForwardTests
 {
     [Theory]

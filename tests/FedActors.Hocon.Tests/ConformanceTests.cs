@@ -20,7 +20,7 @@ public sealed class ConformanceTests
             if (ReferenceCases.List("equivalents") is not { } files)
                 return [Absent];
             var names = files.EnumerateObject().Select(f => f.Name).ToList();
-            // Only files beside an original are equivalents; deeper ones are included by them.
+            // Only files in the same folder as an original are equivalents. Files in subfolders are included by them.
             return [.. names.Where(n => n.Count(c => c == '/') == 1 && !n.EndsWith("/original.json"))];
         }
     }

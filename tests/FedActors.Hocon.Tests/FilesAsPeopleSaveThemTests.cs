@@ -4,7 +4,7 @@ using FedActors.Hocon.Values;
 
 namespace FedActors.Hocon.Tests;
 
-/// <summary>Files that come from Windows, from old editors, and from people who are used to another notation.</summary>
+/// <summary>Tests files from Windows, from old editors, and from users who are used to another notation.</summary>
 public sealed class FilesAsPeopleSaveThemTests
 {
     private const string Clean = "# my run\nname = mine\nrun {\n  rounds = 1\n}\nnote = \"São Paulo\"\n";

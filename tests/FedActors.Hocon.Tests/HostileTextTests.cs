@@ -70,7 +70,9 @@ public sealed class HostileTextTests
         }
     }
 
-    /// <summary>Half of the mutations are characters with a meaning, which reach further into the parser than noise does.</summary>
+    /// <summary>
+    /// Returns a mutated byte. Syntax characters are favoured, because they reach deeper into the parser than random bytes.
+    /// </summary>
     private static byte Mutation(Random random, byte[] bytes) => random.Next(3) switch
     {
         0 => (byte)"{}[]\"$,:=+.#/\\\n? "[random.Next(17)],
@@ -168,7 +170,9 @@ public sealed class HostileTextTests
         Assert.Equal(20_000, ((HoconArray)list).Items.Count);
     }
 
-    /// <summary>Less than the smallest default stack, so that a bound that holds here holds wherever the reader is called.</summary>
+    /// <summary>
+    /// Runs an action on a stack smaller than any default, so that a depth limit that is safe here is safe for every caller.
+    /// </summary>
     private static void OnSmallStack(Action action)
     {
         Exception? problem = null;

@@ -75,7 +75,7 @@ public sealed class IncludeTests
     [Fact]
     public void File_that_is_there_and_cannot_be_reached_is_not_called_missing()
     {
-        // A link to itself, because root, who runs some tests, may enter every folder.
+        // Use a link to itself instead of a forbidden folder, because the tests may run as root.
         string link = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid():N}.conf");
         File.CreateSymbolicLink(link, link);
         try

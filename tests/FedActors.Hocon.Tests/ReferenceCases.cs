@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace FedActors.Hocon.Tests;
 
-/// <summary>The published case lists of the HOCON reference implementation, where they are at hand.</summary>
+/// <summary>The published test cases of the HOCON reference implementation, if they are available.</summary>
 internal static class ReferenceCases
 {
     public const string FileName = "hocon-cases.json";

@@ -29,7 +29,7 @@ public sealed class SyntaxTests
     [InlineData("a { x = 1 }, a = 5, a { y = 2 }", """{"a":{"y":2}}""")]
     [InlineData("a { b { x = 1, y = 1 } }, a.b.x = 2", """{"a":{"b":{"x":2,"y":1}}}""")]
     [InlineData("a = { x = 1 }, a = 7", """{"a":7}""")]
-    // Texts, numbers, literals.
+    // Strings, numbers, literals.
     [InlineData("a = null bar 42 \"baz\" true 3.14 hi  ", """{"a":"null bar 42 baz true 3.14 hi"}""")]
     [InlineData("a = truefoo, b = 10x, c = 1.0.0, d = 10e3e3", """{"a":"truefoo","b":"10x","c":"1.0.0","d":"10e3e3"}""")]
     [InlineData("a = [true, false, null, yes]", """{"a":[true,false,null,"yes"]}""")]

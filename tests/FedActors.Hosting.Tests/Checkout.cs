@@ -1,6 +1,6 @@
 namespace FedActors.Hosting.Tests;
 
-/// <summary>The sources that the tests are built from.</summary>
+/// <summary>The repository that the tests were built from.</summary>
 internal static class Checkout
 {
     /// <summary>The directory with the solution.</summary>

@@ -10,9 +10,11 @@ using Shared;
 
 namespace FedActors.Hosting.Tests;
 
-/// <summary>A seed and nodes, each a host of its own within the tests' process; their run goes on for as long as a test wants.</summary>
-/// <param name="seedRun">The run as the seed has it.</param>
-/// <param name="nodeRun">The same as nodes have it.</param>
+/// <summary>
+/// A seed node and nodes, each in a separate host within the test process. The run continues until the test stops it.
+/// </summary>
+/// <param name="seedRun">The seed node's run settings.</param>
+/// <param name="nodeRun">The nodes' run settings.</param>
 internal sealed class Federation(string seedRun = Federation.Trial, string nodeRun = Federation.Trial) : IAsyncDisposable
 {
     public const string Trial = """
@@ -27,16 +29,20 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
     private readonly List<IHost> _hosts = [];
     private readonly int _port = FreePorts.Take();
 
-    /// <summary>Has the kits, each in kits/NAME.</summary>
+    /// <summary>The directory that contains the kits, each in kits/NAME.</summary>
     public string Directory => _federation.Path;
 
-    /// <summary>What all hosts log.</summary>
+    /// <summary>The log lines of all hosts.</summary>
     public ConcurrentQueue<string> Said { get; } = new();
 
-    /// <summary>The warnings and errors among it, but for a node's dialling again: on a busy machine a seed is slow to answer.</summary>
+    /// <summary>
+    /// The warnings and errors of all hosts, except reconnection warnings, which a slow seed node causes on a busy machine.
+    /// </summary>
     public ConcurrentQueue<string> Warned { get; } = new();
 
-    /// <summary>A seed, once it serves: a node that is there before would warn that nothing listens.</summary>
+    /// <summary>
+    /// Starts a seed node and waits until it is listening. A node that started earlier would log a connection warning.
+    /// </summary>
     public async Task<IHost> SeedAsync(Action<FedActorsOptions> configure, Action<IServiceCollection>? others = null)
     {
         string kit = _federation.Seed("seed-1");
@@ -63,7 +69,7 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         return AgainAsync(name, configure);
     }
 
-    /// <summary>A node whose program has further services.</summary>
+    /// <summary>Starts a node whose host has additional services.</summary>
     public Task<IHost> NodeWithAsync(string name, int number, Action<IServiceCollection> add)
     {
         string kit = _federation.Node(name, number);
@@ -71,7 +77,10 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         return StartAsync(services => add(services.AddFedActorsNode(node => node.Kit = kit)));
     }
 
-    /// <summary>A node within a web application, which says in its own configuration where the kit is; its page is for everybody under /training, and for nobody under /closed.</summary>
+    /// <summary>
+    /// Starts a node in a web application whose configuration names the kit. The dashboard is public at /training and forbidden
+    /// at /closed.
+    /// </summary>
     public async Task<WebApplication> WebAsync(string name, int number, ITrainer trainer, string data, params (string Name, string Value)[] settings)
     {
         string kit = _federation.Node(name, number);
@@ -90,14 +99,14 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         return app;
     }
 
-    /// <summary>Starts a node that was there before.</summary>
+    /// <summary>Restarts a node with its existing kit.</summary>
     public Task<IHost> AgainAsync(string name, Action<FedActorsOptions> configure) => StartAsync(services => services.AddFedActorsNode(node =>
     {
         node.Kit = _federation.KitOf(name);
         configure(node);
     }));
 
-    /// <summary>Waits until a host has logged that.</summary>
+    /// <summary>Waits until a host has logged the text.</summary>
     public async Task SaysAsync(string text)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
@@ -108,7 +117,7 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         }
     }
 
-    /// <summary>Stops the nodes, and the seed after them.</summary>
+    /// <summary>Stops the nodes and then the seed node.</summary>
     public async Task StopAsync()
     {
         foreach (IHost host in Enumerable.Reverse(_hosts))

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace FedActors.Hosting.Tests;
 
-/// <summary>Members that are a part of somebody's own program.</summary>
+/// <summary>Tests cluster members that are hosted in a user's program.</summary>
 public sealed class HostedMemberTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -151,7 +151,9 @@ public sealed class HostedMemberTests
         Assert.Contains("AddAkka(_ => { })", error.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>An actor on the seed asks that of each data centre's, once there are so many members.</summary>
+    /// <summary>
+    /// Waits for the given number of members, then makes an actor on the seed node send a request to each site's actor.
+    /// </summary>
     private static async Task AskAllAsync(IActorRef atSeed, int count, string word)
     {
         foreach (string centre in (await MembersAsync(atSeed, count)).Where(member => member.Contains("site.", StringComparison.Ordinal)))
@@ -193,7 +195,7 @@ public sealed class HostedMemberTests
 
     private sealed record Word(string Text);
 
-    /// <summary>Passes words on to the same actor of another member, which says them back.</summary>
+    /// <summary>Forwards messages to the same actor on another member, which echoes them.</summary>
     private sealed class Porter : ReceiveActor
     {
         public Porter()

@@ -3,7 +3,7 @@ using Shared;
 
 namespace FedActors.Hosting.Tests;
 
-/// <summary>What <c>./fedactors pack</c> makes serves somebody who has no clone.</summary>
+/// <summary>Tests that the output of <c>./fedactors pack</c> works without a clone of the repository.</summary>
 public sealed class InstallationTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
@@ -97,7 +97,7 @@ public sealed class InstallationTests : IDisposable
     {
         var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = _directory, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
 
-        // Templates and our own packages stay in this directory; the packages of others are taken from where they are.
+        // Templates and FedActors packages are installed in this directory. Third-party packages come from the existing cache.
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         start.Environment["DOTNET_CLI_HOME"] = _directory;
         start.Environment["NUGET_FALLBACK_PACKAGES"] = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(home, ".nuget", "packages");

@@ -11,7 +11,7 @@ using KMeans;
 
 namespace FedActors.Hosting.Tests;
 
-/// <summary>A user's own analysis method, installed by a program or from an assembly.</summary>
+/// <summary>Tests a custom analysis method, installed by a program or from an assembly.</summary>
 public sealed class OwnAnalysisTests
 {
     private const string Study = """
@@ -33,7 +33,7 @@ public sealed class OwnAnalysisTests
     [Fact]
     public async Task Three_sites_compute_masked_k_means_and_a_site_that_lacks_the_method_declines()
     {
-        // Two clusters, around (1, 2) and (21, 12), of which the second lies far from its first centre.
+        // Two clusters around (1, 2) and (21, 12). The second is far from its initial centre.
         string Table(int site) => string.Join('\n', Enumerable.Range(0, 30)
             .Select(row => $"{(row % 2 * 20) + site},{(row % 2 * 10) + (row % 5)}").Prepend("x,y"));
         await using var federation = new Federation(Study, Data);

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace FedActors.Hosting.Tests;
 
-/// <summary>A program's own <see cref="ITrainer"/> in a run.</summary>
+/// <summary>Tests a program's custom <see cref="ITrainer"/> in a run.</summary>
 public sealed partial class OwnTrainerTests
 {
     private const string Alone = $"{Federation.Trial}run {{ cohort = 1, members-min = 1 }}\n", Declared = "data { source = declared, declared { features = 2, classes = 2 } }";
@@ -23,7 +23,7 @@ public sealed partial class OwnTrainerTests
         string source = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "tests/FedActors.Hosting.Tests/WardTrainer.cs"), Cancellation);
         Assert.Contains(source[source.IndexOf("// model.kind", StringComparison.Ordinal)..], await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "docs/INSTALLING.md"), Cancellation), StringComparison.Ordinal);
 
-        // The seed judges the model on rows of the same kind, with FedActors' own softmax.
+        // The seed node evaluates the model on similar rows with the built-in softmax.
         (float[] Features, bool IsIll)[] rows = [.. Enumerable.Range(0, 200).Select(i => ((float[])[(i % 20 / 10f) - 0.95f, (i / 20 / 5f) - 0.9f], i % 20 > 13))];
         float[] deviations = [.. Enumerable.Range(0, 2).Select(i => MathF.Sqrt(rows.Average(row => row.Features[i] * row.Features[i])))];
         await using var federation = new Federation($"{Alone}run.rounds = 100, training.learning-rate = 2, data {{ source = csv, csv {{ file = \"../../rows.csv\", label = ill }} }}\n");
@@ -84,7 +84,7 @@ public sealed partial class OwnTrainerTests
             throw new FormatException("'Jane Doe;1961-03-04' is no number.");
     }
 
-    /// <summary>Sends nothing of its examples, which keeps any promise.</summary>
+    /// <summary>A trainer whose update does not depend on its examples, which satisfies any privacy guarantee.</summary>
     private sealed class Blind : IPrivateTrainer
     {
         public long Examples => 100;

@@ -19,7 +19,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace FedActors.Hosting.Tests;
 
-/// <summary>Web applications that are members, too.</summary>
+/// <summary>Tests web applications that are also cluster members.</summary>
 public sealed class ProgramTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -130,8 +130,8 @@ public sealed class ProgramTests
         Assert.Contains("AddFedActorsNode", Assert.Throws<InvalidOperationException>(() => app.MapFedActorsPage()).Message, StringComparison.Ordinal);
     }
 
-    /// <summary>A trainer that finds the same in each round.</summary>
-    /// <param name="done">What its training waits for.</param>
+    /// <summary>A trainer that returns the same update in every round.</summary>
+    /// <param name="done">A task that training waits for.</param>
     private sealed class Constant(Task? done = null) : ITrainer
     {
         public long Examples => 42;

@@ -3,7 +3,7 @@ using Surface;
 
 namespace FedActors.Hosting.Tests;
 
-/// <summary>What programs are compiled against changes only where somebody wants it to.</summary>
+/// <summary>Checks that the public API changes only deliberately.</summary>
 public sealed class PublicApiTests
 {
     private static readonly string[] Compiled = ["Hosting", "Cluster", "Core", "Kernel", "Analyses"];

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace FedActors.Hosting.Tests;
 
-/// <summary>The samples do what their pages say.</summary>
+/// <summary>Checks that the samples behave as their README files describe.</summary>
 public sealed class SampleTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -23,7 +23,7 @@ public sealed class SampleTests
         Assert.Equal((0, ""), (sample.ExitCode, await errors));
         Assert.All(["anna has 200 rows", "ben has 300 rows", "carla has 400 rows", "round 20 of hospitals has model"], line => Assert.Contains(line, said, StringComparison.Ordinal));
 
-        // On a busy machine members rightly warn of each other's slowness; HostedMemberTests looks at warnings.
+        // On a busy machine, members legitimately warn about slow peers. HostedMemberTests checks the warnings.
         Assert.DoesNotMatch("(?m)^(fail:|crit:|info: (?!RowsByHospital))", said);
     }
 }

@@ -3,7 +3,7 @@ using FedActors.Simulation.Chaos;
 
 namespace FedActors.Planted.Tests;
 
-/// <summary>A chaos run that finds nothing proves nothing unless it finds what is known to be there.</summary>
+/// <summary>Checks that chaos runs detect deliberately planted bugs. Otherwise a clean chaos run would prove nothing.</summary>
 public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
 {
     private const int SeedsMax = 1000;
@@ -49,7 +49,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
         ChaosSummary summary = ChaosRunner.Run(0, SeedsMax, null, null, () => 0, CancellationToken.None, runs: 1);
         ChaosFailure failure = summary.Failures.First(failure => failure.FaultsBefore > 3);
 
-        // Without an aggregator that dies, or whose seed loses the lease, nobody resumes; one such fault is enough.
+        // A run resumes only after its aggregator crashes or its seed node loses the lease. One such fault is enough.
         Assert.True(failure.Faults.Count <= 1, string.Join('\n', failure.Faults));
         Assert.All(failure.Faults, fault => Assert.Matches("Aggregator|Seed", fault));
     }
@@ -74,7 +74,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
                 output.WriteLine($"{bug}: found by {violation.Invariant} after {seed + 1} seeds: {violation.Detail}");
                 if (violation.Invariant == invariant)
                 {
-                    // A bug may break something else first; the invariant that names it has to find it too.
+                    // A bug may violate another invariant first, but its own invariant must also detect it.
                     return;
                 }
             }

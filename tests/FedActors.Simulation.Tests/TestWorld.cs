@@ -14,7 +14,7 @@ using FedActors.Simulation.Workloads;
 
 namespace FedActors.Simulation.Tests;
 
-/// <summary>Small worlds whose centres draw their updates: rounds of about a second of virtual time.</summary>
+/// <summary>Small worlds whose sites send synthetic updates, with rounds of about a second of virtual time.</summary>
 internal static class TestWorld
 {
     public const int Examples = 100;
@@ -54,7 +54,7 @@ internal static class TestWorld
     public static Fault At(double seconds, FaultKind kind, int centre = 0, double duration = 3) =>
         new(TimeSpan.FromSeconds(seconds), kind, centre, TimeSpan.FromSeconds(duration));
 
-    /// <summary>Runs a world to its end and gives it back with everything its aggregators reported.</summary>
+    /// <summary>Runs a world to completion and returns it with all events that its aggregators reported.</summary>
     public static (SimulatedCluster Cluster, List<RunEvent> Events) Play(int centres, ClusterOptions options, double seconds = 3600)
     {
         var cluster = new SimulatedCluster(Task(centres), options);
@@ -66,7 +66,7 @@ internal static class TestWorld
         return (cluster, events);
     }
 
-    /// <summary>Runs a world to its end and gives back what the checkers found.</summary>
+    /// <summary>Runs a world to completion and returns the violations that the checkers found.</summary>
     public static List<Violation> Violations(SimulatedCluster cluster)
     {
         var found = new List<Violation>();

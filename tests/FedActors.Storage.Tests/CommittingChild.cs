@@ -9,8 +9,8 @@ using FedActors.Storage.Opening;
 namespace FedActors.Storage.Tests;
 
 /// <summary>
-/// This test program started once more, as a seed that leads and commits until it is killed: it says each round that it was told is
-/// committed.
+/// Runs this test program as a child process that acts as a leader and commits rounds until it is killed. It prints each
+/// confirmed round.
 /// </summary>
 internal sealed class CommittingChild : IDisposable
 {
@@ -18,7 +18,7 @@ internal sealed class CommittingChild : IDisposable
 
     private readonly Process _process;
 
-    // Nobody tidies up after a process that is killed, so the directory of its copies is this object's.
+    // The parent owns the child's cache directory, because a killed process cannot clean up.
     private readonly TemporaryDirectory _cache = new();
 
     public CommittingChild(string address, SeedIncarnation seed)
@@ -33,8 +33,8 @@ internal sealed class CommittingChild : IDisposable
         _process = Process.Start(start)!;
     }
 
-    /// <summary>Lets it commit that many rounds and kills it in the middle of the next ones.</summary>
-    /// <returns>The last round that it was told is committed.</returns>
+    /// <summary>Waits for the given number of commits and then kills the child while it is committing.</summary>
+    /// <returns>The last round whose commit was confirmed to the child.</returns>
     public int KillAfter(int rounds)
     {
         string? said = null;
@@ -45,7 +45,7 @@ internal sealed class CommittingChild : IDisposable
 
         _process.Kill();
 
-        // What it said before it died counts, although nobody had read it yet; a last line without its end was not said.
+        // Include the output that has not been read yet, but ignore an incomplete last line.
         string rest = said + '\n' + _process.StandardOutput.ReadToEnd();
         _process.WaitForExit();
         return int.Parse(rest[..rest.LastIndexOf('\n')].Split('\n')[^1], CultureInfo.InvariantCulture);
@@ -59,7 +59,7 @@ internal sealed class CommittingChild : IDisposable
         _cache.Dispose();
     }
 
-    // Runs before the test runner, which this process then never reaches.
+    // Runs before the test runner. A child process never returns from here.
     [ModuleInitializer]
     internal static void RunAsChild()
     {
@@ -78,7 +78,7 @@ internal sealed class CommittingChild : IDisposable
         Environment.Exit(1);
     }
 
-    /// <summary>A machine that is very busy may answer only the second or third time.</summary>
+    /// <summary>Opens the store with retries, because the first attempts may time out on a very busy machine.</summary>
     private static FederationStore OpenInTheEnd(string address)
     {
         for (int attempt = 1; ; attempt++)

@@ -9,7 +9,7 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Storage.Tests;
 
-/// <summary>A computation as a leading seed stores it. Each query and state has another length.</summary>
+/// <summary>Stores a computation as a leader would. Every query and state has a different length.</summary>
 internal static class ComputedRun
 {
     public const string Name = "computed";

@@ -6,7 +6,7 @@ using FedActors.Storage.Sql;
 
 namespace FedActors.Storage.Tests;
 
-/// <summary>How a store marks the runs beside the queue, as two seeds see it.</summary>
+/// <summary>Contract tests for how a store marks concurrent runs, as seen by two seed nodes.</summary>
 public abstract class ConcurrentRunsContract
 {
     private static readonly RunEnd Failed = new(RunEndReason.Failed, 4, Records.Digest("model"), "nobody came");

@@ -10,7 +10,10 @@ using FedActors.Storage.Tests.Postgres;
 
 namespace FedActors.Storage.Tests;
 
-/// <summary>A process that commits without pause is killed again and again; the next goes on (reliability reference 4.3, rows 34 and 51).</summary>
+/// <summary>
+/// Repeatedly kills a process that commits continuously, and checks that its successor resumes (rows 34 and 51 of
+/// tests/FAULTS.md).
+/// </summary>
 public sealed class KilledWriterTests
 {
     private const int Seed = 20260923;

@@ -6,7 +6,7 @@ using FedActors.Core.Safetensors;
 
 namespace FedActors.Storage.Tests;
 
-/// <summary>Which models stay in a store across leaders and runs.</summary>
+/// <summary>Contract tests for which models a store retains across leaders and runs.</summary>
 public abstract class ModelRetentionContract
 {
     private protected abstract FederationStore StoreOfA { get; }
@@ -92,7 +92,7 @@ public abstract class ModelRetentionContract
         TrainedRun stale = new TrainedRun(StoreOfA, SomeSeeds.A).Commit(1);
         TrainedRun current = new TrainedRun(StoreOfB, SomeSeeds.B).Commit(2);
 
-        // What the stale leader takes for models of failed attempts, its successor has committed.
+        // The stale leader considers these models leftovers of failed attempts, but its successor has committed them.
         for (int value = 2; value < 20; value++)
         {
             stale.Models.Put(TrainedRun.ModelOf(value));

@@ -5,9 +5,7 @@ using FedActors.Storage.Failures;
 
 namespace FedActors.Storage.Tests;
 
-/// <summary>
-/// Claims again where a claim was not answered within its second, as a leader does: the machine that runs the tests may be very busy.
-/// </summary>
+/// <summary>Retries a claim that times out after a second, as a leader does. The test machine may be very busy.</summary>
 internal sealed class PatientLease(ILeaseStore lease) : ILeaseStore
 {
     private const int AttemptsMax = 30;
@@ -32,7 +30,7 @@ internal sealed class PatientLease(ILeaseStore lease) : ILeaseStore
             }
             catch (StoreException) when (attempt < AttemptsMax)
             {
-                // The outcome is unknown; asking again finds out.
+                // The outcome is unknown, and a retry resolves it.
                 continue;
             }
         }

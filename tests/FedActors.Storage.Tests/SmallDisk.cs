@@ -3,12 +3,15 @@ using System.Globalization;
 
 namespace FedActors.Storage.Tests;
 
-/// <summary>A file system of its own that holds so many files, and can be made read-only; only root can mount one, others skip their tests.</summary>
+/// <summary>
+/// A private file system with a limited number of files, which can be made read-only. Mounting needs root, so the test is
+/// skipped for other users.
+/// </summary>
 internal sealed class SmallDisk : IDisposable
 {
     private readonly string _point = Directory.CreateTempSubdirectory("fedactors-disk-").FullName;
 
-    /// <param name="files">How many files and directories fit.</param>
+    /// <param name="files">The maximum number of files and directories.</param>
     public SmallDisk(int files)
     {
         if (Run("mount", "-t", "tmpfs", "-o", Limit(files), "fedactors-test", _point) is { } flaw)
@@ -18,10 +21,10 @@ internal sealed class SmallDisk : IDisposable
         }
     }
 
-    /// <summary>A directory on it.</summary>
+    /// <summary>A directory on the file system.</summary>
     public string Store => Path.Combine(_point, "store");
 
-    /// <summary>Leaves no byte free; the file that takes them.</summary>
+    /// <summary>Fills all free space with one file and returns its path.</summary>
     public string Fill()
     {
         string path = Path.Combine(_point, "filler");
@@ -40,10 +43,10 @@ internal sealed class SmallDisk : IDisposable
         }
     }
 
-    /// <summary>Changes how many files fit.</summary>
+    /// <summary>Changes the maximum number of files.</summary>
     public void MakeRoom(int files) => Remount(Limit(files));
 
-    /// <summary>Makes it read-only, or writable again; nobody may write at the time.</summary>
+    /// <summary>Remounts the file system as read-only or writable. No file may be open for writing.</summary>
     public void SetReadOnly(bool isReadOnly) => Remount(isReadOnly ? "ro" : "rw");
 
     /// <inheritdoc/>
@@ -53,12 +56,12 @@ internal sealed class SmallDisk : IDisposable
         Directory.Delete(_point);
     }
 
-    // The root directory is one of them.
+    // The root directory uses one inode.
     private static string Limit(int files) => string.Create(CultureInfo.InvariantCulture, $"size=64m,nr_inodes={files + 1}");
 
     private void Remount(string options) => Assert.Null(Run("mount", "-o", $"remount,{options}", _point));
 
-    /// <summary>What the command complained of; null where it succeeded.</summary>
+    /// <summary>Runs a command and returns its error output, or null if it succeeded.</summary>
     private static string? Run(string command, params string[] arguments)
     {
         try

@@ -1,6 +1,6 @@
 namespace FedActors.Storage.Tests;
 
-/// <summary>A clock that goes on when it is told to.</summary>
+/// <summary>A clock that advances only when the test advances it.</summary>
 internal sealed class StoppedClock : TimeProvider
 {
     private long _ticks;

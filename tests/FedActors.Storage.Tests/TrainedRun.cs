@@ -10,7 +10,9 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Storage.Tests;
 
-/// <summary>A run with real models, as a leading seed writes it: each round adds one to each of four elements, so its norm is two.</summary>
+/// <summary>
+/// Writes a run with real models as a leader would. Each round adds 1 to each of four elements, so the update's norm is 2.
+/// </summary>
 internal sealed class TrainedRun
 {
     private readonly IRoundJournal _journal;
@@ -32,19 +34,19 @@ internal sealed class TrainedRun
 
     public Epoch Epoch { get; }
 
-    /// <summary>The format of its records.</summary>
+    /// <summary>The format version of the records.</summary>
     public int Format { get; init; } = RoundRecord.FormatLast;
 
     public RoundRecord? Last { get; private set; }
 
-    /// <summary>The round whose model the records name as the best one; null where they name none.</summary>
+    /// <summary>The round whose model the records name as the best, or null for none.</summary>
     public int? Best { get; init; }
 
     public IModelStore Models => _models;
 
     public static ModelVector ModelOf(int round) => new(Shape, [round, round, round, round]);
 
-    /// <summary>Commits the next round; false where it was fenced.</summary>
+    /// <summary>Commits the next round. Returns false if the writer was fenced.</summary>
     public bool Commit()
     {
         int round = (Last?.Round.Value ?? 0) + 1;

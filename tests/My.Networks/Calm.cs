@@ -1,4 +1,4 @@
 namespace My.Networks;
 
-/// <summary>Constants, and nothing else.</summary>
+/// <summary>The network with constants, without a garbage-collecting thread.</summary>
 public sealed class Calm(int features, int outputs) : Constants(features, outputs);

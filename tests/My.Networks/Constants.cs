@@ -4,7 +4,7 @@ using static TorchSharp.torch;
 
 namespace My.Networks;
 
-/// <summary>A network with constants and intermediate results, which TorchSharp makes into objects of their own.</summary>
+/// <summary>A network with constants and intermediate results, for which TorchSharp creates separate objects.</summary>
 public abstract class Constants : nn.Module<Tensor, Tensor>
 {
     private readonly Linear hidden, last;

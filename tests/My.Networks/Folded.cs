@@ -4,7 +4,7 @@ using static TorchSharp.torch;
 
 namespace My.Networks;
 
-/// <summary>Rows of 64 values as pictures, whose columns a dense layer then sees one by one.</summary>
+/// <summary>Reshapes rows of 64 values into images, and applies a dense layer to each image column.</summary>
 public sealed class Folded : nn.Module<Tensor, Tensor>
 {
     private readonly Conv2d windows = nn.Conv2d(1, 3, (3, 2), stride: (2, 1), padding: (1, 0), dilation: (1, 2), bias: false);

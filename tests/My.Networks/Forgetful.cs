@@ -3,7 +3,7 @@ using static TorchSharp.torch;
 
 namespace My.Networks;
 
-/// <summary>Its constructor does not register what it has.</summary>
+/// <summary>A network whose constructor does not register its components.</summary>
 public sealed class Forgetful(int features, int outputs) : nn.Module<Tensor, Tensor>(nameof(Forgetful))
 {
     private readonly Linear only = nn.Linear(features, outputs);

@@ -4,7 +4,7 @@ using static TorchSharp.torch;
 
 namespace My.Networks;
 
-/// <summary>A network with a layer that has parameters of another kind, which are not trained.</summary>
+/// <summary>A network with a layer normalisation whose parameters are frozen.</summary>
 public sealed class Frozen : nn.Module<Tensor, Tensor>
 {
     private readonly LayerNorm norm;

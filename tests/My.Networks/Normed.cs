@@ -4,7 +4,7 @@ using static TorchSharp.torch;
 
 namespace My.Networks;
 
-/// <summary>A network with a layer that has parameters of another kind.</summary>
+/// <summary>A network with a layer normalisation.</summary>
 public sealed class Normed : nn.Module<Tensor, Tensor>
 {
     private readonly LayerNorm norm;

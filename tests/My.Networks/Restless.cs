@@ -1,6 +1,6 @@
 namespace My.Networks;
 
-/// <summary>Constants beside a thread that collects garbage all the time.</summary>
+/// <summary>The network with constants, with a thread that collects garbage continuously.</summary>
 public sealed class Restless : Constants
 {
     public Restless(int features, int outputs)

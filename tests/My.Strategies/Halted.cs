@@ -3,7 +3,7 @@ using FedActors.Core.Strategies;
 
 namespace My.Strategies;
 
-/// <summary>Overrides the centre's half and nothing that could announce it: centres send the model back as it came, so that it never moves.</summary>
+/// <summary>Overrides only the site's half of a strategy. Sites return the model unchanged, so the model never changes.</summary>
 [StrategyName("halted")]
 public sealed class Halted(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
 {

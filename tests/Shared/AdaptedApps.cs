@@ -3,8 +3,9 @@ using System.Globalization;
 namespace Shared;
 
 /// <summary>
-/// One small client for Flower and for NVFlare. Site s moves each of twelve arrays, the i-th of which starts at i, towards s by a share
-/// of 1 / (2 + the tasks that it has trained before), and weighs s + 1. Its test loss is the squared distance of the last array from s.
+/// A small client for Flower and NVFlare. There are twelve arrays, and array i starts at i. Site s moves each towards s by the
+/// fraction 1 / (2 + its earlier tasks) and has the weight s + 1. Its test loss is the squared distance of the last array from
+/// s.
 /// </summary>
 internal static class AdaptedApps
 {
@@ -19,7 +20,7 @@ internal static class AdaptedApps
         step.scale = 0.0
         """;
 
-    /// <summary>An app of the Message API.</summary>
+    /// <summary>The client as a Flower Message API app.</summary>
     public const string Flower = """
         import numpy as np
         from flwr.app import ArrayRecord, ConfigRecord, Message, MetricRecord, RecordDict
@@ -56,7 +57,9 @@ internal static class AdaptedApps
             raise AssertionError("the server app must not go on")
         """;
 
-    /// <summary>The same as a NumPyClient, with a server that has no first arrays and a strategy that FedActors replaces.</summary>
+    /// <summary>
+    /// The client as a NumPyClient, with a server that has no initial arrays and a strategy that FedActors replaces.
+    /// </summary>
     public const string NumPyClient = """
         import numpy as np
         from flwr.client import ClientApp, NumPyClient
@@ -90,7 +93,7 @@ internal static class AdaptedApps
         server = ServerApp(server_fn=components)
         """;
 
-    /// <summary>The first model for NVFlare. While there is a file named hold, no client finishes its second task.</summary>
+    /// <summary>The initial model for NVFlare. While a file named hold exists, no client finishes its second task.</summary>
     public const string Model = """
         import os, time
         import numpy as np
@@ -151,10 +154,10 @@ internal static class AdaptedApps
 
     public static string Named(string name) => name switch { "flower" => Flower, "numpy-client" => NumPyClient, _ => Nvflare };
 
-    /// <summary>The module without which a client cannot be tested.</summary>
+    /// <summary>Returns the Python module that a client requires.</summary>
     public static string ModuleOf(string client) => IsFlower(client) ? "flwr" : "numpy";
 
-    /// <summary>FedAvg by hand: the value of all entries of the array of that name after some rounds with all sites.</summary>
+    /// <summary>Computes FedAvg by hand: the value of every entry of the named array after some rounds with all sites.</summary>
     public static double Expected(string array, int sites, int rounds)
     {
         double value = double.Parse(array, CultureInfo.InvariantCulture);

@@ -4,9 +4,9 @@ using System.Net.Sockets;
 namespace Shared;
 
 /// <summary>
-/// A TCP proxy on loopback that does to connections what networks do: cuts them after any byte, delays, throttles, goes silent without a
-/// word, refuses. Settings hold for connections that begin later, but for <see cref="IsSilent"/>, <see cref="IsSilentDown"/>,
-/// <see cref="Delay"/>, <see cref="BytesPerSecond"/>, <see cref="PieceMax"/> and <see cref="CutAll"/>.
+/// A loopback TCP proxy that injects network faults: it cuts, delays, throttles, blackholes or refuses connections. Settings
+/// apply only to later connections, except <see cref="IsSilent"/>, <see cref="IsSilentDown"/>, <see cref="Delay"/>,
+/// <see cref="BytesPerSecond"/>, <see cref="PieceMax"/> and <see cref="CutAll"/>.
 /// </summary>
 internal sealed class FaultyProxy : IAsyncDisposable
 {
@@ -24,7 +24,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
     private bool _isSilentDown;
     private bool _isRefusing;
 
-    /// <summary>A proxy in front of that port of loopback.</summary>
+    /// <summary>Starts a proxy for the given loopback port.</summary>
     public FaultyProxy(int targetPort)
     {
         _target = new IPEndPoint(IPAddress.Loopback, targetPort);
@@ -33,61 +33,63 @@ internal sealed class FaultyProxy : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Where to dial.</summary>
+    /// <summary>The port that the proxy listens on.</summary>
     public int Port { get; }
 
-    /// <summary>How many connections have been taken.</summary>
+    /// <summary>The number of accepted connections.</summary>
     public int Accepted => Volatile.Read(ref _accepted);
 
-    /// <summary>Bytes from the client after which a connection is reset; null lets all through.</summary>
+    /// <summary>The number of client bytes after which a connection is reset, or null for no limit.</summary>
     public long? CutUpAfter { get; set; }
 
-    /// <summary>Bytes from the server after which a connection is reset; null lets all through.</summary>
+    /// <summary>The number of server bytes after which a connection is reset, or null for no limit.</summary>
     public long? CutDownAfter { get; set; }
 
-    /// <summary>Whether a connection that is cut ends as one that was closed does, though in the middle of a TLS record, instead of being reset.</summary>
+    /// <summary>
+    /// Whether a cut connection is closed normally, even in the middle of a TLS record, instead of being reset.
+    /// </summary>
     public bool CutsQuietly { get; set; }
 
-    /// <summary>How long each piece waits in each direction.</summary>
+    /// <summary>The delay of each chunk in each direction.</summary>
     public TimeSpan Delay { get; set; }
 
-    /// <summary>Whether bytes are taken and go nowhere, on open connections too: a half-open line.</summary>
+    /// <summary>Whether all bytes are discarded, also on open connections. This simulates a half-open connection.</summary>
     public bool IsSilent
     {
         get => Volatile.Read(ref _isSilent);
         set => Volatile.Write(ref _isSilent, value);
     }
 
-    /// <summary>Whether the server's bytes go nowhere while the client's arrive: what was sent is done, and nobody is told.</summary>
+    /// <summary>Whether only the server's bytes are discarded, so that requests take effect but their replies are lost.</summary>
     public bool IsSilentDown
     {
         get => Volatile.Read(ref _isSilentDown);
         set => Volatile.Write(ref _isSilentDown, value);
     }
 
-    /// <summary>Whether whoever dials is reset at once.</summary>
+    /// <summary>Whether new connections are reset immediately.</summary>
     public bool IsRefusing
     {
         get => Volatile.Read(ref _isRefusing);
         set => Volatile.Write(ref _isRefusing, value);
     }
 
-    /// <summary>How much a connection carries in each direction; null is as much as it can.</summary>
+    /// <summary>The bandwidth of a connection in each direction, or null for no limit.</summary>
     public int? BytesPerSecond { get; set; }
 
     /// <summary>
-    /// The longest piece that arrives. A longer one goes nowhere, and neither does what follows it on its connection in that direction: what a
-    /// router does that drops long packets and says nothing. null lets all through.
+    /// The largest chunk that is delivered, or null for no limit. A larger chunk and all later bytes in its direction are
+    /// discarded, like a router that silently drops large packets.
     /// </summary>
     public int? PieceMax { get; set; }
 
-    /// <summary>How many bytes all connections have carried from clients.</summary>
+    /// <summary>The total number of bytes forwarded from clients.</summary>
     public long BytesUp => Volatile.Read(ref _bytesUp);
 
-    /// <summary>Delay, throttling, silence and swallowing hold for one connection of so many; the others are well.</summary>
+    /// <summary>Delay, throttling and discarding apply to one in this many connections.</summary>
     public int HurtsOneOf { get; set; } = 1;
 
-    /// <summary>How many connections are still cut; then all are whole. -1 cuts for ever.</summary>
+    /// <summary>The number of connections that remain to be cut, or -1 for no limit.</summary>
     public int CutsLeft
     {
         get => Volatile.Read(ref _cutsLeft);
@@ -110,7 +112,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes the port: dialling it is refused from now on.</summary>
+    /// <summary>Closes the port, so that new connections are refused.</summary>
     public void Close()
     {
         _listener.Stop();
@@ -144,7 +146,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
         }
         catch (Exception error) when (error is OperationCanceledException or SocketException or ObjectDisposedException)
         {
-            // Closed: the end that was asked for.
+            // The listener was closed on purpose.
             CutAll();
         }
     }
@@ -171,7 +173,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException or ObjectDisposedException or IOException)
         {
-            // Broken on one side is broken on both.
+            // If one side fails, reset both.
             Reset(client);
             Reset(server);
         }
@@ -244,14 +246,14 @@ internal sealed class FaultyProxy : IAsyncDisposable
 
     private static void Reset(Socket socket)
     {
-        // No lingering: the other side gets a reset, as from a process that was killed.
+        // A zero linger time sends a reset, like a killed process.
         try
         {
             socket.LingerState = new LingerOption(true, 0);
         }
         catch (Exception error) when (error is ObjectDisposedException or SocketException)
         {
-            // Whoever carried this connection has closed it in the meantime.
+            // The forwarding task has already closed this socket.
         }
 
         socket.Dispose();

@@ -4,17 +4,17 @@ using System.Net.Sockets;
 namespace Shared;
 
 /// <summary>
-/// Ports that no connection takes by chance while nobody listens there: below those that the system gives to whoever dials. TcpDialer such a one
-/// could even connect with itself.
+/// Finds free ports below the ephemeral range. An ephemeral port could be taken by an outgoing connection, which might even
+/// connect to itself.
 /// </summary>
 internal static class FreePorts
 {
     private const int First = 20_000, Last = 32_000;
 
-    /// <summary>One port.</summary>
+    /// <summary>Returns one free port.</summary>
     public static int Take() => Take(1)[0];
 
-    /// <summary>So many, each another one.</summary>
+    /// <summary>Returns the given number of distinct free ports.</summary>
     public static int[] Take(int count)
     {
         var ports = new HashSet<int>();
@@ -29,7 +29,7 @@ internal static class FreePorts
             }
             catch (SocketException)
             {
-                // Somebody else's; another is drawn.
+                // The port is in use, so try another.
                 ports.Remove(port);
             }
         }

@@ -1,9 +1,9 @@
 namespace Shared;
 
-/// <summary>Who may read a file, as chmod writes it.</summary>
+/// <summary>Reads and sets file permissions in chmod's octal notation.</summary>
 internal static class Modes
 {
-    /// <summary>The mode, or 600 on Windows, which has none.</summary>
+    /// <summary>Returns a file's mode, or 600 on Windows, which has no modes.</summary>
     public static string Of(string path) => OperatingSystem.IsWindows() ? "600" : Convert.ToString((int)File.GetUnixFileMode(path), 8);
 
     /// <summary>Sets the mode.</summary>

@@ -5,7 +5,10 @@ using System.Text;
 
 namespace Shared;
 
-/// <summary>An HTTP proxy on loopback that opens tunnels (CONNECT), all to one port of loopback whatever host is asked for, and keeps what it sees.</summary>
+/// <summary>
+/// A loopback HTTP proxy that connects every CONNECT tunnel to one loopback port, whatever host is requested, and records the
+/// traffic.
+/// </summary>
 internal sealed class TunnelProxy : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -22,19 +25,19 @@ internal sealed class TunnelProxy : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Its address, without user and password.</summary>
+    /// <summary>The proxy's address, without credentials.</summary>
     public string Address => $"http://127.0.0.1:{((IPEndPoint)_listener.LocalEndpoint).Port}";
 
-    /// <summary>USER:PASSWORD that is wanted; null lets everybody through.</summary>
+    /// <summary>The required USER:PASSWORD, or null to allow everyone.</summary>
     public string? Credentials { get; init; }
 
-    /// <summary>Answered in place of a tunnel; null opens it.</summary>
+    /// <summary>The status code to return instead of opening a tunnel, or null.</summary>
     public int? Refusal { get; init; }
 
     /// <summary>The host and port of each tunnel that was opened.</summary>
     public ConcurrentQueue<string> Targets { get; } = new();
 
-    /// <summary>All that the tunnels have carried, in both directions, as text of one letter a byte.</summary>
+    /// <summary>All tunnelled bytes in both directions, as Latin-1 text.</summary>
     public string Seen
     {
         get
@@ -67,7 +70,7 @@ internal sealed class TunnelProxy : IAsyncDisposable
         }
         catch (Exception error) when (error is OperationCanceledException or SocketException or ObjectDisposedException)
         {
-            // Closed: the end that was asked for.
+            // The listener was closed on purpose.
         }
     }
 
@@ -98,7 +101,7 @@ internal sealed class TunnelProxy : IAsyncDisposable
             }
             catch (Exception error) when (error is IOException or SocketException or OperationCanceledException)
             {
-                // Broken on one side is broken on both.
+                // If one side fails, both are closed.
             }
         }
     }

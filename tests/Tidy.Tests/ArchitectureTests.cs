@@ -1,6 +1,6 @@
 namespace Tidy.Tests;
 
-/// <summary>The shape of the solution: who knows whom, what the core needs, and the table that leads through a round.</summary>
+/// <summary>Checks the solution's project references, its packages, and the table that describes a round.</summary>
 public sealed class ArchitectureTests
 {
     // These come with Akka.Cluster or ASP.NET Core, or are needed only to compile.

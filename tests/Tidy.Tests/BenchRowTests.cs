@@ -3,7 +3,7 @@ using FedActors.Bench.Harness;
 
 namespace Tidy.Tests;
 
-/// <summary>What a benchmark says of a figure that never came about.</summary>
+/// <summary>Tests how a benchmark reports a value that could not be measured.</summary>
 public sealed class BenchRowTests
 {
     [Theory]

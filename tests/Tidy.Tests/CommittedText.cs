@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>What no committed file may contain: paths of one machine, addresses of package registries, and a catch that does nothing and says nothing.</summary>
+/// <summary>
+/// Finds text that no committed file may contain: machine-specific paths, package registry addresses, and empty catch blocks
+/// without a comment.
+/// </summary>
 public static partial class CommittedText
 {
     public static IEnumerable<Finding> Check(string path, string text)

@@ -1,6 +1,6 @@
 namespace Tidy.Tests;
 
-/// <summary>What users of a clone would suffer from, wherever it stands.</summary>
+/// <summary>Checks all committed files for text that would cause problems in another clone.</summary>
 public sealed class CommittedTextTests
 {
     [Fact]

@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>The fault checklist, whose rows name the tests that show them.</summary>
+/// <summary>The fault checklist, whose rows name the tests that cover them.</summary>
 public static partial class FaultChecklist
 {
     public const string Path = "tests/FAULTS.md";
     private const string Heading = "# The fault checklist";
 
-    /// <summary>Each test class, or test, that the table names and nobody wrote.</summary>
+    /// <summary>Returns a finding for each test class or test that the table names but that does not exist.</summary>
     public static IEnumerable<Finding> Check(string page, IReadOnlyList<SourceFile> files)
     {
         string[] lines = page.Split('\n');

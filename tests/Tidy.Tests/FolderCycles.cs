@@ -3,7 +3,9 @@ namespace Tidy.Tests;
 /// <summary>Finds dependency cycles between the folders of a project. Its root and each subfolder count as folders.</summary>
 public static class FolderCycles
 {
-    /// <summary>One finding for each dependency that has to go. Those with the fewest references are chosen first.</summary>
+    /// <summary>
+    /// Returns one finding for each dependency that must be removed, preferring those with the fewest references.
+    /// </summary>
     public static IEnumerable<Finding> Check(IEnumerable<SourceFile> sources)
     {
         ILookup<(string From, string To), TypeReference> edges = new TypeReferences(sources)

@@ -2,7 +2,7 @@ using System.Xml.Linq;
 
 namespace Tidy.Tests;
 
-/// <summary>Which project may know which.</summary>
+/// <summary>The allowed references between projects.</summary>
 public static class ProjectArrows
 {
     public static readonly IReadOnlyDictionary<string, string[]> Allowed = new Dictionary<string, string[]>
@@ -74,7 +74,7 @@ public static class ProjectArrows
         }
     }
 
-    /// <summary>A project that reaches itself, or null.</summary>
+    /// <summary>Returns a project that is part of a reference cycle, or null.</summary>
     public static string? Cycle(IReadOnlyDictionary<string, string[]> found)
     {
         bool Reaches(string from, string to, HashSet<string> seen) =>

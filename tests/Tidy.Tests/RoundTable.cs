@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>The table of docs/ARCHITECTURE.md that leads through a round, and whether what it names is there.</summary>
+/// <summary>Checks that the code named in the round table of docs/ARCHITECTURE.md exists.</summary>
 public static partial class RoundTable
 {
     public const string Path = "docs/ARCHITECTURE.md";

@@ -1,6 +1,6 @@
 namespace Tidy.Tests;
 
-/// <summary>Each rule finds a planted violation, on its line, and leaves the nearest innocent text alone.</summary>
+/// <summary>Checks that each rule reports a planted violation on the right line, and accepts similar valid text.</summary>
 public sealed class RulesCanFailTests
 {
     [Fact]

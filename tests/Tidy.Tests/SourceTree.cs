@@ -22,7 +22,7 @@ public static class SourceTree
     /// <summary>Every file that belongs to the repository, relative to its root.</summary>
     public static IEnumerable<string> Paths() => Walk(new DirectoryInfo(Root)).Select(file => Path.GetRelativePath(Root, file.FullName).Replace('\\', '/')).Order(StringComparer.Ordinal);
 
-    /// <summary>Fails with every finding and why the rule is there.</summary>
+    /// <summary>Fails the test with the rule's rationale and all findings, if there are any.</summary>
     public static void RequireNone(string rule, IEnumerable<Finding> findings)
     {
         Finding[] all = [.. findings];

@@ -1,6 +1,6 @@
 namespace Tidy.Tests;
 
-/// <summary>A reader can take one folder or one project at a time.</summary>
+/// <summary>Checks the structural rules that let a reader study one folder or project at a time.</summary>
 public sealed class StructureTests
 {
     [Fact]

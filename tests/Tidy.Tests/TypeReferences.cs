@@ -30,7 +30,9 @@ public sealed class TypeReferences
             .ToLookup(declared => declared.Name, declared => declared.Path);
     }
 
-    /// <summary>The references whose using and declaring file <paramref name="wanted"/> accepts.</summary>
+    /// <summary>
+    /// Returns the references for which <paramref name="wanted"/> accepts the using file and the declaring file.
+    /// </summary>
     public IEnumerable<TypeReference> Find(Func<string, string, bool> wanted) => _compilation.SyntaxTrees.AsParallel().AsOrdered()
         .SelectMany(tree => Find(tree, path => wanted(tree.FilePath, path))).ToList();
 

@@ -1,6 +1,6 @@
 namespace Contracts.Postgres;
 
-/// <content>What only tests need, so that benchmarks can use the server too.</content>
+/// <content>The part that depends on xUnit. It is separate so that benchmarks can use the server too.</content>
 public sealed partial class PostgresServer
 {
     /// <summary>Skips the current test, giving the reason, if PostgreSQL is not installed.</summary>

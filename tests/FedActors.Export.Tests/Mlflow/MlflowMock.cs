@@ -5,7 +5,7 @@ using Shared;
 
 namespace FedActors.Export.Tests.Mlflow;
 
-/// <summary>A tracking server that keeps what it is told, as MLflow's does, on a port of this machine.</summary>
+/// <summary>A mock MLflow tracking server on loopback that records what it receives.</summary>
 internal sealed class MlflowMock : IDisposable
 {
     private readonly HttpListener _listener = new();
@@ -26,10 +26,10 @@ internal sealed class MlflowMock : IDisposable
 
     public List<string> Experiments { get; } = [];
 
-    /// <summary>How long each answer takes.</summary>
+    /// <summary>The delay before each response.</summary>
     public TimeSpan Delay { get; init; }
 
-    /// <summary>Whether it answers 503 to metrics.</summary>
+    /// <summary>Whether the server responds to metrics with status 503.</summary>
     public bool RefusesMetrics { get; init; }
 
     public string? DeletedExperiment { get; init; }
@@ -38,10 +38,10 @@ internal sealed class MlflowMock : IDisposable
 
     public List<MlflowRun> Runs { get; } = [];
 
-    /// <summary>How often a run was said to be over.</summary>
+    /// <summary>The number of requests that marked a run as ended.</summary>
     public int Ends { get; private set; }
 
-    /// <summary>What each request has shown to be let in.</summary>
+    /// <summary>The credentials that requests have presented.</summary>
     public HashSet<string?> Credentials { get; } = [];
 
     public void Dispose()
@@ -73,7 +73,7 @@ internal sealed class MlflowMock : IDisposable
         }
         catch (Exception error) when (error is HttpListenerException or ObjectDisposedException)
         {
-            // It is closed.
+            // The listener was closed.
         }
     }
 
@@ -115,7 +115,7 @@ internal sealed class MlflowMock : IDisposable
                 string[] keys = [.. run.Metrics.Select(metric => metric.Key).Concat(metrics.Select(metric => (string)metric!["key"]!)).Distinct()];
                 if (keys.Any(key => keys.Any(other => other.StartsWith($"{key}/", StringComparison.Ordinal))))
                 {
-                    // Each metric is a file there.
+                    // MLflow stores each metric in a file named after it.
                     return (500, new JsonObject { ["error_code"] = "INTERNAL_ERROR" });
                 }
 

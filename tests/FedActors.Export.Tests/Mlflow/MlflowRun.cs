@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Export.Tests.Mlflow;
 
-/// <summary>A run as the server keeps it.</summary>
+/// <summary>A run as the mock server stores it.</summary>
 internal sealed record MlflowRun(string Id, string Experiment, string Name)
 {
     public Dictionary<string, string> Tags { get; } = [];
@@ -17,7 +17,7 @@ internal sealed record MlflowRun(string Id, string Experiment, string Name)
 
     public IEnumerable<int> StepsOf(string key) => Metrics.Where(metric => metric.Key == key).Select(metric => metric.Step);
 
-    /// <summary>As the server tells of it: of each metric the last value.</summary>
+    /// <summary>Returns the run as MLflow's API does, with the last value of each metric.</summary>
     public JsonObject ToJson() => new()
     {
         ["info"] = new JsonObject { ["run_id"] = Id, ["status"] = Status, ["lifecycle_stage"] = IsDeleted ? "deleted" : "active" },

@@ -6,7 +6,7 @@ using Shared;
 
 namespace FedActors.Export.Tests.Mlflow;
 
-/// <summary>A run is a run of MLflow, whoever leads it, and whether or not the tracking server is there.</summary>
+/// <summary>Tests that one run maps to one MLflow run, across leaders and tracking server outages.</summary>
 public sealed class MlflowTests
 {
     [Fact]
@@ -192,7 +192,7 @@ public sealed class MlflowTests
         int ends = server.Ends;
         exports.End(outcome, "digest");
 
-        // A process that ends waits for the server for a moment only.
+        // An exiting process waits only briefly for the server, so the request may arrive later.
         Assert.True(SpinWait.SpinUntil(() => server.Ends > ends, TimeSpan.FromSeconds(60)));
     }
 }

@@ -9,7 +9,7 @@ using FedActors.Export.Mlflow;
 
 namespace FedActors.Export.Tests.Mlflow;
 
-/// <summary>A tracking server with a certificate that no public authority has signed.</summary>
+/// <summary>Tests a tracking server whose certificate is not signed by a public certificate authority.</summary>
 public sealed class MlflowTlsTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -57,7 +57,7 @@ public sealed class MlflowTlsTests : IDisposable
     private MlflowSettings? Settings(Action<string> say, params (string Name, string Value)[] more) =>
         MlflowSettings.Of(name => name == "MLFLOW_TRACKING_URI" ? $"https://{_listener.LocalEndpoint}" : more.FirstOrDefault(variable => variable.Name == name).Value, say);
 
-    /// <summary>Writes a certificate for this machine, and its key.</summary>
+    /// <summary>Writes a certificate for the local host, with its key.</summary>
     private string Pem(string name)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -71,7 +71,7 @@ public sealed class MlflowTlsTests : IDisposable
         return file;
     }
 
-    /// <returns>Who has asked something; null where nothing was asked.</returns>
+    /// <returns>The client that sent a request, or null if no request arrived.</returns>
     private async Task<string?> ServeOnce(string pem)
     {
         using X509Certificate2 certificate = X509Certificate2.CreateFromPemFile(pem);

@@ -6,7 +6,9 @@ using Shared;
 
 namespace FedActors.Export.Tests.OpenTelemetry;
 
-/// <summary>A small OTLP receiver on a port of this machine: it keeps what comes, and finds fields by their numbers in OpenTelemetry's definitions.</summary>
+/// <summary>
+/// A minimal OTLP receiver on loopback. It records requests and decodes fields by their numbers in OpenTelemetry's definitions.
+/// </summary>
 internal sealed class Collector : IDisposable
 {
     private readonly HttpListener _listener = new();
@@ -77,7 +79,7 @@ internal sealed class Collector : IDisposable
         }
         catch (Exception error) when (error is HttpListenerException or ObjectDisposedException)
         {
-            // It is closed.
+            // The listener was closed.
         }
     }
 

@@ -13,7 +13,10 @@ using Shared;
 
 namespace FedActors.Export.Tests.OpenTelemetry;
 
-/// <summary>A collector sees a round as one trace, with what each node adds to it, and the same figures and lines as people.</summary>
+/// <summary>
+/// Tests that a collector receives each round as one trace that includes the nodes' spans, as well as the metrics and log
+/// lines.
+/// </summary>
 public sealed class TelemetryTests
 {
     [Fact]
@@ -34,7 +37,7 @@ public sealed class TelemetryTests
             exports.Observe(default, new RunEvent.RoundStarted(run.Plan()));
             new TracedLinks(sent, exports).Send(new ClientId(4), new Incarnation(1), new ClientMessage.TrainTask(key, default, 1, new LocalTraining(), TimeSpan.FromSeconds(1)));
 
-            // At the node.
+            // The node's side of the trace.
             var node = new NodeTrace();
             node.Ask(sent.Single());
             node.Begin("train", round: 1)!.Dispose();
@@ -43,7 +46,7 @@ public sealed class TelemetryTests
             log.Event(LogLevel.Information, "round", "round 1 of 100");
             Assert.Null(Activity.Current);
 
-            // A process that ends waits for a collector for a moment only.
+            // An exiting process waits only briefly for the collector, so the data may arrive later.
             Assert.True(SpinWait.SpinUntil(() => collector.Spans.Count(span => IsOf(sent.Single(), span)) == 3 && collector.Logs.Any() && collector.Metrics.Contains("fedactors.run.accuracy"), TimeSpan.FromSeconds(60)));
         }
 

@@ -5,7 +5,7 @@ using FedActors.Federation.Configuration;
 
 namespace FedActors.Export.Tests.TensorBoard;
 
-/// <summary>What <c>tensorboard --logdir</c> finds: a curve for each run and site, whole however often the run's process has ended.</summary>
+/// <summary>Tests that <c>tensorboard --logdir</c> finds a complete curve for each run and site, even across restarts.</summary>
 public sealed class TensorBoardTests
 {
     [Fact]
@@ -22,7 +22,7 @@ public sealed class TensorBoardTests
         var run = new ToldRun();
         Export(directory.Path, run, rounds: 3);
 
-        // A process that told nobody.
+        // Commit a round without exporting it.
         run.Commit();
         Export(directory.Path, run, rounds: 2);
         Assert.Equal([1, 2, 3, 4, 5, 6], RoundsOf(directory["trial"], "accuracy"));

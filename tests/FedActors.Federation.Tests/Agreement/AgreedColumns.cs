@@ -10,7 +10,7 @@ using FedActors.Data.Tables.Scanning;
 
 namespace FedActors.Federation.Tests.Agreement;
 
-/// <summary>Plays the agreement on columns with the label y, and keeps what each site has sent.</summary>
+/// <summary>Runs schema agreement with the label y, and records what each site sent.</summary>
 internal sealed class AgreedColumns
 {
     public AgreedColumns(IReadOnlyList<TableProfile> sites, int cellMin, bool isMasked, Schema? written = null)
@@ -41,7 +41,7 @@ internal sealed class AgreedColumns
 
     public SchemaDraft Draft { get; }
 
-    /// <summary>Each site's part of each round, in readable form.</summary>
+    /// <summary>Each site's contribution to each round, in readable form.</summary>
     public List<JsonObject> Parts { get; } = [];
 
     public FederationStatistics Statistics { get; }

@@ -6,7 +6,7 @@ using FedActors.Learning.Tables;
 
 namespace FedActors.Federation.Tests.Agreement;
 
-/// <summary>What sites add up is what one would find with all rows in one place.</summary>
+/// <summary>Tests that the sites' column sums give the same statistics as the pooled rows.</summary>
 public sealed class ColumnSumsTests
 {
     [Fact]
@@ -15,7 +15,7 @@ public sealed class ColumnSumsTests
         var random = new Random(5);
         double[] Draw(int count, double mean, double deviation) => [.. Enumerable.Range(0, count).Select(_ => mean + (deviation * (random.NextDouble() + random.NextDouble() - 1)))];
 
-        // Years far from zero and close together are what float32 sums lose first.
+        // Large values with a small spread, such as years, lose precision first in float32 sums.
         double[][] years = [Draw(700, 2021, 3), Draw(40, 1999, 1), Draw(1, 2010, 0)], incomes = [Draw(700, 4e5, 1e5), Draw(40, 1e6, 1e5), Draw(1, 0, 0)];
         TableProfile[] sites = [.. years.Zip(incomes, (year, income) => Profile(year, income))];
         FederationStatistics found = AddUp(sites, out Schema draft);

@@ -13,7 +13,9 @@ using FedActors.Sites.Terms;
 
 namespace FedActors.Federation.Tests.Agreement;
 
-/// <summary>What sites say of their columns, and what the seed publishes of it, never rests on a few rows.</summary>
+/// <summary>
+/// Tests that neither the sites' column reports nor the seed node's published statistics are based on a few rows.
+/// </summary>
 public sealed class DisclosureTests : IDisposable
 {
     private const int CellMin = 5;

@@ -219,7 +219,7 @@ public sealed class SchemaMergeTests
         Assert.Equal(("x", 8.0), (new SchemaMerge(sites, whole).Run().Schema.Columns is [var only] ? (only.Name, only.Deviation) : default));
     }
 
-    /// <summary>Sites a, b, c, ... with these classes.</summary>
+    /// <summary>Returns sites named a, b, c and so on, with the given classes.</summary>
     private static (string, SiteTable)[] ByLetter(string classes) => [.. classes.Split(',').Select((words, site) => ($"{(char)('a' + site)}", Table(words.Split(' '), Number("x"))))];
 
     private static SchemaDraft Merge(params (string, SiteTable)[] sites) => new SchemaMerge(sites).Run();

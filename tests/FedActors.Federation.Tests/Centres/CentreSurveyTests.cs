@@ -53,7 +53,7 @@ public sealed class CentreSurveyTests
 
         Assert.Equal("train", summary.MeasuredOn);
 
-        // A model of zeros ties all classes, so it is right at no centre, also not at those that have only class 0.
+        // An all-zero model ties all classes, so its accuracy is 0 at every site, even at sites that have only class 0.
         Assert.Equal((0.0, 0.0), (summary.Accuracy!.Worst, summary.Accuracy.Best));
     }
 

@@ -58,7 +58,7 @@ public sealed class ContributionMeterTests
         FederationOptions options = Texts.Options($"{Blobs}, run {{ cohort = 3, rounds = 6 }}, strategy.name = {strategy}");
         (ContributionMeter meter, _, RunLog log) = Run(options, FederatedTaskFactory.Create(options));
 
-        // A round that could not be made again bit for bit would be missed.
+        // A round counts as missed if it cannot be reproduced exactly.
         Assert.Equal((6, 0), (log.Rows.Count, meter.RoundsMissed));
         Assert.Contains(Enumerable.Range(0, 4), centre => meter.Of(centre).LossGain != 0);
     }
@@ -107,7 +107,7 @@ public sealed class ContributionMeterTests
         return update;
     }
 
-    /// <summary>FedAvg in doubles over all but one.</summary>
+    /// <summary>Evaluates FedAvg in double precision over all sites except one.</summary>
     private static Evaluation Without(FederatedTask task, float[][] updates, int left)
     {
         int[] kept = [.. Enumerable.Range(0, updates.Length).Where(centre => centre != left)];

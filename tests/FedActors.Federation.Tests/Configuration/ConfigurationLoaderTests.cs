@@ -4,7 +4,7 @@ using FedActors.Hocon.Values;
 
 namespace FedActors.Federation.Tests.Configuration;
 
-/// <summary>A process of a real federation works on data that somebody has named.</summary>
+/// <summary>Tests loading a configuration. A process of a real federation requires an explicit data source.</summary>
 public sealed class ConfigurationLoaderTests : IDisposable
 {
     private readonly string _file = Path.GetTempFileName();

@@ -15,7 +15,9 @@ namespace FedActors.Federation.Tests.Configuration;
 
 public sealed class FederationReaderTests
 {
-    /// <summary>Text of the file; place and setting at which the error begins; pieces it contains.</summary>
+    /// <summary>
+    /// Each case has the file's text, the location and setting that the error starts with, and fragments of the message.
+    /// </summary>
     public static TheoryData<string, string, string[]> Mistakes { get; } = new()
     {
         { "run {\n  rouns = 3\n}", "run.conf:2:3: run.rouns:", ["did you mean 'rounds'?", "allowed in run:", "target-accuracy"] },

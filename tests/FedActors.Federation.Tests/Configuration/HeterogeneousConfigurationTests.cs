@@ -5,7 +5,7 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Federation.Tests.Configuration;
 
-/// <summary>The file that users include for centres of very different speed.</summary>
+/// <summary>Tests the configuration file that users include for sites of very different speeds.</summary>
 public sealed class HeterogeneousConfigurationTests
 {
     [Fact]

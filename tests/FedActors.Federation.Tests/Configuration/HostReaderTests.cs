@@ -13,7 +13,10 @@ public sealed class HostReaderTests
 {
     private const string Seeds = "node.seeds = [\"https://seed:7443\"]";
 
-    /// <summary>Text of a seed's file; place and setting at which the error begins; pieces it contains.</summary>
+    /// <summary>
+    /// Each case has a seed node file's text, the location and setting that the error starts with, and fragments of the
+    /// message.
+    /// </summary>
     public static TheoryData<string, string, string[]> SeedMistakes { get; } = new()
     {
         { "seed-node.lisen = 1", "seed.conf:1:1: seed-node.lisen:", ["did you mean 'listen'?"] },
@@ -34,7 +37,9 @@ public sealed class HostReaderTests
         { "run.rounds = 0", "seed.conf:1:14: run.rounds:", ["at least 1", "model.from"] },
     };
 
-    /// <summary>The same for a node's.</summary>
+    /// <summary>
+    /// Each case has a node file's text, the location and setting that the error starts with, and fragments of the message.
+    /// </summary>
     public static TheoryData<string, string, string[]> NodeMistakes { get; } = new()
     {
         { "node.kit = a", "node.conf:1:1: node.seeds:", ["found no seed node", "https://seed.example:7443"] },

@@ -7,7 +7,7 @@ using FedActors.Hocon.Values;
 
 namespace FedActors.Federation.Tests.Configuration;
 
-/// <summary>What says which model is the best, and what an example of each class weighs.</summary>
+/// <summary>Tests the settings for selecting the best model and for class weights.</summary>
 public sealed class MeasureSettingsTests
 {
     private const string Declared = "data { source = declared, declared { features = 3, classes = 2 } }";

@@ -7,8 +7,8 @@ using FedActors.Hocon;
 namespace FedActors.Federation.Tests.Configuration;
 
 /// <summary>
-/// A store knows its run by the digest of its configuration. Whoever changes one of these makes runs that began before refuse to go on: a setting that
-/// is new is left out of the identity while it has its default.
+/// A store identifies a run by the digest of its configuration. If one of these digests changes, existing runs cannot resume. A
+/// new setting must therefore be omitted from the identity while it has its default value.
 /// </summary>
 public sealed class RunIdentityTests
 {

@@ -4,7 +4,7 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Federation.Tests.Configuration;
 
-/// <summary>What follows from one declaration, on a section that nothing else has.</summary>
+/// <summary>Tests the behaviour that is derived from a setting declaration, using a test-only section.</summary>
 public sealed class SettingSectionTests
 {
     private static readonly Shelf Usual = new(Books: 12, Colour: null, Note: "");

@@ -7,7 +7,7 @@ using FedActors.Sites.Terms;
 
 namespace FedActors.Federation.Tests.Configuration;
 
-/// <summary>A file trains the same way whichever host reads it, and wherever the data are.</summary>
+/// <summary>Tests that a run file trains identically on every host and wherever its data is.</summary>
 public sealed class TableTrainingTests
 {
     private const string Table = "data { source = csv, csv { file = a.csv, label = y } }", Declared = "data.source = declared";

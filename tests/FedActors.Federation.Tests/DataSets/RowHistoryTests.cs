@@ -11,7 +11,7 @@ public sealed class RowHistoryTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
 
-    // Each use reads the files again, as a node does after a restart.
+    // Each access rereads the files, as a node does after a restart.
     private RowHistory History => new(_directory["rows"], cellMin: 5);
 
     public void Dispose() => _directory.Dispose();
@@ -103,7 +103,7 @@ public sealed class RowHistoryTests : IDisposable
         RowHistory.RowClaim first = Assert.Single(claims.OfType<RowHistory.RowClaim>());
         Assert.Null(shared.Usable(Rows(4, 100), "age >= 4"));
 
-        // The run has ended without an answer.
+        // The run ends before the site has answered.
         first.Dispose();
         Assert.NotNull(shared.Usable(Rows(4, 100), "age >= 4"));
     }

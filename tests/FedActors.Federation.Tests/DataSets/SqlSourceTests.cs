@@ -15,7 +15,7 @@ using Npgsql;
 
 namespace FedActors.Federation.Tests.DataSets;
 
-/// <summary>What holds for every driver, each against a real database.</summary>
+/// <summary>Contract tests for every database driver, each against a real database.</summary>
 public abstract class SqlSourceContract : IDisposable
 {
     private const string Columns = "age, dose, ratio, smoker, seen, at_time, moment, ward, died";

@@ -11,7 +11,7 @@ public sealed class StudyHistoryTests : IDisposable
     private readonly TemporaryDirectory _directory = new();
     private ulong[] _selected = [.. Enumerable.Range(0, 100).Select(row => (ulong)row)];
 
-    // Each use reads the files again, as a node does after a restart.
+    // Each access rereads the files, as a node does after a restart.
     private RowHistory Rows => RowHistory.In(_directory.Path, cellMin: 5);
 
     public void Dispose() => _directory.Dispose();
@@ -108,8 +108,8 @@ public sealed class StudyHistoryTests : IDisposable
     private AnsweredStudy Entry(string columns, bool isBySite) =>
         new("study", RowHistory.Digest(_selected), columns.Split(' '), IsMasked: true, isBySite) { Sites = Four };
 
-    /// <summary>How many rows the site analyses; null if it refuses.</summary>
-    /// <param name="others">The analysed rows of the other sites.</param>
+    /// <summary>Returns the number of rows that the site analyses, or null if it refuses.</summary>
+    /// <param name="others">The number of rows that the other sites analyse.</param>
     private int? Answer(string columns, long others, bool isBySite = false, long incomplete = 0)
     {
         var history = new StudyHistory(_directory.Path, Rows, 5);

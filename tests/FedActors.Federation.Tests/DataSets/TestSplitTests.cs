@@ -79,7 +79,7 @@ public sealed class TestSplitTests
         Assert.Equal(TestDraw.Of(100, 0.1, seed: 1).Test.Select(row => 100 + row), tested);
         Assert.NotEqual(tested, Wards.AgesOf(wards.Load("csv.label = died").Test));
 
-        // The same at a site, whose seed has the stored run.
+        // Repeat the check at a site whose seed node has the stored run.
         stored["data"]!["source"] = "declared";
         FederationOptions site = wards.Run("csv.label = died");
         using SiteRows rows = SiteRows.Open(site.Data, Texts.Options(stored.ToJsonString()).Data.RequestForSites);

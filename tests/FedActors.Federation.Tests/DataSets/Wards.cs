@@ -18,7 +18,7 @@ internal sealed class Wards : IDisposable
 
     public string Path => _directory["wards.csv"];
 
-    /// <summary>The age is 100 plus the number of the row, so that an example tells which row it is.</summary>
+    /// <summary>Generates rows whose age is 100 plus the row index, so that an example identifies its row.</summary>
     public static IEnumerable<string> Rows(int count) => Enumerable.Range(0, count)
         .Select(row => $"{row + 1},{100 + row},{new[] { "icu", "surgery", "Geriatrics" }[row % 3]},{(row % 2 == 0 ? "no" : "yes")},{row % 7}.5,P{row % 25:00}").Prepend(Header);
 

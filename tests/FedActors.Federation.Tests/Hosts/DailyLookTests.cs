@@ -25,7 +25,7 @@ public sealed class DailyLookTests
             _clock.NextDay();
         }
 
-        // Of days 0 to 5 only 3 and 4 are due and before the end.
+        // Of days 0 to 5, only days 3 and 4 are within the warning period before expiry.
         Assert.Equal(2, _output.ToString().Split("The certificate ends soon.").Length - 1);
     }
 
@@ -46,7 +46,7 @@ public sealed class DailyLookTests
         Assert.Contains("look 3", said, StringComparison.Ordinal);
     }
 
-    /// <summary>Stands until it is moved by a day; its timers are those that ring each day.</summary>
+    /// <summary>A clock that the test advances one day at a time, firing its daily timers.</summary>
     private sealed class SteppedClock : TimeProvider
     {
         private readonly List<Daily> _timers = [];

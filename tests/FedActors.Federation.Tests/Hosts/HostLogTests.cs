@@ -56,7 +56,8 @@ public sealed class HostLogTests
 
         stuck.Release.Set();
         log.Dispose();
-        // The queue, the line in the writer's hand, and what says how many were lost: twice, if the writer began when the queue was full.
+        // The bound is the queue, the line being written, and up to two notices of dropped lines (two if the writer started
+        // with a full queue).
         Assert.InRange(stuck.Lines, 1, 4096 + 3);
     }
 

@@ -5,7 +5,7 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Federation.Tests.InProcess;
 
-/// <summary>Whole runs in which nobody sees an update, with each way of hiding it.</summary>
+/// <summary>Tests complete runs with each method of hiding the updates.</summary>
 public sealed class HiddenRunTests
 {
     private const string Run = """
@@ -44,8 +44,8 @@ public sealed class HiddenRunTests
             aggregation {"{"} encryption = {encryption}, corruption-rate = 0 {"}"}
             """);
 
-        // Every update is far longer than the bound, so that it rises by up to exp(1/2) a round: by less only as far as the count's noise, of
-        // 0.4 / 5 a round, is above 0. Losing half of the way is past six standard deviations.
+        // Every update is far longer than the bound, so the bound grows by up to exp(1/2) per round. Only the count's noise,
+        // 0.4 / 5 per round, can reduce that. Half the growth is more than six standard deviations away.
         PrivacyCharge[] charges = [.. records.Select(record => record.Privacy!)];
         Assert.Equal(4, charges.Length);
         Assert.InRange(charges[^1].NextClipNorm, 0.01 * Math.Exp(4 * 0.25), 0.01 * Math.Exp(4 * 0.5));

@@ -260,7 +260,7 @@ public sealed class InProcessFederationTests
         return InProcessFederation.Run(options, task, stores.Journal, stores.Models, log, stop.Token);
     }
 
-    /// <summary>What outlives a run.</summary>
+    /// <summary>The stores, which outlive a run.</summary>
     private sealed record Stores
     {
         public MemoryJournal Journal { get; } = new();

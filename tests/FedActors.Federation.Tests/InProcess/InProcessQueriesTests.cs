@@ -76,7 +76,10 @@ public sealed class InProcessQueriesTests
             run, default, source, site => new Multiplying(site.Value + 1), threads, _journal, _models, Observe, stop?.Token ?? default);
     }
 
-    /// <summary>The state is the round and the total so far. A query is as long as its answer, and begins with the round.</summary>
+    /// <summary>
+    /// A computation whose state is the round and the running total. A query starts with the round and is as long as its
+    /// answer.
+    /// </summary>
     private sealed class Counting(int rounds) : IQuerySource
     {
         public int Length { get; init; } = 1;

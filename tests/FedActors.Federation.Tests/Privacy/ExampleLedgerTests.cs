@@ -48,7 +48,10 @@ public sealed class ExampleLedgerTests : IDisposable
         Assert.Equal([ten], new ExampleLedger(File).Spent);
     }
 
-    /// <summary>100 examples in batches of 30 are 4 steps a pass; 10 steps with a new tree every 2 passes are one tree of 8 and one of 2.</summary>
+    /// <summary>
+    /// 100 examples in batches of 30 take 4 steps per pass. With a new tree every 2 passes, 10 steps form one tree of 8 and one
+    /// of 2.
+    /// </summary>
     [Fact]
     public void Trees_are_accounted_with_how_often_an_example_is_in_them()
     {

@@ -21,7 +21,7 @@ public sealed class AttackPageTests
         string[] paths = [.. svg.Elements("polyline").Select(line => line.Attribute("points")!.Value)];
         Assert.Equal(["axis", "roc series-0", "roc series-1"], svg.Elements("polyline").Select(line => line.Attribute("class")!.Value));
 
-        // Who guesses runs along the diagonal; a tenth of the members found at 1 % false is halfway up, at the left edge.
+        // Random guessing follows the diagonal. Finding 10 % of the members at 1 % false positives is halfway up the left edge.
         Assert.All(Points(paths[2]), point => Assert.Equal(Height(point.X, Points(paths[0])), point.Y, tolerance: 0.02));
         Assert.Equal((Points(paths[0])[0].X, (Points(paths[0])[0].Y + Points(paths[0])[1].Y) / 2), Points(paths[1])[0]);
         Assert.Contains("not protected</li>", html, StringComparison.Ordinal);

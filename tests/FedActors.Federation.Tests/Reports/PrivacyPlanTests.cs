@@ -13,7 +13,7 @@ using FedActors.Sites.Ledgers;
 
 namespace FedActors.Federation.Tests.Reports;
 
-/// <summary>What is planned is what a run of the same settings does.</summary>
+/// <summary>Tests that a privacy plan matches a run with the same settings.</summary>
 public sealed class PrivacyPlanTests
 {
     private const string Run = """

@@ -76,7 +76,8 @@ public sealed class RunLogTests
     [Fact]
     public void Pauses_between_processes_are_no_part_of_the_runs_time()
     {
-        // The first process worked for two seconds, the second, a thousand seconds later, for one; the third has worked for five.
+        // The first process ran for two seconds. The second ran for one second, 1,000 seconds later. The third has run for
+        // five.
         RunLog log = New();
         log.SetOrigin(Origin + TimeSpan.FromSeconds(9000));
         log.Recall([Record(1, default), Record(2, default), Record(1003, default) with { Round = new RoundNumber(3), Epoch = new Epoch(2) }]);

@@ -55,7 +55,7 @@ public sealed class SiteRecordTests : IDisposable
             {
                 Assert.Equal(written, SiteLog.Read(State).Select(entry => entry.Summary));
 
-                // The files as a killed process leaves them.
+                // Copy the open files, to get the state that a killed process would leave.
                 Array.ForEach(Directory.GetFiles(State), file => File.Copy(file, Path.Combine(killed, Path.GetFileName(file)), overwrite: true));
                 SiteLog.Open(killed).Dispose();
                 Assert.Equal(written.Count, File.ReadAllLines(SiteLog.PathIn(killed)).Length);

@@ -7,7 +7,7 @@ using My.Strategies;
 
 namespace FedActors.Federation.Tests.Strategies;
 
-/// <summary>A strategy of one's own, from an assembly that the configuration names.</summary>
+/// <summary>Tests a custom strategy from an assembly that the configuration names.</summary>
 public sealed class StrategyAssemblyTests
 {
     private static readonly string Here = typeof(Damped).Assembly.Location;

@@ -8,7 +8,7 @@ using static FedActors.Federation.Tests.Studies.StudyTrial;
 
 namespace FedActors.Federation.Tests.Studies;
 
-/// <summary>How tables become the columns of a study.</summary>
+/// <summary>Tests how tables are converted to the columns of a study.</summary>
 public sealed class StudyColumnTests
 {
     [Theory]

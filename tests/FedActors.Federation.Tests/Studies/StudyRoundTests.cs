@@ -8,7 +8,7 @@ using static FedActors.Federation.Tests.Studies.StudyTrial;
 
 namespace FedActors.Federation.Tests.Studies;
 
-/// <summary>The count of participants, and the rounds in which the analyses run.</summary>
+/// <summary>Tests the participant count and the rounds in which the analyses run.</summary>
 public sealed class StudyRoundTests
 {
     [Fact]

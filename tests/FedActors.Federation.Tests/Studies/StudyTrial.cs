@@ -54,13 +54,13 @@ internal sealed class StudyTrial
     public static string Glm(string formula, string more = "") =>
         $"analysis {{ kind = glm, family = gaussian, formula = \"{formula}\" }}\n{more}";
 
-    /// <summary>A table of that header and rows, whose cells follow from the row's number.</summary>
+    /// <summary>Builds a table from a header and a function that generates each row from its index.</summary>
     public static string Table(string header, int rows, Func<int, string> row) =>
         string.Join('\n', Enumerable.Range(0, rows).Select(row).Prepend(header));
 
     public double[] Column(int site, string name) => new CodedRows(Tables[site], Study, SiteOf(site)).Data[name].ToArray();
 
-    /// <param name="asked">What the seed claims; the agreed study unless given.</param>
+    /// <param name="asked">The study that the seed node sends. Defaults to the agreed study.</param>
     public StudyResult Run(Study? asked = null)
     {
         var source = new StudySource(_plan, _methods, asked ?? Study);

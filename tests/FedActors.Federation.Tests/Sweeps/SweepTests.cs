@@ -41,7 +41,7 @@ public sealed class SweepTests
         Sweep sweep = Sweep.Halving(Sweep.Random([SweptSetting.Parse("training.learning-rate=0.1..1")], 9, seed: 2), rounds: 18);
         Assert.Equal([6, 18], sweep.Rungs);
 
-        // The seventh is best, and its neighbours follow.
+        // Trial 7 is the best, followed by its neighbours.
         TrialResult[] results = [.. sweep.Run((trial, rounds) => TrialResult.Of(trial, rounds, null, Math.Abs(trial.Number - 7) + 0.1, null, null, 0, "rounds-done"))];
 
         Assert.Equal(12, sweep.Runs);

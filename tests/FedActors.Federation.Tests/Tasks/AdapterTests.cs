@@ -10,7 +10,7 @@ using Shared;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>Clients that were written for Flower and NVFlare, within one process.</summary>
+/// <summary>Tests scripts written for Flower and NVFlare in a single process.</summary>
 public sealed class AdapterTests : IDisposable
 {
     private const int Sites = 3, Rounds = 3;

@@ -10,7 +10,9 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>The networks that <c>model.kind</c> and <c>model.layers</c> name, on small pictures in colour and on a short text.</summary>
+/// <summary>
+/// Tests the networks that <c>model.kind</c> and <c>model.layers</c> select, on small colour images and a short text.
+/// </summary>
 public sealed class BuiltInNetworkTests
 {
     private const int Characters = 8;
@@ -89,7 +91,7 @@ public sealed class BuiltInNetworkTests
         Assert.True(loss < 0.8 * Math.Log(classes), $"the loss is {loss}, and that of guessing {Math.Log(classes)}");
     }
 
-    /// <summary>Each character with those before it.</summary>
+    /// <summary>Builds examples that predict each character from the preceding characters.</summary>
     private static ExampleSet Text(string text)
     {
         char[] alphabet = [.. text.Distinct().Order()];

@@ -59,7 +59,7 @@ public sealed class FederatedTaskFactoryTests
 
         Assert.Null(task.Picture);
         Assert.Equal(10, sizes.Min());
-        // With an exponent of 2, a share of 1/25 exceeds five times the least.
+        // With an exponent of 2, 1/25 of the sizes exceed five times the minimum.
         Assert.InRange(sizes.Count(size => size >= 50), 300, 500);
         Assert.Equal(sizes[123], task.TrainerOf(new ClientId(123)).Examples);
     }
@@ -214,7 +214,7 @@ public sealed class FederatedTaskFactoryTests
     [Fact]
     public void Test_rows_take_no_part_in_the_standardisation()
     {
-        // One value is so large that it would betray itself in means and deviations of all rows.
+        // One value is an outlier, which would be noticeable if it entered the means and standard deviations.
         double[] values = [3, -7, 20, 4, 5, 1e6, -2, 8, 11, 0.5];
         using var directory = new TemporaryDirectory();
         File.WriteAllText(directory["a.csv"], "g,x,y\n" + string.Concat(values.Select((value, i) => FormattableString.Invariant($"{"uv"[i % 2]},{value},{i % 3}\n"))));

@@ -8,10 +8,10 @@ using FedActors.Federation.Tasks;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>The head of a network that PyTorch has saved is trained, by libtorch and by a script.</summary>
+/// <summary>Tests fine-tuning the head of a saved PyTorch network, with libtorch and with a script.</summary>
 public sealed class FineTuningTests : IDisposable
 {
-    // Whole batches leave nothing to the order of examples.
+    // Full batches make the result independent of the order of the examples.
     private const string Rows = "data { source = blobs, centres = 2, blobs { features = 20, classes = 3, examples = 60, test-examples = 60 } }, run { cohort = 2, rounds = 2 }, training { epochs = 6, batch-size = full }";
 
     private const string Net = "torch.nn.Sequential(torch.nn.Linear(20, 16), torch.nn.BatchNorm1d(16), torch.nn.ReLU(), torch.nn.Linear(16, 3))";
@@ -20,7 +20,7 @@ public sealed class FineTuningTests : IDisposable
 
     public FineTuningTests()
     {
-        // Means and variances of a training of before, which are no longer those of a first model.
+        // Run one forward pass, so that the running means and variances differ from their initial values.
         using Process process = Process.Start(_python, ["-c", $"import torch; torch.manual_seed(1); net = {Net}; net(3 * torch.randn(64, 20) + 1); torch.jit.script(net).save('{File("net.pt")}')"]);
         process.WaitForExit();
     }

@@ -9,7 +9,7 @@ using FedActors.Federation.Tasks;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>Models of PyTorch and scikit-learn, where a Python of this machine has them.</summary>
+/// <summary>Tests PyTorch and scikit-learn models, if a Python on this machine has those packages.</summary>
 public sealed class FrameworkTests : IDisposable
 {
     private const string Blobs = "data { source = blobs, centres = 3, blobs { features = 4, classes = 3, examples = 30, separation = 2 } }, run { cohort = 3, rounds = 3 }, training.evaluate-first = true";
@@ -45,7 +45,10 @@ public sealed class FrameworkTests : IDisposable
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
-    /// <summary>Whole batches leave nothing to the order of examples: whatever a strategy adds to the loss or the gradients must then come out alike.</summary>
+    /// <summary>
+    /// Full batches remove the dependence on example order, so each strategy's changes to the loss or gradients must give the
+    /// same result.
+    /// </summary>
     [Theory]
     [InlineData("training { epochs = 4, momentum = 0.5, weight-decay = 0.01 }")]
     [InlineData("strategy { name = fedprox, fedprox.mu = 1 }, training.epochs = 4")]
@@ -114,7 +117,7 @@ public sealed class FrameworkTests : IDisposable
         Assert.InRange(first.Log.Rows[^1].EvaluatedLoss!.Value, 0, 0.9 * first.Log.Rows[0].EvaluatedLoss!.Value);
     }
 
-    /// <summary>It has no weights that could be added up, and would answer by what it has learnt itself.</summary>
+    /// <summary>A random forest has no weights to average, so it would predict only from its local training.</summary>
     [Fact]
     public void A_forest_of_scikit_learn_is_refused() => Assert.Contains("cannot train a RandomForestClassifier", Assert.Throws<MalformedInputException>(() => Run(
         Blobs, "import fedactors\nfrom sklearn.ensemble import RandomForestClassifier\nfor task in fedactors.tasks(RandomForestClassifier()): pass", "sklearn")).Message, StringComparison.Ordinal);

@@ -5,7 +5,7 @@ using FedActors.Learning.Datasets;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>Sixty patients with four visits each. A patient's height tells whose an example is.</summary>
+/// <summary>Uses 60 patients with four visits each. The height identifies the patient of an example.</summary>
 public sealed class GroupedRowsTests
 {
     [Theory]

@@ -2,12 +2,12 @@ using System.Diagnostics;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>The assembly of a user with networks of TorchSharp, built when a test first asks for it.</summary>
+/// <summary>A user's assembly of TorchSharp networks, built on first use.</summary>
 internal static class OwnAssembly
 {
     private static readonly Lazy<(string Path, string Said)> Built = new(Build);
 
-    /// <summary>Where it is; the test is skipped where TorchSharp cannot be had.</summary>
+    /// <summary>The assembly's path. Skips the test if TorchSharp is unavailable.</summary>
     public static string Path
     {
         get
@@ -18,7 +18,7 @@ internal static class OwnAssembly
         }
     }
 
-    /// <summary>What a program prints.</summary>
+    /// <summary>Runs a program and returns its output.</summary>
     public static string Said(string program, params string[] arguments)
     {
         using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;

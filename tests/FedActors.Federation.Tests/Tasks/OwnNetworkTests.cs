@@ -6,7 +6,7 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>Networks of users' own that libtorch trains: a class of TorchSharp, and a file that PyTorch has saved.</summary>
+/// <summary>Tests user-defined networks that libtorch trains: a TorchSharp class and a file saved by PyTorch.</summary>
 public sealed class OwnNetworkTests : IDisposable
 {
     private const string Rows = "data { source = blobs, centres = 2, blobs { features = 20, classes = 3, examples = 120, test-examples = 60 } }, run { cohort = 2, rounds = 3 }";
@@ -18,7 +18,7 @@ public sealed class OwnNetworkTests : IDisposable
     [Fact]
     public void A_module_of_a_users_own_assembly_is_trained_and_repeats() => RequireLearningTwice($"kind = module, assembly = \"{OwnAssembly.Path}\", class = My.Networks.Small");
 
-    /// <summary>TorchSharp as packed fails here within a second, or computes with numbers that are gone.</summary>
+    /// <summary>Unpatched TorchSharp crashes here within a second, or computes with freed memory.</summary>
     [Fact]
     public void Garbage_that_is_collected_all_the_time_takes_nothing_from_a_module()
     {

@@ -8,7 +8,7 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>Scripts that need Python and nothing else; <c>BAD</c> stands where a test has its fault, in round 1.</summary>
+/// <summary>Tests scripts that need only Python. <c>BAD</c> marks the place where a test inserts its fault, in round 1.</summary>
 public sealed class ProcessTaskTests : IDisposable
 {
     private const string Line = "data { source = linear, centres = 2, linear { features = 3, noise = 0.1, examples = 40, test-examples = 20 } }, run { cohort = 2, rounds = 4 }, training.batch-size = full";
@@ -52,7 +52,9 @@ public sealed class ProcessTaskTests : IDisposable
         Assert.Equal(own.Log.Rows[^1].EvaluatedLoss!.Value, scripted.Log.Rows[^1].EvaluatedLoss!.Value, tolerance: 1e-4);
     }
 
-    /// <summary>The node's log has the reason in full. Seeds hear it without what the script itself has said, which may be a row of the data.</summary>
+    /// <summary>
+    /// The node logs the full reason. Seed nodes receive it without the script's output, which may contain a data row.
+    /// </summary>
     [Theory]
     [InlineData("loss = float('nan')", "", "the loss is nan in step 1")]
     [InlineData("raise ValueError('Smith, John')", "", "ended with exit code 1", "; its last output was: ValueError: Smith, John")]
@@ -115,7 +117,9 @@ public sealed class ProcessTaskTests : IDisposable
         Assert.IsType<TrainingOutcome.Trained>(Train(task, round: 2));
     }
 
-    /// <summary>The script tells as its loss what a loop over a data loader asks for: 40 examples, in 6 batches, of which 6 come.</summary>
+    /// <summary>
+    /// The script encodes in its loss what a data loader loop sees: 40 examples, 6 batches announced and 6 delivered.
+    /// </summary>
     [Fact]
     public void Batches_stand_in_the_place_of_a_data_loader()
     {
@@ -151,7 +155,10 @@ public sealed class ProcessTaskTests : IDisposable
         Assert.Equal(3, task.EvaluatorOf(new ClientId(1))!.Score(task.InitialModel.Memory)!.Examples);
     }
 
-    /// <summary>The script tells as its loss how many rows it holds; with a thread it cannot be forked for each task. 128 MB leave 32 MB for examples, and those of a centre are 4 MB.</summary>
+    /// <summary>
+    /// The script reports the number of cached rows as its loss. It starts a thread, so it cannot be forked per task. A limit
+    /// of 128 MB leaves 32 MB for examples, and each site's examples take 4 MB.
+    /// </summary>
     [Fact]
     public void A_process_forgets_the_examples_of_centres_that_it_has_not_trained_for_lately()
     {

@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>The Pythons of this machine.</summary>
+/// <summary>Finds the Python interpreters on this machine.</summary>
 internal static class Python
 {
     private static readonly string[] Commands =
@@ -13,7 +13,7 @@ internal static class Python
 
     private static readonly ConcurrentDictionary<string, Lazy<string?>> Found = new();
 
-    /// <summary>One that can import a module; the test is skipped where there is none.</summary>
+    /// <summary>Returns a Python that can import the module. Skips the test if there is none.</summary>
     public static string With(string module)
     {
         string? found = Found.GetOrAdd(module, name => new Lazy<string?>(() => Commands.FirstOrDefault(command => Imports(command, name)))).Value;

@@ -9,10 +9,10 @@ using FedActors.Core.Vectors;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>One round of FedAvg on F_k(w) = 1/2 sum a_k (w - b_k)^2, whose every step can be followed with a pencil.</summary>
+/// <summary>Tests one round of FedAvg on F_k(w) = 1/2 sum a_k (w - b_k)^2, which can be checked by hand.</summary>
 public sealed class QuadraticRoundTests
 {
-    // Models are float32 between 1 and 2, where neighbours are 1.2e-7 apart; a few steps round a few times.
+    // The parameters are float32 values between 1 and 2, with a spacing of 1.2e-7. Allow for a few roundings.
     private const double Tolerance = 3e-7;
 
     private static readonly Quadratic First = new([1, 2], [1, -1], steps: 3, examples: 25), Second = new([3, 0.5], [-2, 4], steps: 5, examples: 75);
@@ -50,7 +50,7 @@ public sealed class QuadraticRoundTests
         }
     }
 
-    /// <summary>Gradient descent on a quadratic: each step goes down a (w - b).</summary>
+    /// <summary>Gradient descent on a quadratic, whose gradient is a (w - b).</summary>
     private sealed class Quadratic(double[] a, double[] b, int steps, long examples) : ITrainer
     {
         public long Examples => examples;

@@ -15,7 +15,9 @@ using FedActors.Sites.Terms;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>What a script is told of its run and site, what its site weighs, and what it keeps. These scripts need no framework.</summary>
+/// <summary>
+/// Tests a script's access to its run and site, its site's weight, and its persistent state. These scripts need no framework.
+/// </summary>
 public sealed class ScriptSiteTests : IDisposable
 {
     private const string Head = """
@@ -98,7 +100,7 @@ public sealed class ScriptSiteTests : IDisposable
         Assert.Equal(refused, refusal?.Detail.Split(" pass ")[1].Split(" to the script")[0]);
     }
 
-    /// <summary>The sites count 10, 300, 190 and 500 examples and answer with their numbers.</summary>
+    /// <summary>The sites report 10, 300, 190 and 500 examples, and each returns its site number as its update.</summary>
     [Theory]
     [InlineData("", "task.count(used)", "")]
     [InlineData("data=rows", "task.count(used)", "")]
@@ -133,7 +135,7 @@ public sealed class ScriptSiteTests : IDisposable
         Assert.Contains(fix, Assert.IsType<LocalUpdate.None>(Train(new LocalCentre(task.TrainerOf(new ClientId(0))), task, options, 1)).Reason);
     }
 
-    /// <summary>Each site adds the number of its own tasks. A thread before the loop rules out forks.</summary>
+    /// <summary>Each site adds the number of tasks that it has run. Starting a thread before the loop prevents forking.</summary>
     [Theory]
     [InlineData(3, 1, "")]
     [InlineData(3, 4, "")]
@@ -155,7 +157,7 @@ public sealed class ScriptSiteTests : IDisposable
         Assert.Equal(1 + 2 + 3, found, tolerance: 1e-5);
     }
 
-    /// <summary>The script counts the processes that are alive, and adds the number of the site's tasks from its state.</summary>
+    /// <summary>The script counts the live processes, and adds the site's task count from its state.</summary>
     [Fact]
     public void Many_sites_with_only_task_state_need_no_process_each()
     {

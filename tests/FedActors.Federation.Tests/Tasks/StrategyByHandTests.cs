@@ -142,7 +142,10 @@ public sealed class StrategyByHandTests(StrategyByHandTests.Trainers trainers) :
     [Fact]
     public void No_strategy_is_left_out() => Assert.Empty(StrategyCatalogue.BuiltIn.Names.Except(Settings.Keys));
 
-    /// <param name="way">parts: halves of each batch. scaled: two batches, with a GradScaler. own: the script's own loop and backward.</param>
+    /// <param name="way">
+    /// "parts": each batch in two halves. "scaled": two batches with a GradScaler. "own": the script's own loop and backward
+    /// call.
+    /// </param>
     [Theory]
     [MemberData(nameof(Cases))]
     public void A_strategy_gives_the_model_of_its_paper_or_is_refused(string strategy, string way)

@@ -11,7 +11,7 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>Example privacy of networks that libtorch trains, against the gradients of examples that are asked for one by one.</summary>
+/// <summary>Compares example-level privacy in libtorch networks with gradients that are computed one example at a time.</summary>
 public sealed class TorchPrivacyTests
 {
     private const int Rows = 9, Features = 64, Classes = 3;
@@ -41,7 +41,7 @@ public sealed class TorchPrivacyTests
 
         Assert.InRange(TensorPrimitives.Distance<float>(expected, clipped) / TensorPrimitives.Norm<float>(expected), 0, 1e-5f);
 
-        // Two tensors of the layer that comes last by name.
+        // The frozen values are the two tensors of the layer whose name sorts last.
         int frozen = network == "Frozen" ? 2 * Features : 0;
         Assert.All(noisy[^frozen..], value => Assert.Equal(0, value));
         double deviation = TensorPrimitives.Distance<float>(clipped, noisy) / Math.Sqrt(expected.Length - frozen);

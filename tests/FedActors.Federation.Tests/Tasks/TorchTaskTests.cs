@@ -5,7 +5,7 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>The convolutional network on small generated pictures. The first test that runs has its trainer built.</summary>
+/// <summary>Tests the convolutional network on small generated images. The first test to run builds the trainer.</summary>
 public sealed class TorchTaskTests
 {
     private const string Pictures = "data { source = blobs, centres = 2, blobs { features = 64, classes = 3, examples = 120, test-examples = 60 } }, run { cohort = 2, rounds = 2 }, model.kind = cnn";
@@ -74,10 +74,10 @@ public sealed class TorchTaskTests
         return Outcome.Of(options, task: task);
     }
 
-    /// <summary>The task; the test is skipped where the trainer cannot be had.</summary>
+    /// <summary>Creates the task. Skips the test if the trainer is unavailable.</summary>
     internal static FederatedTask TaskOf(FederationOptions options) => TaskOf(() => FederatedTaskFactory.Create(options));
 
-    /// <summary>The same of one that is made in another way.</summary>
+    /// <summary>Creates a task with the given factory. Skips the test if the trainer is unavailable.</summary>
     internal static FederatedTask TaskOf(Func<FederatedTask> create)
     {
         try

@@ -11,7 +11,9 @@ using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests.Tasks;
 
-/// <summary>The scenario <c>worked-example</c> against FedAvg over a network of two layers written out in plain doubles.</summary>
+/// <summary>
+/// Compares the scenario <c>worked-example</c> with a double-precision reference of FedAvg on a two-layer network.
+/// </summary>
 public sealed class WorkedExampleTests
 {
     // The run computes in float32: about 7 digits, over ten rounds of 32 steps.
@@ -50,7 +52,7 @@ public sealed class WorkedExampleTests
 
     private static double Ratio(double expected, double found) => found / expected;
 
-    /// <summary>One centre's pass over its examples in the order that the seed, the round and the centre determine.</summary>
+    /// <summary>Runs one site's epoch, in the example order that the random seed, the round and the site determine.</summary>
     private static double[] Epoch(double[] global, ExampleSet examples, int round, int client)
     {
         const int BatchSize = 32;

@@ -27,7 +27,10 @@ public sealed class MembershipAttackTests
         Assert.InRange(byRatio.Found[Others.Count / 100], 0.05, 1);
     }
 
-    /// <summary>900 steps at q = 1/15 and z = 8: epsilon is below 2 at delta 1e-3. The attacker does not know the noise: the reference has its own.</summary>
+    /// <summary>
+    /// 900 steps at q = 1/15 and z = 8 give an epsilon below 2 at delta 1e-3. The attacker's reference model has independent
+    /// noise.
+    /// </summary>
     [Fact]
     public void Members_of_a_privately_trained_model_are_not()
     {

@@ -3,7 +3,7 @@ using System.IO.Compression;
 
 namespace FedActors.Learning.Tests.Datasets;
 
-/// <summary>Writes small IDX files, right or wrong.</summary>
+/// <summary>Writes small valid or invalid IDX files.</summary>
 internal static class IdxFiles
 {
     public static byte[] Build(byte type, int[] dimensions, params byte[] values)
@@ -27,7 +27,7 @@ internal static class IdxFiles
         return compressed.ToArray();
     }
 
-    /// <summary>A set of four plain files: 2 x 2 images, 12 for training and 3 for testing.</summary>
+    /// <summary>Writes a set of four uncompressed files with 2 x 2 images, 12 for training and 3 for testing.</summary>
     public static void WriteSet(TemporaryDirectory directory)
     {
         foreach ((string part, int count) in new[] { ("train", 12), ("t10k", 3) })

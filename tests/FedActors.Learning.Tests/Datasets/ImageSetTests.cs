@@ -136,7 +136,7 @@ public sealed class ImageSetTests : IDisposable
         double mean = 0;
         foreach (float pixel in set.Train.Features) { mean += pixel; }
 
-        // The published mean of the train images.
+        // The published mean of the training images.
         Assert.Equal(0.2860, mean / set.Train.Features.Length, 4);
         Assert.All(DatasetManifest.FashionMnist.Files, f => Assert.Null(DatasetDownload.Check(Path.Combine(directory, f.Name), f)));
     }

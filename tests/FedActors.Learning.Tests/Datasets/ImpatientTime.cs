@@ -1,12 +1,12 @@
 namespace FedActors.Learning.Tests.Datasets;
 
-/// <summary>A clock whose short timers fire at once, and whose long ones (the stall limit) never do.</summary>
+/// <summary>A clock whose short timers fire immediately, and whose long timers (the stall limit) never fire.</summary>
 internal sealed class ImpatientTime : TimeProvider
 {
-    /// <summary>The short waits asked for, in order.</summary>
+    /// <summary>The requested short waits, in order.</summary>
     public List<TimeSpan> Waits { get; } = [];
 
-    /// <summary>Long timers fire at once too.</summary>
+    /// <summary>Whether long timers also fire immediately.</summary>
     public bool SkipsLongWaits { get; init; }
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)

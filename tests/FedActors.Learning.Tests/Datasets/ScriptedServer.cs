@@ -4,7 +4,7 @@ using System.Text;
 
 namespace FedActors.Learning.Tests.Datasets;
 
-/// <summary>An HTTP server on the loopback that answers the n-th request with the n-th script, and keeps what was asked.</summary>
+/// <summary>A loopback HTTP server that answers the nth request with the nth script, and records the requests.</summary>
 internal sealed class ScriptedServer : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -12,7 +12,10 @@ internal sealed class ScriptedServer : IDisposable
     private readonly List<TcpClient> _connections = [];
     private readonly Thread _thread;
 
-    /// <param name="scripts">Each gets the first byte asked for by a Range header, or null, and gives the raw answer, after which the connection closes.</param>
+    /// <param name="scripts">
+    /// Each script receives the start of the requested range, or null, and returns the raw response. The connection is then
+    /// closed.
+    /// </param>
     public ScriptedServer(params Func<long?, byte[]>[] scripts)
     {
         _scripts = new Queue<Func<long?, byte[]>>(scripts);
@@ -23,17 +26,19 @@ internal sealed class ScriptedServer : IDisposable
 
     public Uri Address => new($"http://127.0.0.1:{((IPEndPoint)_listener.LocalEndpoint).Port}/set/");
 
-    /// <summary>Connections stay open after the answer, without another byte.</summary>
+    /// <summary>Whether connections stay open after the response, without sending more data.</summary>
     public bool FallsSilent { get; init; }
 
-    /// <summary>Path and first byte of every request, in order.</summary>
+    /// <summary>The path and range start of every request, in order.</summary>
     public List<(string Path, long? From)> Requests { get; } = [];
 
     public static byte[] Answer(string status, byte[] body, string headers = "", int? cutAfter = null) =>
         [.. Encoding.ASCII.GetBytes($"HTTP/1.1 {status}\r\nContent-Length: {body.Length}\r\nConnection: close\r\n{headers}\r\n"),
             .. body.Take(cutAfter ?? body.Length)];
 
-    /// <summary>The whole body, or with a Range the rest of it; optionally the connection breaks after some bytes.</summary>
+    /// <summary>
+    /// Returns a script that sends the body or the requested range, optionally closing the connection after some bytes.
+    /// </summary>
     public static Func<long?, byte[]> Ranged(byte[] body, int? cutAfter = null) => from => from is not { } start
         ? Answer("200 OK", body, cutAfter: cutAfter)
         : Answer("206 Partial Content", body[(int)start..], $"Content-Range: bytes {start}-{body.Length - 1}/{body.Length}\r\n", cutAfter);
@@ -60,12 +65,12 @@ internal sealed class ScriptedServer : IDisposable
             }
             catch (Exception error) when (error is SocketException or InvalidOperationException)
             {
-                // Disposed, in the middle of waiting or just before it.
+                // The server was disposed before or during the wait.
                 return;
             }
             catch (IOException)
             {
-                // The client went away in the middle of an answer: the next request tells.
+                // The client disconnected during a response. Continue with the next request.
             }
         }
     }

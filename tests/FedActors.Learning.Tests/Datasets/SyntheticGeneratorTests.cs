@@ -38,7 +38,8 @@ public sealed class SyntheticGeneratorTests
         SiteSets sets = SyntheticGenerator.Generate(options, 3);
         double[] logs = [.. sets.Train.Zip(sets.Test, (a, b) => Math.Log(a.Count + b.Count - 50 + 0.5))];
 
-        // The mean of 2,000 draws with deviation 2 strays by 0.045; truncation to whole examples by less than that.
+        // The mean of 2,000 draws with standard deviation 2 has a standard error of 0.045. Truncating to whole examples adds
+        // less than that.
         Assert.InRange(logs.Average(), 3.85, 4.15);
         Assert.InRange(Deviation(logs), 1.8, 2.1);
     }
@@ -83,7 +84,7 @@ public sealed class SyntheticGeneratorTests
     [InlineData(3, 3.162)]
     public void Feature_means_spread_with_beta(double beta, double expected)
     {
-        // v_kj = B_k + N(0,1) with B_k = beta N(0,1): across centres its deviation is sqrt(beta^2 + 1).
+        // v_kj = B_k + N(0,1) with B_k = beta N(0,1), so its standard deviation across sites is sqrt(beta^2 + 1).
         SiteSets sets = SyntheticGenerator.Generate(Small with { Beta = beta }, 9);
         double[] means = [.. sets.Train.Select(s => Enumerable.Range(0, s.Count).Average(i => (double)s.Features[(i * 60) + 59]))];
 
@@ -97,7 +98,7 @@ public sealed class SyntheticGeneratorTests
         Assert.InRange(Dominance(Small), 0.5, 1);
     }
 
-    /// <summary>The mean over the centres of the share of the most frequent label.</summary>
+    /// <summary>Returns the share of each site's most frequent label, averaged over the sites.</summary>
     private static double Dominance(SyntheticOptions options) => SyntheticGenerator.Generate(options, 10).Train
         .Average(s => s.Labels.ToArray().CountBy(l => l).Max(c => c.Value) / (double)s.Count);
 

@@ -1,6 +1,6 @@
 namespace FedActors.Learning.Tests.Datasets;
 
-/// <summary>A directory of its own for one test, removed at its end.</summary>
+/// <summary>A directory that is deleted after the test.</summary>
 internal sealed class TemporaryDirectory : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("fedactors-test-").FullName;

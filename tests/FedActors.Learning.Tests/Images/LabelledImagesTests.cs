@@ -59,7 +59,7 @@ public sealed class LabelledImagesTests : IDisposable
     [Fact]
     public void A_photograph_that_was_taken_with_a_turned_camera_stands_upright()
     {
-        // White on the left, black on the right: turned clockwise, white is above.
+        // White on the left and black on the right. After a clockwise rotation, white is on top.
         byte[] pixels = [.. Enumerable.Range(0, 16 * 32).SelectMany(i => Enumerable.Repeat((byte)(i % 32 < 16 ? 255 : 0), 3))];
         byte[] turned = [0x49, 0x49, 0x2A, 0, 8, 0, 0, 0, 1, 0, 0x12, 0x01, 3, 0, 1, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0];
         Write("a/1.jpg", JpegEncoder.Encode(pixels, 32, 16, 3, new JpegEncodeOptions { Exif = turned }));

@@ -6,7 +6,7 @@ namespace FedActors.Learning.Tests.Kernels;
 
 public sealed unsafe class LayerKernelTests
 {
-    /// <summary>Rounding error of a sum of n float32 products of size one stays below this times n.</summary>
+    /// <summary>The rounding error of a sum of n float32 products of magnitude 1 is below n times this value.</summary>
     private const double Rounding = 1.2e-7;
 
     public static TheoryData<int, int, int> Sizes()

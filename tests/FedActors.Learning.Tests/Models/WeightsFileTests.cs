@@ -6,7 +6,7 @@ using FedActors.Learning.Models;
 
 namespace FedActors.Learning.Tests.Models;
 
-/// <summary>What a seed learns of a model from its first file.</summary>
+/// <summary>Tests what a seed node derives from an initial model file.</summary>
 public sealed class WeightsFileTests : IDisposable
 {
     private static readonly ModelVector Model = new(

@@ -3,12 +3,14 @@ using Microsoft.ML.OnnxRuntime.Tensors;
 
 namespace FedActors.Learning.Tests.Onnx;
 
-/// <summary>What ONNX Runtime makes of a file and of columns.</summary>
-/// <param name="Labels">The class of each row; empty for values.</param>
-/// <param name="Scores">Row by row.</param>
+/// <summary>The outputs of ONNX Runtime for a model file and input columns.</summary>
+/// <param name="Labels">The predicted class of each row. Empty for regression.</param>
+/// <param name="Scores">The scores in row-major order.</param>
 internal sealed record OnnxAnswers(string[] Labels, float[] Scores)
 {
-    /// <summary>Runs a file on columns by name: float[] or string[], or float[] with several values a row.</summary>
+    /// <summary>
+    /// Runs a model on named columns. Each is a float[] or string[] with one value per row, or a float[] with several.
+    /// </summary>
     public static OnnxAnswers Of(byte[] file, int rows, params (string Name, Array Values)[] columns)
     {
         using var session = new InferenceSession(file);

@@ -17,7 +17,10 @@ using Microsoft.ML.OnnxRuntime.Tensors;
 
 namespace FedActors.Learning.Tests.Onnx;
 
-/// <summary>Runs the Python lines of docs/PREDICTIONS.md with real pandas; onnxruntime.py hands their calls to ONNX Runtime here.</summary>
+/// <summary>
+/// Runs the Python code in docs/PREDICTIONS.md with real pandas. onnxruntime.py forwards its calls to ONNX Runtime in this
+/// process.
+/// </summary>
 public sealed class OnnxManualTests : IDisposable
 {
     private static readonly string Beside = Path.Combine(AppContext.BaseDirectory, "Onnx");

@@ -10,7 +10,7 @@ using FedActors.Learning.Tests.Datasets;
 
 namespace FedActors.Learning.Tests.Onnx;
 
-/// <summary>The same table through <c>predict</c> and, column by column, through ONNX Runtime.</summary>
+/// <summary>Compares <c>predict</c> with ONNX Runtime on the same table.</summary>
 public sealed class OnnxTableTests : IDisposable
 {
     private const int Rows = 400;

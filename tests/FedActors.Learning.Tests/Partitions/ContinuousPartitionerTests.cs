@@ -27,7 +27,7 @@ public sealed class ContinuousPartitionerTests : PartitionerContract
         double[] numbers = [.. Enumerable.Range(0, 20_000).Select(_ => 40 + (12 * random.NextGaussian()))];
         int[][] partition = new ContinuousPartitioner(correlation).Partition(Keyed([.. numbers.Select(number => number.ToString("R"))]), 200, 1);
 
-        // Ranks of a normal number correlate with it by sqrt(3 / pi).
+        // The correlation between a normal variable and its ranks is sqrt(3 / pi).
         double[] centres = new double[numbers.Length];
         foreach ((int centre, int[] held) in partition.Index())
         {
@@ -56,7 +56,7 @@ public sealed class ContinuousPartitionerTests : PartitionerContract
             / Math.Sqrt(x.Sum(a => (a - meanX) * (a - meanX)) * y.Sum(b => (b - meanY) * (b - meanY)));
     }
 
-    /// <summary>The contract's keys are names; their place in the alphabet will do for a number.</summary>
+    /// <summary>Adapts the contract's string keys by using their alphabetical rank as a number.</summary>
     private sealed class Numbered(IPartitioner partitioner) : IPartitioner
     {
         public int[][] Partition(PartitionInput input, int centres, ulong seed) =>

@@ -35,7 +35,7 @@ public sealed class DirichletPartitionerTests : PartitionerContract
     [Fact]
     public void A_centre_that_holds_its_share_gets_no_more_classes()
     {
-        // The rule stops a centre at N/n before each class, so none can exceed N/n by more than one class.
+        // A site that has N/n examples gets no further class, so no site can exceed N/n by more than one class.
         PartitionInput input = Sample(10_000);
         int classMax = input.Labels!.CountBy(l => l).Max(c => c.Value);
         for (ulong seed = 0; seed < 20; seed++)

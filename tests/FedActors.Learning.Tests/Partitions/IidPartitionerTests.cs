@@ -22,7 +22,7 @@ public sealed class IidPartitionerTests : PartitionerContract
         PartitionInput input = Sample(20_000);
         var summary = new PartitionSummary(input, new IidPartitioner().Partition(input, 10, 1));
 
-        // 2,000 draws over ten classes stray from the shares by about 2 percent in total variation.
+        // 2,000 draws over ten classes differ from the true shares by about 2 % in total variation.
         Assert.InRange(summary.MeanTotalVariation!.Value, 0.005, 0.04);
     }
 

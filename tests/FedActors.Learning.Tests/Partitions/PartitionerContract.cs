@@ -4,14 +4,14 @@ using FedActors.Learning.Partitions;
 
 namespace FedActors.Learning.Tests.Partitions;
 
-/// <summary>What every partitioner promises.</summary>
+/// <summary>Contract tests for every partitioner.</summary>
 public abstract class PartitionerContract
 {
     protected const int Classes = 10;
 
     protected abstract IPartitioner Create();
 
-    /// <summary>False where the partition follows from the set alone.</summary>
+    /// <summary>False if the partition does not depend on the random seed.</summary>
     protected virtual bool IsSeeded => true;
 
     protected static PartitionInput Sample(int examples, ulong seed = 1)

@@ -10,7 +10,7 @@ public sealed class PathologicalPartitionerTests : PartitionerContract
 
     public static TheoryData<ClassAssignment, int, int, int> Shapes => new()
     {
-        // Centres, classes per centre, classes: those of Flower Datasets' own tests that leave no class out, and larger ones.
+        // Sites, classes per site, classes. These are the Flower Datasets test cases that cover all classes, and larger cases.
         { ClassAssignment.Random, 3, 1, 3 },
         { ClassAssignment.Random, 5, 2, 5 },
         { ClassAssignment.Random, 5, 2, 10 },
@@ -48,7 +48,7 @@ public sealed class PathologicalPartitionerTests : PartitionerContract
         int[] labels = [.. Enumerable.Range(0, 100).Select(i => i % 2)];
         int[][] partition = new PathologicalPartitioner(1, ClassAssignment.Deterministic).Partition(PartitionInput.Labelled(labels, 2), 5, 1);
 
-        // Three centres share the fifty examples of class 0, two those of class 1.
+        // Three sites share the 50 examples of class 0, and two sites share those of class 1.
         Assert.Equal([17, 25, 17, 25, 16], partition.Select(own => own.Length));
     }
 
@@ -62,7 +62,7 @@ public sealed class PathologicalPartitionerTests : PartitionerContract
     [Fact]
     public void Class_with_fewer_examples_than_centres_is_refused_by_its_label()
     {
-        // Flower Datasets refuses this one too: ten centres with all three classes, of which two have five examples each.
+        // Flower Datasets also rejects this: ten sites need all three classes, but two classes have only five examples.
         int[] labels = [.. Enumerable.Range(0, 10).Select(i => i % 2), .. Enumerable.Repeat(2, 20)];
         var refusal = Assert.Throws<MalformedInputException>(() => new PathologicalPartitioner(3).Partition(PartitionInput.Labelled(labels, 3), 10, 1));
 

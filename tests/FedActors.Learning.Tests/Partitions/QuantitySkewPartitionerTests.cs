@@ -32,7 +32,7 @@ public sealed class QuantitySkewPartitionerTests : PartitionerContract
     {
         int[] sizes = [.. QuantitySkewPartitioner.PowerLaw(1).Partition(Sample(11_004), 4, 1).Select(p => p.Length).OrderDescending()];
 
-        // 11,000 beyond one each, in proportion to 1, 1/2, 1/3, 1/4.
+        // Each site gets one example, and the other 11,000 are divided in proportion to 1, 1/2, 1/3, 1/4.
         Assert.Equal([5281, 2641, 1761, 1321], sizes);
     }
 

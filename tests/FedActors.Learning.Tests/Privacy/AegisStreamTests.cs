@@ -3,7 +3,7 @@ using FedActors.Learning.Privacy;
 
 namespace FedActors.Learning.Tests.Privacy;
 
-/// <summary>Against the test vectors of RFC 10032, appendix A.</summary>
+/// <summary>Uses the test vectors of RFC 10032, appendix A.</summary>
 public sealed unsafe class AegisStreamTests
 {
     [Fact]
@@ -25,7 +25,7 @@ public sealed unsafe class AegisStreamTests
             state);
     }
 
-    /// <summary>What a message of zeros is encrypted to is the stream itself.</summary>
+    /// <summary>Encrypting a message of zeros yields the key stream.</summary>
     [Fact]
     public void The_stream_begins_as_the_rfc_says()
     {
@@ -35,7 +35,9 @@ public sealed unsafe class AegisStreamTests
         Assert.Equal("C1C0E58BD913006FEBA00F4B3CC3594E", Convert.ToHexString(new ReadOnlySpan<byte>(found, 16)));
     }
 
-    /// <summary>The register version of a step and the general one go the same way, in pieces or at once.</summary>
+    /// <summary>
+    /// The register-based and general implementations give the same stream, whether it is generated in chunks or at once.
+    /// </summary>
     [Fact]
     public void Pieces_of_the_stream_are_the_stream()
     {
@@ -48,7 +50,7 @@ public sealed unsafe class AegisStreamTests
         Assert.Equal(new ReadOnlySpan<byte>(one, 320), new ReadOnlySpan<byte>(other, 320));
     }
 
-    /// <summary>FIPS 197, appendix B, round 1; and whatever this processor has, on many blocks.</summary>
+    /// <summary>Checks round 1 of FIPS 197, appendix B, and compares this processor's implementation on many blocks.</summary>
     [Fact]
     public void A_round_is_the_same_with_and_without_an_instruction_for_it()
     {

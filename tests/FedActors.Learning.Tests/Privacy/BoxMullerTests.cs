@@ -7,7 +7,10 @@ public sealed unsafe class BoxMullerTests
 {
     private const int Groups = 20, Half = 8;
 
-    /// <summary>From the definition, with the library's functions: radius from 59 bits of a word, direction from its last four and 32 more.</summary>
+    /// <summary>
+    /// The reference uses the standard library: the radius from 59 bits of a word, and the direction from its last 4 bits and
+    /// 32 more.
+    /// </summary>
     [Fact]
     public void Pairs_are_those_that_the_bits_stand_for()
     {
@@ -32,7 +35,10 @@ public sealed unsafe class BoxMullerTests
         }
     }
 
-    /// <summary>Machines with and without 512-bit vectors compare with the same number; tables of another library may differ in their last bits.</summary>
+    /// <summary>
+    /// The expected digest is the same with and without 512-bit vectors. Tables from another maths library may differ in their
+    /// last bits.
+    /// </summary>
     [Fact]
     public void Every_machine_gives_the_same_steps_of_the_grid()
     {

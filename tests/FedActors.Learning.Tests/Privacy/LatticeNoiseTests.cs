@@ -81,7 +81,7 @@ public sealed class LatticeNoiseTests
         Assert.All(Drawn(6, 1e-6, -Sum).Take(1000), x => Assert.InRange(x, -Sum - 0.5, -Sum + 0.5));
     }
 
-    /// <summary>Three places of eight values, an odd number; the middle of the array has none.</summary>
+    /// <summary>Three blocks of eight values, an odd count, with a gap in the middle of the array.</summary>
     [Fact]
     public unsafe void Noise_goes_only_where_it_is_told()
     {

@@ -3,7 +3,7 @@ using FedActors.Core.Randomness;
 
 namespace FedActors.Learning.Tests.Privacy;
 
-/// <summary>Bytes from a seed, as a simulation gives them.</summary>
+/// <summary>Deterministic bytes from a random seed, as in a simulation.</summary>
 internal sealed class SeededBytes(ulong seed) : ISecretRandomness
 {
     private readonly SeededRandom _random = new(seed, 0, 0, RandomPurpose.PrivacyNoise);

@@ -14,7 +14,10 @@ public sealed class TreeGradientTests
     private const int Length = 1 << 14;
     private const double Deviation = 0.5;
 
-    /// <summary>A node of height h has the variance 1 / (2 - 2^-h), and a prefix the nodes of its binary ones; the empirical variance is off by 1.1 % a deviation.</summary>
+    /// <summary>
+    /// A node of height h has variance 1 / (2 - 2^-h), and a prefix uses one node per set bit. The empirical variance has a
+    /// standard error of 1.1 %.
+    /// </summary>
     [Fact]
     public void Noise_of_every_prefix_sum_has_the_variance_of_its_nodes()
     {
@@ -70,7 +73,10 @@ public sealed class TreeGradientTests
         Assert.Equal(drawn.Length, drawn.Distinct().Count());
     }
 
-    /// <summary>Batches of 8 in order, the last of each pass of 4 examples; round 3 of 13 steps a task begins at batch 39 mod 8.</summary>
+    /// <summary>
+    /// Batches of 8 in order, with 4 examples in the last batch of a pass. With 13 steps per task, round 3 starts at batch 39
+    /// mod 8.
+    /// </summary>
     [Theory]
     [InlineData(0)]
     [InlineData(0.9)]

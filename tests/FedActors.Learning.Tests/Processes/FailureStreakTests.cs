@@ -2,7 +2,7 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Learning.Tests.Processes;
 
-/// <summary>Processes that end before anything is trained.</summary>
+/// <summary>Tests trainer processes that exit before training anything.</summary>
 public sealed class FailureStreakTests
 {
     private readonly Clock _clock = new();

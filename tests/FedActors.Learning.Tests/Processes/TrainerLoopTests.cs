@@ -6,7 +6,7 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Learning.Tests.Processes;
 
-/// <summary>The loop of a trainer in .NET, spoken to as FedActors does.</summary>
+/// <summary>Tests the .NET trainer loop through the protocol that FedActors uses.</summary>
 public sealed class TrainerLoopTests : IDisposable
 {
     private readonly AnonymousPipeServerStream _toTrainer = new(PipeDirection.Out), _fromTrainer = new(PipeDirection.In);
@@ -22,7 +22,7 @@ public sealed class TrainerLoopTests : IDisposable
         _pipe = new TrainerPipe(_fromTrainer, _toTrainer);
     }
 
-    /// <summary>The end of its input ends the loop.</summary>
+    /// <summary>Closes the trainer's input, which ends its loop.</summary>
     public void Dispose()
     {
         _toTrainer.Dispose();

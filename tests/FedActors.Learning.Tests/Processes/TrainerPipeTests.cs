@@ -4,7 +4,7 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Learning.Tests.Processes;
 
-/// <summary>Frames of more than 2 GiB. Their memory is never touched, so they cost nothing.</summary>
+/// <summary>Tests frames over 2 GiB. Their pages are never touched, so they use no physical memory.</summary>
 public sealed class TrainerPipeTests
 {
     [Fact]

@@ -11,7 +11,7 @@ using FedActors.Learning.Tests.Datasets;
 
 namespace FedActors.Learning.Tests.Tables;
 
-/// <summary>What columns are found to hold, and what is refused because it could be read in two ways.</summary>
+/// <summary>Tests column type inference, and the rejection of ambiguous columns.</summary>
 public sealed class ColumnKindTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

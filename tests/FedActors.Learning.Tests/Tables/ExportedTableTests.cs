@@ -6,7 +6,7 @@ using FedActors.Learning.Tests.Datasets;
 
 namespace FedActors.Learning.Tests.Tables;
 
-/// <summary>What pandas, R and spreadsheets add to a table or write in their own way.</summary>
+/// <summary>Tests the extra columns and special formats that pandas, R and spreadsheets write.</summary>
 public sealed class ExportedTableTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -9,7 +9,7 @@ using FedActors.Learning.Tests.Datasets;
 
 namespace FedActors.Learning.Tests.Tables;
 
-/// <summary>Small files as people bring them, with the features and classes that they should give.</summary>
+/// <summary>Tests small realistic files against their expected features and classes.</summary>
 public sealed class FoundTableTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -75,7 +75,7 @@ public sealed class FoundTableTests : IDisposable
     [InlineData("weight", false)]
     public void A_word_among_numbers_is_one_more_code_only_where_the_column_is_named_for_codes(string column, bool areCodes)
     {
-        // Thirty places, two patients each, and one place with a name.
+        // Thirty numeric location codes with two patients each, and one location with a name.
         string[] rows = [.. Enumerable.Range(0, 60).Select(i => $"{100 + (i % 30)},{(i % 2 == 0 ? "no" : "yes")}"), "NUH,no"];
         var options = new TableOptions { Label = "y" };
         TableProfile profile = Table.Open(_directory.Write("places.csv", $"{column},y\n{string.Join('\n', rows)}\n"), options).Profile;

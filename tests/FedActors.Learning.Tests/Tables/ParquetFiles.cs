@@ -12,7 +12,7 @@ internal static class ParquetFiles
             writer.WriteBatch(values.ToArray());
         });
 
-    /// <param name="groups">How often the rows are written, each time as a row group.</param>
+    /// <param name="groups">The number of times that the rows are written, each time as a row group.</param>
     public static string Write(
         string path, (Column Column, Action<ColumnWriter> Write)[] columns, bool hasVersion2Pages = false, int groups = 1, Dictionary<string, string>? notes = null)
     {

@@ -5,7 +5,7 @@ using FedActors.Data.Values;
 
 namespace FedActors.Learning.Tests.Tables;
 
-/// <summary>Numbers in their most frequent spellings are read by faster ways, which must give what the slow one gives.</summary>
+/// <summary>Common number formats have fast parsing paths, which must give the same result as the general parser.</summary>
 public sealed class PlainNumberTests
 {
     private static readonly string[] Odd = ["", "-", ".", "-.", "5.", "1.2.3", "1-2", "--1", "x", "\u0130", "\u0660", "12 %", "1e5", "+4", "1,2,3", "1.234,5", "NA", "\"7\"", "-0", "-0.0", "007", "0.000"];
@@ -54,7 +54,7 @@ public sealed class PlainNumberTests
         }
     }
 
-    // Up to 20 digits with a mark anywhere between them, or none.
+    // Up to 20 digits, with an optional decimal mark at any position.
     private static string Spell(SeededRandom random)
     {
         string digits = string.Concat(Enumerable.Range(0, 1 + random.NextInt(random.NextInt(2) == 0 ? 7 : 20)).Select(_ => (char)('0' + random.NextInt(10))));

@@ -2,7 +2,7 @@ using FedActors.Data.Values;
 
 namespace FedActors.Learning.Tests.Tables;
 
-/// <summary>Numbers, dates and words as people spell them.</summary>
+/// <summary>Tests common spellings of numbers, dates and categories.</summary>
 public sealed class SpellingTests
 {
     [Theory]

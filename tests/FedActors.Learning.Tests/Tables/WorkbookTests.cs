@@ -9,7 +9,7 @@ using static FedActors.Learning.Tests.Tables.Workbooks;
 
 namespace FedActors.Learning.Tests.Tables;
 
-/// <summary>Tables that are no text.</summary>
+/// <summary>Tests tables in binary formats.</summary>
 public sealed class WorkbookTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -3,7 +3,7 @@ using static System.FormattableString;
 
 namespace FedActors.Learning.Tests.Tables;
 
-/// <summary>Writes the least that an Excel workbook needs.</summary>
+/// <summary>Writes minimal Excel workbooks.</summary>
 internal static class Workbooks
 {
     /// <summary>A sheet of this name is hidden.</summary>
@@ -12,7 +12,7 @@ internal static class Workbooks
     // General, percent, date and time, time of day, duration.
     private static readonly int[] Formats = [0, 10, 22, 21, 46];
 
-    /// <summary>A decimal is shown as a percentage; null is a cell that only has a format.</summary>
+    /// <summary>Builds a row. A decimal value is formatted as a percentage, and null is an empty cell with a format.</summary>
     public static string Row(params object?[] cells) => $"<row>{string.Concat(cells.Select(cell => cell switch
     {
         null => "<c s=\"1\"/>",

@@ -77,7 +77,7 @@ public sealed class ClassWeightsTests
         Assert.Contains(reason, Assert.IsType<TrainingOutcome.Failed>(outcome).Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>One example in 25 is an event, and the features say a little about it.</summary>
+    /// <summary>Generates examples with a 1-in-25 event and weakly predictive features.</summary>
     private static ExampleSet Rare(int count)
     {
         var random = new SeededRandom(3, 0, 0, RandomPurpose.DataGeneration);

@@ -10,8 +10,8 @@ using FedActors.Learning.Trainers;
 namespace FedActors.Learning.Tests.Training;
 
 /// <summary>
-/// McMahan et al., AISTATS 2017, section 2: a step along the mean gradient is the mean of the models after one full-batch step at every
-/// centre. True up to rounding, which is bounded here for every parameter.
+/// McMahan et al., AISTATS 2017, section 2: a step along the mean gradient equals the mean of the models after one full-batch
+/// step at every site. The test bounds the rounding error of every parameter.
 /// </summary>
 public sealed class FedSgdEqualsFedAvgTests
 {
@@ -32,8 +32,9 @@ public sealed class FedSgdEqualsFedAvgTests
         float[] averaged = Round(new FedAvg(), spec, centres, model, trained);
         float[] descended = Round(new FedSgd(LearningRate, FedSgdReduction.Mean), spec, centres, model, trained with { GradientOnly = true });
 
-        // Both sides add up to 113 float32 terms of one gradient, in another order: features are below 4 in size and what comes back through
-        // the last layer is below 2, so a term is below 8. Beside it, the local model and its difference to the global one are rounded.
+        // Both sides sum up to 113 float32 terms per gradient, in different orders. Features are below 4 in magnitude and the
+        // backpropagated error is below 2, so a term is below 8. The local model and its difference from the global model are
+        // also rounded.
         double bound = (LearningRate * 2 * 113 * 8 * HalfUnit) + (5 * HalfUnit);
         double moved = 0;
         for (int i = 0; i < model.Length; i++)

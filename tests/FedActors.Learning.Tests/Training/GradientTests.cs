@@ -76,7 +76,7 @@ public sealed class GradientTests
         float[] step = TrainingFixtures.Train(spec, examples, new LocalTraining { BatchSize = 0, LearningRate = Rate }, model, out _);
         for (int i = 0; i < model.Length; i++)
         {
-            // Both carry float32 rounding of a sum of at most 700 terms, and the step also that of a parameter below one.
+            // The tolerance covers float32 rounding in a sum of at most 700 terms, and in a parameter below 1.
             Assert.Equal(-Rate * gradient[i], step[i], 5e-7);
         }
     }

@@ -39,7 +39,7 @@ public sealed class ManagedTrainerTests
     [InlineData(20, 0.025)]
     public void A_linear_model_takes_no_longer_step_than_columns_that_say_the_same_stand(int copies, double most)
     {
-        // y = 2x, with x in so many columns.
+        // y = 2x, with x repeated in the given number of columns.
         float[] x = [.. Enumerable.Range(0, 40).Select(i => (i - 19.5f) / 11.5f)];
         ExampleSet examples = ExampleSet.Regression([.. x.SelectMany(value => Enumerable.Repeat(value, copies))], copies, [.. x.Select(value => 2 * value)], 1);
         ModelSpec spec = ModelSpec.LinearRegression(copies);

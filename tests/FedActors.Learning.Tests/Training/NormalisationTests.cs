@@ -6,7 +6,7 @@ using FedActors.Learning.Training;
 
 namespace FedActors.Learning.Tests.Training;
 
-/// <summary>Hidden layers with normalisation against the same in plain doubles, whose gradient is a central difference.</summary>
+/// <summary>Compares normalised hidden layers with a double-precision reference whose gradient is a central difference.</summary>
 public sealed class NormalisationTests
 {
     private const double Step = 1e-5, Epsilon = 1e-5;

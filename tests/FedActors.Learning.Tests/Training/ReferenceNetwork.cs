@@ -3,7 +3,10 @@ using FedActors.Learning.Models;
 
 namespace FedActors.Learning.Tests.Training;
 
-/// <summary>The same models in plain doubles and loops; gradients are central differences of the loss, so no derivative is written twice.</summary>
+/// <summary>
+/// A double-precision reference for the models. Gradients are central differences of the loss, so they are independent of the
+/// code under test.
+/// </summary>
 internal sealed class ReferenceNetwork(ModelSpec spec, ExampleSet examples)
 {
     private const double Step = 1e-5;

@@ -23,7 +23,7 @@ internal static class TrainingFixtures
         return ExampleSet.Classification(features, spec.Features, [.. Enumerable.Range(0, count).Select(_ => random.NextInt(classes))], classes);
     }
 
-    /// <summary>Two clouds far apart, one per class.</summary>
+    /// <summary>Generates well-separated clusters, one per class.</summary>
     public static ExampleSet Separable(int count, int features, int classes, ulong seed)
     {
         var random = new SeededRandom(seed, 0, 1, RandomPurpose.DataGeneration);

@@ -9,7 +9,9 @@ using Shared;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>Rows 29 and 30 of the fault list, as far as one machine can show them: names that mean nothing, or something else by now, and IPv6.</summary>
+/// <summary>
+/// Tests unresolvable names, changed addresses and IPv6 (rows 29 and 30 of tests/FAULTS.md), as far as one machine allows.
+/// </summary>
 public sealed class AddressTests : IAsyncDisposable
 {
     private readonly LinkBench _bench = new();
@@ -72,7 +74,7 @@ public sealed class AddressTests : IAsyncDisposable
     [Fact]
     public async Task A_name_with_addresses_that_nobody_answers_at_is_reached_by_the_one_that_works()
     {
-        // Of addresses kept for documentation nobody ever hears (RFC 5737, RFC 3849).
+        // These addresses are reserved for documentation and never respond (RFC 5737, RFC 3849).
         _bench.Resolve = (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Parse("192.0.2.1"), IPAddress.Parse("192.0.2.2"), IPAddress.Parse("2001:db8::1"), IPAddress.Loopback]);
         await using SeedFixture seed = await StartAsync(IPAddress.Loopback);
         Link($"https://localhost:{seed.Server.Endpoints[0].Port}");

@@ -5,7 +5,7 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>Somebody who believes every seed.</summary>
+/// <summary>Credentials that trust every seed node.</summary>
 internal sealed class Believer(SiteKit kit) : IPeerCredentials
 {
     public SslStreamCertificateContext TlsContext => kit.TlsContext;

@@ -4,7 +4,7 @@ using FedActors.Core.Execution;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>Stands for a client's actor and hands out what it is told, in order.</summary>
+/// <summary>Replaces a client's actor and queues the messages that it receives.</summary>
 internal sealed class ClientInbox : IInbox<ClientInput>
 {
     private readonly Channel<ClientInput> _told = Channel.CreateUnbounded<ClientInput>();
@@ -15,7 +15,7 @@ internal sealed class ClientInbox : IInbox<ClientInput>
         return TellResult.Accepted;
     }
 
-    /// <summary>The next message of that kind; others before it are passed over.</summary>
+    /// <summary>Returns the next message of the given type, skipping other messages.</summary>
     public async Task<T> NextAsync<T>()
         where T : ClientInput
     {

@@ -14,7 +14,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>Short models and updates that travel within their messages, and what happens where they cannot.</summary>
+/// <summary>Tests small models and updates that are sent inline in messages, and the fallback if that is impossible.</summary>
 public sealed class EnclosedBodyTests : IAsyncDisposable
 {
     private static readonly ModelShape Shape = ModelShape.Of(("w", [4, 3]), ("b", [5]));
@@ -34,7 +34,7 @@ public sealed class EnclosedBodyTests : IAsyncDisposable
         TaskKey key = Ask(seed, Sha256Digest.Of(file));
         await _bench.Inbox.NextAsync<ClientInput.FromAggregator>();
 
-        // The store has no blob at all: a request would be refused.
+        // The store is empty, so a download request would fail.
         link.Fetch(key, Sha256Digest.Of(file), _bench.Inbox);
         Assert.True((await _bench.Inbox.NextAsync<ClientInput.Fetched>()).Model.Values.SequenceEqual(model.Values));
 
@@ -166,7 +166,7 @@ public sealed class EnclosedBodyTests : IAsyncDisposable
         Assert.Equal(0, seed.Spool.Count);
     }
 
-    /// <summary>A disk without room.</summary>
+    /// <summary>A spool location on a full disk.</summary>
     private sealed class FullPlace : SpoolPlace
     {
         public override void Write(in ReadOnlySequence<byte> bytes, long position) => throw new IOException("No space left on device");
@@ -175,19 +175,19 @@ public sealed class EnclosedBodyTests : IAsyncDisposable
 
         public override void Hold()
         {
-            // There is nothing to hold.
+            // No resources to acquire.
         }
 
         public override void Rest()
         {
-            // There is nothing to give back.
+            // No resources to release.
         }
 
         public override void Complete() => throw new IOException("No space left on device");
 
         public override void Remove(bool isRead)
         {
-            // There is nothing to remove.
+            // No file to remove.
         }
     }
 

@@ -12,7 +12,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>Transfers that do not fit into one connection, one session or one process: the next one goes on where the last one was.</summary>
+/// <summary>Tests that a transfer resumes where it stopped after a new connection, a new session or a restart.</summary>
 public sealed class InterruptedTransferTests : IAsyncDisposable
 {
     private const int Cut = 2_000_000;
@@ -43,7 +43,7 @@ public sealed class InterruptedTransferTests : IAsyncDisposable
         link.Fetch(WireSamples.Key, digest, _bench.Inbox);
         await second.Task.WaitAsync(LinkBench.Patience, TestContext.Current.CancellationToken);
 
-        // A client does so in each new session.
+        // A client cancels and repeats its fetch in each new session.
         link.Cancel(WireSamples.Key);
         link.Fetch(WireSamples.Key, digest, _bench.Inbox);
         Assert.True((await _bench.Inbox.NextAsync<ClientInput.Fetched>()).Model.Values.SequenceEqual(model.Values));
@@ -155,7 +155,9 @@ public sealed class InterruptedTransferTests : IAsyncDisposable
         Assert.InRange(seed.Downloads.Last(), 1, letter.Length - 1);
     }
 
-    /// <summary>The first download breaks after <see cref="Cut"/> bytes; whoever tries again meets a seed that has too much to do, until the fetch gives up.</summary>
+    /// <summary>
+    /// Cuts the first download after <see cref="Cut"/> bytes, then rejects every retry as overloaded until the fetch gives up.
+    /// </summary>
     private async Task FailAsync(StubSeed seed, NodeLink link, Sha256Digest digest)
     {
         seed.Giving = () =>

@@ -85,7 +85,7 @@ public sealed class LeaderWatchTests : IAsyncDisposable
         await using LeaderWatch watch = Watch(transport);
         watch.Follow(new Uri($"https://localhost:{closed.Port}"), new Epoch(7));
 
-        // Another leader is then watched as if nothing had been.
+        // The watch must then follow a new leader normally.
         await Task.Delay(300, TestContext.Current.CancellationToken);
         watch.Follow(new Uri(leader.Address), new Epoch(8));
         await WatchedAsync();

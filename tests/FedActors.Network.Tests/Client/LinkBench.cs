@@ -6,7 +6,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>A federation, seeds and links for one test, ended together.</summary>
+/// <summary>A federation, seed nodes and links for one test, disposed together.</summary>
 internal sealed class LinkBench : IAsyncDisposable
 {
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -36,13 +36,13 @@ internal sealed class LinkBench : IAsyncDisposable
 
     public NodeLink Link(params string[] seeds) => LinkOf(new SiteCredentials(Federation.Load("node-a")), seeds);
 
-    /// <summary>Where a link leaves what has come of a model; nowhere unless set.</summary>
+    /// <summary>The directory for partial model downloads, or null for none.</summary>
     public string? Downloads { get; set; }
 
-    /// <summary>Looks names up; the system does unless set.</summary>
+    /// <summary>The name resolver, or null for the system's resolver.</summary>
     public Func<string, CancellationToken, Task<IPAddress[]>>? Resolve { get; set; }
 
-    /// <summary>The way to the seeds; directly unless set.</summary>
+    /// <summary>The proxy for connections to seed nodes, or null to connect directly.</summary>
     public SeedProxy? Proxy { get; set; }
 
     public NodeLink LinkOf(IPeerCredentials credentials, params string[] seeds)
@@ -62,7 +62,7 @@ internal sealed class LinkBench : IAsyncDisposable
         return link;
     }
 
-    /// <summary>The next event of that kind; others before it are passed over.</summary>
+    /// <summary>Returns the next event of the given type, skipping other events.</summary>
     public async Task<T> NextAsync<T>()
         where T : LinkEvent
     {
@@ -86,7 +86,7 @@ internal sealed class LinkBench : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether an event of that kind has come that was not taken yet; all others are passed over.</summary>
+    /// <summary>Whether an unread event of the given type is queued. Other events are discarded.</summary>
     public bool HasCome<T>()
         where T : LinkEvent
     {

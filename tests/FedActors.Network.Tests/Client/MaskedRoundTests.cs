@@ -16,7 +16,10 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>What a masked round adds between a node and a seed: lists by letter, bodies of any bits, and nodes that must know how.</summary>
+/// <summary>
+/// Tests the transport features of masked rounds: lists sent as attachments, updates with arbitrary bits, and version
+/// requirements.
+/// </summary>
 public sealed class MaskedRoundTests : IAsyncDisposable
 {
     private static readonly ModelShape Short = ModelShape.Of(("w", [4, 3]), ("b", [5])), Long = ModelShape.Of(("w", [300, 100]));
@@ -35,7 +38,7 @@ public sealed class MaskedRoundTests : IAsyncDisposable
         seed.Sessions.Send(Node, link.Terms!.Incarnation, new ClientMessage.Secure(WireSamples.Key, keys));
         await AssertHeardAsync(keys);
 
-        // Said again: what was put by is known again, although the message is another.
+        // A new message with the same contents reuses the stored attachment.
         seed.Sessions.Send(Node, link.Terms!.Incarnation, new ClientMessage.Secure(WireSamples.Key, keys with { Certificates = [.. keys.Certificates] }));
         await AssertHeardAsync(keys);
     }
@@ -153,7 +156,7 @@ public sealed class MaskedRoundTests : IAsyncDisposable
         return (Sha256Digest.Of(ring), file);
     }
 
-    /// <summary>All kinds of bits, quiet and signalling NaNs and infinities among them.</summary>
+    /// <summary>Returns arbitrary bit patterns, including quiet and signalling NaNs and infinities.</summary>
     private static float[] Ring(int elements)
     {
         var ring = new float[elements];

@@ -10,7 +10,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>Sessions over real TLS on loopback.</summary>
+/// <summary>Tests sessions over real TLS on loopback.</summary>
 public sealed class NodeLinkTests : IAsyncDisposable
 {
     private readonly LinkBench _bench = new();
@@ -50,7 +50,7 @@ public sealed class NodeLinkTests : IAsyncDisposable
         Assert.Equal(new AggregatorMessage.TaskAccepted(WireSamples.Key), await LinkBench.ReadAsync(seed.Received));
         AggregatorMessage next = await LinkBench.ReadAsync(seed.Received);
 
-        // Where the machine stands still between two messages, the word is sent; it may not come after the update.
+        // If the machine stalls between the two messages, the acceptance is sent. It must never arrive after the update.
         Assert.Equal(ready, next is AggregatorMessage.TaskAccepted ? await LinkBench.ReadAsync(seed.Received) : next);
     }
 
@@ -163,7 +163,8 @@ public sealed class NodeLinkTests : IAsyncDisposable
         Assert.Equal((new Uri(wrong.Address), reason), await RefusedAsync());
         Assert.Equal(new Uri(right.Address), (await _bench.NextAsync<LinkEvent.Connected>()).Seed);
 
-        // Its session breaks, the wrong one is asked again, and still does not decide for both.
+        // After the session breaks, the node tries the wrong seed node again. That refusal must not make it give up on the
+        // right one.
         (await LinkBench.ReadAsync(right.Sessions)).Abort();
         Assert.Equal((new Uri(wrong.Address), reason), await RefusedAsync());
         Assert.Equal(new Uri(right.Address), (await _bench.NextAsync<LinkEvent.Connected>()).Seed);
@@ -258,7 +259,7 @@ public sealed class NodeLinkTests : IAsyncDisposable
         using var other = new TestFederation("others");
         other.Node("stranger");
 
-        // The stranger believes our seed, but our seed does not believe the stranger.
+        // The foreign node trusts the seed node, but the seed node does not trust it.
         _bench.LinkOf(new Believer(other.Load("stranger")), seed.Address);
         Assert.Contains("does not trust this certificate", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
     }

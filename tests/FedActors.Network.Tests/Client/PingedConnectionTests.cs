@@ -7,7 +7,7 @@ namespace FedActors.Network.Tests.Client;
 
 public sealed class PingedConnectionTests : IDisposable
 {
-    // The timer never comes by itself.
+    // Long enough that the timer never fires during a test.
     private static readonly TimeSpan Interval = TimeSpan.FromDays(1);
 
     private static readonly byte[] s_ping = [0x89, 0x80, 0, 0, 0, 0];
@@ -38,7 +38,7 @@ public sealed class PingedConnectionTests : IDisposable
             _connection.Look();
             Assert.Equal(s_ping, await ReadAsync(s_ping.Length));
 
-            // A pong, and a message of one letter.
+            // A pong frame and a one-character message.
             await _seed.WriteAsync(new byte[] { 0x8a, 0, 0x81, 1, (byte)'x' }, TestContext.Current.CancellationToken);
             Assert.Equal(1, (await receiving).Count);
         }

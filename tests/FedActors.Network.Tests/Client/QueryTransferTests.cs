@@ -26,7 +26,7 @@ public sealed class QueryTransferTests : IAsyncDisposable
         NodeLink link = _bench.LinkOf(new SiteCredentials(seed.Federation.Load("hospital-a")), seed.Address.AbsoluteUri);
         await _bench.Inbox.NextAsync<ClientInput.Connected>();
 
-        // Short ones travel within messages, long ones by requests.
+        // Short queries and answers are sent inline in messages, and long ones in separate requests.
         int round = 0;
         foreach ((int queryBytes, int answerLength) in ((int, int)[])[(10, 1), (200_000, 3), (7, 40_000), (0, 5)])
         {
@@ -79,7 +79,7 @@ public sealed class QueryTransferTests : IAsyncDisposable
         await using SeedFixture seed = await StartAsync();
         using HttpClient http = seed.Http();
 
-        // As a node does with a long body. Otherwise the refusal may close the connection while the body is being written.
+        // A node does this for a long body. Otherwise the refusal may close the connection while the body is being written.
         http.DefaultRequestHeaders.ExpectContinue = true;
         var values = new float[2 * length];
         var image = SafetensorsImage.OfRing(values.Length);

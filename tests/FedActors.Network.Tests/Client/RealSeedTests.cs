@@ -15,7 +15,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>The two halves of the network together: links against the real server.</summary>
+/// <summary>Tests node links against the real seed node server.</summary>
 public sealed class RealSeedTests : IAsyncDisposable
 {
     private static readonly ModelShape Shape = ModelShape.Of(("z.weight", [500, 1000]), ("a.bias", [1000]));
@@ -88,7 +88,7 @@ public sealed class RealSeedTests : IAsyncDisposable
         ModelVector next = new(Shape, [.. first.Values.ToArray().Select((value, i) => value + (i % 5 * 0.01f))]), still = first.Copy();
         CodedUpdate step = ModelStep.Round(ModelStep.Int8, first, next, 1, new RoundNumber(1), out _)!;
         CodedUpdate wrong = ModelStep.Round(ModelStep.Int8, first, still, 1, new RoundNumber(1), out _)!;
-        // Where the step is right, the seed has no other way to give the model.
+        // If the step is valid, the new model is not stored, so the node can get it only by applying the step.
         Sha256Digest before = Put(seed, first), after = isRight ? ModelFile.Digest(next) : Put(seed, next);
         TaskKey key = WireSamples.Key;
         link.Fetch(key, before, _bench.Inbox);
@@ -155,7 +155,7 @@ public sealed class RealSeedTests : IAsyncDisposable
         await link.DisposeAsync();
         while ((await seed.Aggregator.Next<RunInput.FromClient>()).Message is not AggregatorMessage.Goodbye)
         {
-            // What it said before.
+            // Skip earlier events.
         }
     }
 

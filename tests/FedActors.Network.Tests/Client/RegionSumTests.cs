@@ -14,7 +14,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>The sum of a region's centres on its way to the run above.</summary>
+/// <summary>Tests the transfer of a region's sum to the parent run.</summary>
 public sealed class RegionSumTests : IAsyncDisposable
 {
     private static readonly ModelShape Short = ModelShape.Of(("w", [4, 3]), ("b", [5])), Long = ModelShape.Of(("w", [300, 100]));
@@ -64,7 +64,7 @@ public sealed class RegionSumTests : IAsyncDisposable
         var file = new byte[image.Length];
         image.CopyTo(sum, 0, file);
 
-        // It is longer than any update of a centre, and of no tensor of the model.
+        // The sum is longer than a site's update and matches no tensor of the model.
         Assert.Equal(Reasons.BadTensors, (await (await http.PutUpdate(seed.Ask(), Sha256Digest.Of(sum), file)).Problem()).Reason);
         seed.Spool.Greet(Region, isRegion: true);
         await (await http.PutUpdate(seed.Ask(), Sha256Digest.Of(sum), file)).Receipt();
@@ -72,7 +72,7 @@ public sealed class RegionSumTests : IAsyncDisposable
         Assert.Equal(Reasons.BadTensors, (await (await http.PutUpdate(seed.Ask(attempt: 2), Sha256Digest.Of(sum[..^2]), file)).Problem()).Reason);
     }
 
-    /// <summary>All kinds of bits, those of NaNs among them.</summary>
+    /// <summary>Returns arbitrary bit patterns, including NaNs.</summary>
     private static float[] Sum(ModelShape shape)
     {
         var sum = new float[RegionBody.LengthFor(shape.Dimension)];

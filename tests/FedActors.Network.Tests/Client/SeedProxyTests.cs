@@ -10,7 +10,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>Seeds behind an HTTP proxy, over real TLS on loopback.</summary>
+/// <summary>Tests seed nodes behind an HTTP proxy, over real TLS on loopback.</summary>
 public sealed class SeedProxyTests : IAsyncDisposable
 {
     private const string Seed = "https://seed.example.org:7443";
@@ -82,7 +82,9 @@ public sealed class SeedProxyTests : IAsyncDisposable
         Assert.StartsWith($"the proxy {address} is unreachable", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>Variables as NAME=VALUE, the seed's host and port, and the proxy that is taken.</summary>
+    /// <summary>
+    /// Each case has environment variables as NAME=VALUE, the seed node's host and port, and the expected proxy.
+    /// </summary>
     [Theory]
     [InlineData("", "seed.example.org:7443", null)]
     [InlineData("HTTPS_PROXY=http://proxy:3128", "seed.example.org:7443", "http://proxy:3128/")]

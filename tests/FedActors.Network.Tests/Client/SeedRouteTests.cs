@@ -3,7 +3,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>However it is refused, a node dials with growing waits.</summary>
+/// <summary>Tests that a node backs off between connection attempts, whatever the reason for the refusal.</summary>
 public sealed class SeedRouteTests
 {
     private readonly SeedRoute _route = new(() => 0.5);
@@ -40,7 +40,7 @@ public sealed class SeedRouteTests
         Assert.Equal([1, 2, 2, 4, 4, 8, 8, 8, 8, 8, 8, 8], patience);
         Assert.Equal(16, waits[^1]);
 
-        // One that is gone, or refuses, is not a seed that has too much to do.
+        // An unreachable or refusing seed node is not treated as overloaded.
         _route.Failed(isLate: false);
         Assert.Equal((1, 2), (_route.Patience, _route.Next().Wait.TotalSeconds));
     }
@@ -84,7 +84,7 @@ public sealed class SeedRouteTests
     {
         List<double> waits = Waits(400, () => _route.Refused("https://seed-2:7443", null));
 
-        // Three hops at most follow each wait.
+        // At most three redirections follow each wait.
         Assert.InRange(waits.Sum(), 2 * ((400 / 4) - 20), double.MaxValue);
     }
 
@@ -140,7 +140,7 @@ public sealed class SeedRouteTests
             Assert.Equal(SeedRoute.CertificateWait, _route.Next().Wait);
         }
 
-        // A renewed kit is let in, and a seed that is lost then is not waited for so long.
+        // Once a renewed kit is accepted, the back-off is reset.
         _route.Welcomed();
         _route.Lost(First, TimeSpan.FromMinutes(1));
         Assert.InRange(_route.Next().Wait.TotalSeconds, 0, 2);

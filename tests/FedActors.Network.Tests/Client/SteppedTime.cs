@@ -1,6 +1,6 @@
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>The system's time from another day on.</summary>
+/// <summary>The system clock, shifted to another date.</summary>
 internal sealed class SteppedTime(DateTimeOffset start) : TimeProvider
 {
     private readonly TimeSpan _offset = start - DateTimeOffset.UtcNow;

@@ -16,7 +16,7 @@ using Microsoft.Net.Http.Headers;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>A seed that does as it is told: real TLS, real HTTP, answers by script.</summary>
+/// <summary>A stub seed node with real TLS and HTTP, and scripted responses.</summary>
 internal sealed class StubSeed : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -27,32 +27,32 @@ internal sealed class StubSeed : IAsyncDisposable
 
     public string Address => $"https://localhost:{Port}";
 
-    /// <summary>What is answered to a greeting; a welcome unless set.</summary>
+    /// <summary>Returns the reply to a node's opening message. The default is a welcome.</summary>
     public Func<WireMessage.Open, WireMessage> Greet { get; set; } = _ => new WireMessage.Welcome(Terms());
 
-    /// <summary>Answered in place of the upgrade or a transfer, one after another.</summary>
+    /// <summary>Errors to return, in order, instead of an upgrade or a transfer.</summary>
     public ConcurrentQueue<Problem> Problems { get; } = new();
 
-    /// <summary>Answered with that status and a page for people, as by a proxy that does not reach the seed, one after another.</summary>
+    /// <summary>Status codes to return, in order, with an HTML page, like a proxy that cannot reach the seed node.</summary>
     public ConcurrentQueue<int> Pages { get; } = new();
 
     public ConcurrentDictionary<string, byte[]> Blobs { get; } = new();
 
     public ConcurrentDictionary<string, StubUpdate> Updates { get; } = new();
 
-    /// <summary>JSON by path.</summary>
+    /// <summary>JSON responses by path.</summary>
     public ConcurrentDictionary<string, byte[]> Answers { get; } = new();
 
     /// <summary>Method and path of each request.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
 
-    /// <summary>From which byte on each download was asked for.</summary>
+    /// <summary>The start offset of each download request.</summary>
     public ConcurrentQueue<int> Downloads { get; } = new();
 
-    /// <summary>Whether a download always begins at its first byte, as some proxies have it.</summary>
+    /// <summary>Whether the server ignores Range headers, as some proxies do.</summary>
     public bool IgnoresRanges { get; set; }
 
-    /// <summary>Waited for before a download is answered.</summary>
+    /// <summary>Awaited before a download is answered.</summary>
     public Func<Task> Giving { get; set; } = () => Task.CompletedTask;
 
     public Channel<AggregatorMessage> Received { get; } = Channel.CreateUnbounded<AggregatorMessage>();
@@ -236,7 +236,7 @@ internal sealed class StubSeed : IAsyncDisposable
         context.Response.Headers[WirePaths.UploadOffset] = $"{update.Bytes.Length}";
     }
 
-    /// <summary>What has come of an update.</summary>
+    /// <summary>The received part of an update.</summary>
     public sealed record StubUpdate(long Total)
     {
         public MemoryStream Bytes { get; } = new();

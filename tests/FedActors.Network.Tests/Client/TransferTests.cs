@@ -11,7 +11,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Client;
 
-/// <summary>Models and updates over real TLS on loopback, with the line cut under them.</summary>
+/// <summary>Tests model and update transfers over real TLS on loopback, with interrupted connections.</summary>
 public sealed class TransferTests : IAsyncDisposable
 {
     private static readonly ModelShape Small = ModelShape.Of(("z.weight", [30, 5]), ("a.bias", [7]));
@@ -47,7 +47,7 @@ public sealed class TransferTests : IAsyncDisposable
         link.Upload(WireSamples.Key, Update(Large), _bench.Inbox);
         Assert.True((await _bench.Inbox.NextAsync<ClientInput.Uploaded>()).BytesPerSecond > 0);
 
-        // What is at hand tells nothing.
+        // A cached model gives no bandwidth measurement.
         link.Fetch(WireSamples.Key, digest, _bench.Inbox);
         Assert.Null((await _bench.Inbox.NextAsync<ClientInput.Fetched>()).BytesPerSecond);
     }
@@ -277,7 +277,7 @@ public sealed class TransferTests : IAsyncDisposable
         link.Fetch(WireSamples.Key, digest, _bench.Inbox);
         link.Cancel(WireSamples.Key);
 
-        // The next transfer's answer comes first, because the cancelled one has none.
+        // The next transfer's result arrives first, because a cancelled transfer has no result.
         proxy.Delay = TimeSpan.Zero;
         TaskKey next = WireSamples.Key with { Slot = 9 };
         link.Fetch(next, digest, _bench.Inbox);

@@ -255,7 +255,7 @@ public sealed class CertificateAuthorityTests : IDisposable
         X509Certificate2 node = TrustAnchorsTests.Certificate(_federation.Node("hospital-a"));
         string lists = File.ReadAllText(In("ca/revoked.crl"));
         Authority.Revoke("hospital-a", "x");
-        // The index was written, and then the machine went down.
+        // Simulate a crash just after the index was written.
         File.WriteAllText(In("ca/revoked.crl"), lists);
         File.WriteAllText(In("ca/ca.pem"), "");
         File.WriteAllText(In("ca/index.json.tmp"), "half");

@@ -6,7 +6,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Identity;
 
-/// <summary>Who may sit in a slot of a masked round, and whose signature counts for it.</summary>
+/// <summary>Tests which certificates may occupy a slot of a masked round, and which signatures are valid for it.</summary>
 public sealed class CertificateBookTests : IDisposable
 {
     private readonly SetClock _clock = new();
@@ -66,7 +66,7 @@ public sealed class CertificateBookTests : IDisposable
     {
         byte[] certificate = Trust("hospital-a").Certificate;
 
-        // What is remembered of it must not outlive its standing.
+        // A cached certificate must not be accepted after it is revoked.
         Assert.Equal(new ClientId(7), _book.Note(3, certificate, out _));
         _federation.Revoke("hospital-a");
         _clock.NextLook();

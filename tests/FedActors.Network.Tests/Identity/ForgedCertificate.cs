@@ -5,7 +5,7 @@ using FedActors.Network.Identity;
 
 namespace FedActors.Network.Tests.Identity;
 
-/// <summary>Certificates as an attacker or a careless operator would make them: everything can be set, nothing is checked.</summary>
+/// <summary>Builds arbitrary certificates without validation, as an attacker or a careless operator might.</summary>
 internal sealed class ForgedCertificate
 {
     public const string ServerPurpose = "1.3.6.1.5.5.7.3.1", ClientPurpose = "1.3.6.1.5.5.7.3.2";
@@ -24,7 +24,7 @@ internal sealed class ForgedCertificate
 
     public DateTimeOffset NotAfter { get; init; } = DateTimeOffset.UtcNow.AddDays(1);
 
-    /// <summary>Signed by the current root of an authority, whose key lies in the open.</summary>
+    /// <summary>Signs the certificate with the current root of a certificate authority whose key is unencrypted.</summary>
     public X509Certificate2 SignedBy(CertificateAuthority authority)
     {
         using X509Certificate2 root = X509Certificate2.CreateFromPem(authority.Read().Current.Certificate);
@@ -32,7 +32,7 @@ internal sealed class ForgedCertificate
         return Signed(root.SubjectName, X509SignatureGenerator.CreateForECDsa(key));
     }
 
-    /// <summary>Signed by any key under any name.</summary>
+    /// <summary>Signs the certificate with any key and issuer name.</summary>
     public X509Certificate2 Signed(X500DistinguishedName issuer, X509SignatureGenerator signer)
     {
         var request = new CertificateRequest(new X500DistinguishedName($"CN={CommonName}, O=hospitals"), Public(), HashAlgorithmName.SHA256);
@@ -50,7 +50,7 @@ internal sealed class ForgedCertificate
         return request.Create(issuer, signer, NotBefore, NotAfter, RandomNumberGenerator.GetBytes(8));
     }
 
-    /// <summary>Signed by itself.</summary>
+    /// <summary>Creates a self-signed certificate.</summary>
     public X509Certificate2 SelfSigned() =>
         Signed(new X500DistinguishedName($"CN={CommonName}, O=hospitals"), X509SignatureGenerator.CreateForECDsa((ECDsa)Key));
 
@@ -74,7 +74,7 @@ internal sealed class ForgedCertificate
 
     private PublicKey Public() => Key is ECDsa curve ? new PublicKey(curve) : new PublicKey((RSA)Key);
 
-    // By hand, because the library's builder refuses what an attacker would write.
+    // Encoded by hand, because the library's builder rejects malformed names.
     private X509Extension Names()
     {
         var writer = new AsnWriter(AsnEncodingRules.DER);

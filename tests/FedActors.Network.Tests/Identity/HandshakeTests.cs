@@ -9,7 +9,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Identity;
 
-/// <summary>Kits at both ends of a real TLS connection, checked as servers and clients check them.</summary>
+/// <summary>Tests kits at both ends of a real TLS connection, with the server's and the client's validation.</summary>
 public sealed class HandshakeTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -68,7 +68,7 @@ public sealed class HandshakeTests : IDisposable
         await Assert.ThrowsAsync<AuthenticationException>(() => Connect(node.TlsContext, node.Anchors));
     }
 
-    /// <summary>The certificate that the server saw.</summary>
+    /// <summary>Performs a handshake and returns the client certificate that the server received.</summary>
     private async Task<X509Certificate2?> Connect(SslStreamCertificateContext client, TrustAnchors clientBelieves)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);

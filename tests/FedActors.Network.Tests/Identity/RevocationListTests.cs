@@ -9,7 +9,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Identity;
 
-/// <summary>What becomes of a seed when its list of revoked certificates is not what it should be.</summary>
+/// <summary>Tests how a seed node handles an invalid certificate revocation list.</summary>
 public sealed class RevocationListTests : IDisposable
 {
     private readonly SetClock _clock = new();
@@ -138,7 +138,7 @@ public sealed class RevocationListTests : IDisposable
         _clock.NextLook();
         Assert.Equal(Reasons.CertificateRevoked, node.Anchors.Check(seed, PeerRole.Seed, _clock.Now).Reason);
 
-        // In a roll-over a node gets the new root only; what its list withdraws stays withdrawn.
+        // In a root rollover a node receives only the new root. Certificates that its list revokes must stay revoked.
         _federation.Authority.Rotate(CertificateAuthority.DefaultRootLifetime);
         File.Copy(Path.Combine(_federation.Authority.Directory, TrustAnchors.RootsFile), Path.Combine(directory, TrustAnchors.RootsFile), overwrite: true);
         _clock.NextLook();

@@ -5,7 +5,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Identity;
 
-/// <summary>One root takes over from another while everybody goes on working.</summary>
+/// <summary>Tests replacing the root certificate without interrupting the federation.</summary>
 public sealed class RollOverTests : IDisposable
 {
     private readonly SetClock _clock = new();

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace FedActors.Network.Tests.Identity;
 
-/// <summary>RSA keys, which take a second to make: once for all tests.</summary>
+/// <summary>RSA keys shared by all tests, because generating one takes a second.</summary>
 internal static class RsaKeys
 {
     private static readonly Lazy<RSA> StrongKey = new(() => RSA.Create(3072)), WeakKey = new(() => RSA.Create(2048));

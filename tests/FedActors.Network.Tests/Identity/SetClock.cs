@@ -1,6 +1,6 @@
 namespace FedActors.Network.Tests.Identity;
 
-/// <summary>A clock that stands until it is moved.</summary>
+/// <summary>A clock that advances only when the test sets it.</summary>
 internal sealed class SetClock : TimeProvider
 {
     public DateTimeOffset Now { get; set; } = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds());
@@ -11,6 +11,6 @@ internal sealed class SetClock : TimeProvider
 
     public override long GetTimestamp() => Now.UtcTicks;
 
-    /// <summary>So long that the files are looked at again.</summary>
+    /// <summary>Advances the clock far enough that the files are checked again.</summary>
     public void NextLook() => Now += TimeSpan.FromSeconds(1);
 }

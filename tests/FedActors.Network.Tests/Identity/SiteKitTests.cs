@@ -54,7 +54,7 @@ public sealed class SiteKitTests : IDisposable
         string links = Directory.CreateDirectory($"{_kit}-links").FullName;
         foreach (string file in Directory.GetFiles(_kit))
         {
-            // Files that have just been written are read again in any case.
+            // Backdate the files, because recently written files are always reread.
             File.CreateSymbolicLink(Path.Combine(links, Path.GetFileName(file)), file).LastWriteTimeUtc = DateTime.UnixEpoch;
             File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
         }

@@ -98,7 +98,7 @@ public sealed class TrustAnchorsTests : IDisposable
         Assert.Null(_anchors.ChainFault(server, forServer: true));
         Assert.Contains("clientAuth", _anchors.ChainFault(server, forServer: false), StringComparison.Ordinal);
         AssertVerdict(_anchors.Check(server, null, _clock.Now), CertificateVerdict.Untrusted, "clientAuth");
-        // No purpose at all would be every purpose elsewhere.
+        // Other software treats a certificate without purposes as valid for every purpose.
         AssertUntrusted(new ForgedCertificate { Purposes = [] }.SignedBy(_federation.Authority), "clientAuth");
         X509Certificate2 caller = new ForgedCertificate().SignedBy(_federation.Authority);
         Assert.Null(_anchors.ChainFault(caller, forServer: false));
@@ -201,7 +201,7 @@ public sealed class TrustAnchorsTests : IDisposable
             _anchors.Check(node, PeerRole.Node, now);
         }
 
-        // A collection that another test causes counts what was left of this thread's piece of the heap: up to 8 KB.
+        // A garbage collection caused by another test adds the rest of this thread's allocation context, up to 8 KB.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8192);
     }
 

@@ -14,12 +14,15 @@ using Microsoft.AspNetCore.Http;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>What each address answers to whom: released nodes, scripts and collectors rely on it.</summary>
+/// <summary>
+/// Checks the response of each route for each role. Released nodes, scripts and collectors depend on these responses.
+/// </summary>
 public sealed class AnswerTests
 {
     private const string Digest = "0000000000000000000000000000000000000000000000000000000000000000";
 
-    // Who asks, how, and where; the status, and the reason where it is refused; the methods that a 405 must name.
+    // Each line has the caller, method and path, then the status, the reason for a refusal, and the methods that a 405 must
+    // list.
     private const string Answers = $"""
         hospital-a GET /: 404 not-found
         hospital-a GET /v1/nothing: 404 not-found

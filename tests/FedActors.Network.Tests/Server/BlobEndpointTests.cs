@@ -57,13 +57,13 @@ public sealed class BlobEndpointTests
         }
         catch (IOException)
         {
-            // Cut off in the middle of a record.
+            // The connection was cut in the middle of a TLS record.
             Assert.True(read > 0);
         }
 
         Assert.InRange(read, 1, bytes.Length - 1);
 
-        // Whoever reads, be it at leisure, gets it all.
+        // A client that keeps reading receives the whole blob.
         using HttpClient http = seed.Http();
         Assert.Equal(bytes.Length, (await Body(await http.Get(WirePaths.Blob(digest)))).Length);
     }

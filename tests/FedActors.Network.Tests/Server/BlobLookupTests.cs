@@ -64,7 +64,7 @@ public sealed class BlobLookupTests : IDisposable
         Assert.Null(_lookup.Find(Sha256Digest.Of([99]), Asker, out bool isAskersLimit));
         Assert.True(isAskersLimit);
 
-        // What is being looked up anyway costs nothing, and another identity is not meant.
+        // Joining a pending lookup uses no quota, and another identity has a separate quota.
         Assert.Same(asked[0], Find(Sha256Digest.Of([0])));
         Task<FoundBlob?> others = Find(Sha256Digest.Of([99]), Another())!;
         Assert.NotNull(others);

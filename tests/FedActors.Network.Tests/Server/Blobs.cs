@@ -3,18 +3,18 @@ using FedActors.Core.Identity;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Blobs in a directory.</summary>
+/// <summary>A blob store in a directory.</summary>
 internal sealed class Blobs(string directory) : IBlobStore
 {
     private int _lookups;
 
-    /// <summary>Lets lookups end; open unless a test closes it.</summary>
+    /// <summary>Lookups block while this is reset. It is initially set.</summary>
     public ManualResetEventSlim Gate { get; } = new(initialState: true);
 
-    /// <summary>How many lookups there were.</summary>
+    /// <summary>The number of lookups so far.</summary>
     public int Lookups => Volatile.Read(ref _lookups);
 
-    /// <summary>What a lookup fails with; null where it does not.</summary>
+    /// <summary>The exception that lookups throw, or null.</summary>
     public Exception? Failure { get; set; }
 
     public Sha256Digest Add(byte[] bytes)

@@ -10,7 +10,10 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Compressed updates over the real server: read back to the bit, in memory and from files, whole and in pieces; and those that lie.</summary>
+/// <summary>
+/// Tests compressed updates on the real server: exact decoding from memory and files, whole and in chunks, and malformed
+/// updates.
+/// </summary>
 public sealed class CompressedUpdateTests
 {
     private static readonly ModelShape Shape = ModelShape.Of(("w", [100, 30]), ("b", [7]));
@@ -77,7 +80,7 @@ public sealed class CompressedUpdateTests
         int data = 8 + BitConverter.ToInt32(file);
         Assert.Equal(Reasons.DigestMismatch, (await Refused(seed, Sha256Digest.Of(read), Changed(file, file.Length - 40, 0x55))).Reason);
 
-        // Scales are first in the file, then places.
+        // The file stores the scales first and then the indices.
         Problem scale = await Refused(seed, Sha256Digest.Of(read), Changed(Changed(file, data + 3, 0x7F), data + 2, 0x80));
         Assert.Equal((422, Reasons.BadTensors), (scale.Status, scale.Reason));
         Assert.Contains("must be finite", scale.Detail, StringComparison.Ordinal);

@@ -11,14 +11,14 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>A seed with one run and nothing in it.</summary>
+/// <summary>A seed node view with one empty run.</summary>
 internal sealed class EmptyView : ISeedView, ITableRegistry
 {
     public IReadOnlyList<string> Asking => [];
 
     public Task RunsChanged => Task.CompletedTask;
 
-    /// <summary>What nodes before protocol version 5 are told instead of a brief.</summary>
+    /// <summary>The refusal that nodes older than protocol version 5 receive instead of a run description.</summary>
     public Refusal? ToOlder { get; init; }
 
     public Refusal? RefusalOfOlder(PeerIdentity node) => ToOlder;
@@ -41,7 +41,7 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public bool IsBroken { get; set; }
 
-    /// <summary>Called when the store is asked for the runs.</summary>
+    /// <summary>Called when the runs are read from the store.</summary>
     public Action? Asked { get; init; }
 
     public bool HasEnded { get; set; }
@@ -50,7 +50,7 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public string? Flaw { get; set; }
 
-    /// <summary>Whether its sites have measured the model, and not the seed.</summary>
+    /// <summary>Whether the model was evaluated by the sites instead of the seed node.</summary>
     public bool IsMedian { get; set; }
 
     public RunStatus? Run { get; set; }

@@ -7,12 +7,15 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Row 26 of the fault list: floods of HTTP/2 frames end their own connection, and others are answered meanwhile.</summary>
+/// <summary>
+/// Tests that a flood of HTTP/2 frames closes only its own connection while others are still served (row 26 of
+/// tests/FAULTS.md).
+/// </summary>
 public sealed class FloodTests
 {
     private const int ErrorNone = 0, BatchFrames = 1000;
 
-    // Far more than all buffers between the two sides hold.
+    // Far more than all buffers between the two sides can hold.
     private const long BytesMax = 256 << 20;
 
     private static readonly string Blob = WirePaths.Blob(default);
@@ -61,7 +64,10 @@ public sealed class FloodTests
         Assert.All(answers, answer => Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode));
     }
 
-    /// <summary>Sends until the connection ends, while another node goes on asking; how it ended where it was read.</summary>
+    /// <summary>
+    /// Sends frames until the connection closes, while another node keeps making requests. Returns the closing error code if
+    /// responses are read.
+    /// </summary>
     private static async Task<int?> Flood(SeedFixture seed, Func<int, byte[]> batch, bool isRead)
     {
         using var patience = new CancellationTokenSource(SeedFixture.Patience);
@@ -73,7 +79,7 @@ public sealed class FloodTests
         {
             Assert.Equal(HttpStatusCode.NotFound, (await other.Get(Blob)).StatusCode);
 
-            // Less often than its own quota allows.
+            // Keep the other node's request rate below its quota.
             await Task.WhenAny(flooding, Task.Delay(20, patience.Token));
         }
         while (!flooding.IsCompleted);
@@ -97,7 +103,7 @@ public sealed class FloodTests
         }
         catch (IOException)
         {
-            // Cut off, as it should be.
+            // The server closed the connection, as expected.
             return sent + 1;
         }
 

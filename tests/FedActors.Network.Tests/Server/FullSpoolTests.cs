@@ -12,7 +12,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>A spool whose disk is full in the middle of an update (row 38).</summary>
+/// <summary>Tests a spool whose disk fills up during an update (row 38 of tests/FAULTS.md).</summary>
 public sealed class FullSpoolTests
 {
     private const int NoSpace = 28;
@@ -52,7 +52,7 @@ public sealed class FullSpoolTests
         Assert.Equal(update.Values.ToArray(), found);
     }
 
-    /// <summary>Writes what there is room for, as the operating system does, and fails with the rest.</summary>
+    /// <summary>Writes as many bytes as fit and then fails, like the operating system.</summary>
     private sealed class CrampedPlace(FullSpoolTests disk, SpoolPlace file) : SpoolPlace
     {
         public override void Write(in ReadOnlySequence<byte> bytes, long position)

@@ -4,7 +4,7 @@ using FedActors.Network.Server;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>The dashboard shows what seeds serve.</summary>
+/// <summary>Checks that the Grafana dashboard uses only metrics that seed nodes export.</summary>
 public sealed partial class GrafanaTests
 {
     [Fact]

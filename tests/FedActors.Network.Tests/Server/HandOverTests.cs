@@ -4,7 +4,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>What nodes hear while the lead changes hands.</summary>
+/// <summary>Tests the messages that nodes receive during a leadership handover.</summary>
 public sealed class HandOverTests
 {
     private static readonly Refusal Stopping = new(Reasons.ShuttingDown, "this seed is stopping.", Retryable: true);
@@ -19,7 +19,7 @@ public sealed class HandOverTests
         Task<WireMessage?> answer = node.Receive();
         seed.Sessions.StepDown(new Refusal(Reasons.NoLeader, "the leader gave the lease up.", Retryable: true));
 
-        // A refusal would be here long before; where the machine is too slow for that, this passes without having shown anything.
+        // A refusal would arrive well within 200 ms. On a slower machine this check passes vacuously.
         Assert.NotSame(answer, await Task.WhenAny(answer, Task.Delay(200, TestContext.Current.CancellationToken)));
         seed.Sessions.Lead(seed.Terms);
         Assert.IsType<WireMessage.Welcome>(await answer);
@@ -47,7 +47,7 @@ public sealed class HandOverTests
         await late.Open(Guid.NewGuid());
         Assert.Equal(Reasons.ShuttingDown, (await late.Refusal()).Reason);
 
-        // What it says to an aggregator that has ended is no reason to send it away before the others.
+        // A message to a stopped aggregator must not disconnect this node before the others.
         await node.Send(new AggregatorMessage.Hello(100, null));
         seed.Ask();
         Assert.IsType<ClientMessage.TrainTask>(await node.Next());
@@ -66,7 +66,7 @@ public sealed class HandOverTests
         await node.Send(new AggregatorMessage.Hello(100, null));
         await spoken.Task.WaitAsync(SeedFixture.Patience, TestContext.Current.CancellationToken);
 
-        // The next one is read only after the first has been dealt with.
+        // The second message is read only after the first has been handled.
         spoken = new TaskCompletionSource();
         await node.Send(new AggregatorMessage.Hello(100, null));
         await spoken.Task.WaitAsync(SeedFixture.Patience, TestContext.Current.CancellationToken);

@@ -7,13 +7,13 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Row 28 of the fault list, below what a WebSocket library would send: masks, opcodes and lengths that are wrong.</summary>
+/// <summary>Tests raw WebSocket frames with invalid masks, opcodes and lengths (row 28 of tests/FAULTS.md).</summary>
 public sealed class HostileSocketTests
 {
     private const byte Final = 0x80, Text = 1, Masked = 0x80, Close = 0x88;
     private const int ProtocolError = 1002;
 
-    /// <summary>What is wrong, and the frame's bytes.</summary>
+    /// <summary>Each case has a description of the defect and the frame's bytes.</summary>
     public static TheoryData<string, byte[]> Frames => new()
     {
         { "no mask", [Final | Text, 8, .. "{      }"u8] },
@@ -76,7 +76,7 @@ public sealed class HostileSocketTests
         }
         catch (IOException)
         {
-            // Cut off: what came before counts.
+            // The connection was reset. Return the bytes read so far.
             Assert.False(patience.IsCancellationRequested);
         }
 

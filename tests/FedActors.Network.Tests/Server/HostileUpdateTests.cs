@@ -14,13 +14,16 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Update bodies that lie: rows 1 to 6 and 10 to 13 of the fault list. NaN and range (7) are found by the fold, ModelSumRefusalTests.</summary>
+/// <summary>
+/// Tests malformed update bodies (rows 1 to 6 and 10 to 13 of tests/FAULTS.md). ModelSumRefusalTests covers NaN and
+/// out-of-range values (row 7).
+/// </summary>
 public sealed class HostileUpdateTests
 {
     private static readonly ModelShape Shape = ModelShape.Of(("w", [2, 2]), ("b", [3]));
     private static readonly byte[] Data = new byte[28];
 
-    /// <summary>Header, whether the values follow, status and reason.</summary>
+    /// <summary>Each case has a name, the file header, and the expected status and reason.</summary>
     public static TheoryData<string, string, int, string> Headers => new()
     {
         { "renamed tensor", """{"w":{"dtype":"F32","shape":[2,2],"data_offsets":[0,16]},"c":{"dtype":"F32","shape":[3],"data_offsets":[16,28]}}""", 422, Reasons.BadTensors },
@@ -244,7 +247,7 @@ public sealed class HostileUpdateTests
         await (await http.PutUpdate(first, digests[0], SafetensorsWriter.ToArray(updates[0]))).Receipt();
         Assert.NotNull(seed.Spool.Find(new ClientId(0), digests[0]));
 
-        // Another body for the same task, and more bodies than one client may have here.
+        // Upload a second body for the same task, and then more bodies than one client may store.
         await (await http.PutUpdate(first, digests[1], SafetensorsWriter.ToArray(updates[1]))).Receipt();
         for (int i = 2; i < updates.Length; i++)
         {

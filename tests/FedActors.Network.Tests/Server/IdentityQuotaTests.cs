@@ -7,7 +7,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>One identity has its share, and whoever uses it up leaves the others alone.</summary>
+/// <summary>Tests that an identity that exhausts its quota does not affect other identities.</summary>
 public sealed class IdentityQuotaTests
 {
     [Theory]

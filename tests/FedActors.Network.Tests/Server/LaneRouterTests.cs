@@ -11,7 +11,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>A seed server with concurrent runs: each request reaches the run that it names, and no other.</summary>
+/// <summary>Tests that each request to a seed node with concurrent runs reaches only the run that it names.</summary>
 public sealed class LaneRouterTests
 {
     private static readonly ClientId Node = new(0);
@@ -100,7 +100,7 @@ public sealed class LaneRouterTests
         Assert.Same(oldest, seed.Lanes.Find(null, Node).Hub);
         Assert.Same(oldest, seed.Lanes.Find(null, new ClientId(1)).Hub);
 
-        // The queue's new run comes after b, as it does at a node that has reached its limit.
+        // The queue's new run is ordered after b, as at a node that has reached its limit.
         seed.Lanes.SetNeedsSites(oldest, false);
         Assert.Same(second, seed.Lanes.Find(null, new ClientId(1)).Hub);
         seed.Lanes.SetNeedsSites(second, false);

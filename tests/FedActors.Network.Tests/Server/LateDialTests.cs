@@ -5,7 +5,9 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>A node gives a dial up and dials anew, and a busy seed comes to the first dial last.</summary>
+/// <summary>
+/// Tests a node that abandons a connection attempt and retries, while a busy seed node handles the first attempt last.
+/// </summary>
 public sealed class LateDialTests
 {
     [Theory]
@@ -52,7 +54,7 @@ public sealed class LateDialTests
         Assert.IsType<WireMessage.Welcome>(await earlier.Receive());
     }
 
-    /// <summary>Lets a second registration pass the first, if one comes within a second.</summary>
+    /// <summary>Delays the first registration by up to a second, so that a second one can overtake it.</summary>
     private sealed class SlowAtFirst : ISiteRegistry
     {
         private readonly Sites _sites = new();

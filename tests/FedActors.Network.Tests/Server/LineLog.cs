@@ -3,14 +3,14 @@ using Microsoft.Extensions.Logging;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Keeps log lines.</summary>
+/// <summary>Records log lines.</summary>
 internal sealed class LineLog : ILoggerFactory, ILogger
 {
     public ConcurrentQueue<string> Lines { get; } = new();
 
     public void AddProvider(ILoggerProvider provider)
     {
-        // This log is its own provider.
+        // This class is its own only provider.
     }
 
     public ILogger CreateLogger(string categoryName) => categoryName.StartsWith("FedActors", StringComparison.Ordinal) ? this : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
@@ -25,6 +25,6 @@ internal sealed class LineLog : ILoggerFactory, ILogger
 
     public void Dispose()
     {
-        // Nothing is held.
+        // No resources to release.
     }
 }

@@ -4,7 +4,7 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Keeps what it is told.</summary>
+/// <summary>A fake aggregator that records the messages that it receives.</summary>
 internal sealed class ListeningAggregator : IInbox<RunInput>
 {
     private readonly Channel<RunInput> _heard = Channel.CreateUnbounded<RunInput>();

@@ -33,7 +33,7 @@ public sealed class NodeSessionTests
         Assert.Equal(["gossip 1", "task", "cancel"], line.Said.Take(3));
     }
 
-    /// <summary>A WebSocket whose first frame takes until it may go on.</summary>
+    /// <summary>A WebSocket whose first send blocks until the test releases it.</summary>
     private sealed class SlowLine : WebSocket
     {
         public TaskCompletionSource Writing { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

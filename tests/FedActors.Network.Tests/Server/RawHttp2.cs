@@ -5,7 +5,7 @@ using System.Text;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>An HTTP/2 connection whose frames are made by hand (RFC 9113), well-formed or not.</summary>
+/// <summary>An HTTP/2 connection that sends hand-built frames (RFC 9113), which may be malformed.</summary>
 internal sealed class RawHttp2 : IAsyncDisposable
 {
     public const byte Headers = 1, Reset = 3, Settings = 4, Ping = 6, GoAway = 7, Continuation = 9, EndStream = 1, EndHeaders = 4;
@@ -16,7 +16,7 @@ internal sealed class RawHttp2 : IAsyncDisposable
 
     private RawHttp2(SslStream ssl) => _ssl = ssl;
 
-    /// <summary>GET / of some host, in HPACK.</summary>
+    /// <summary>The HPACK encoding of a GET / request.</summary>
     public static byte[] Get { get; } = [0x82, 0x87, 0x84, 0x41, 0x01, (byte)'s'];
 
     public static async Task<RawHttp2> Connect(SeedFixture seed, string kit = "hospital-a")
@@ -42,7 +42,9 @@ internal sealed class RawHttp2 : IAsyncDisposable
 
     public Task Send(ReadOnlyMemory<byte> frames, CancellationToken cancellation) => _ssl.WriteAsync(frames, cancellation).AsTask();
 
-    /// <summary>Reads to the end of the connection; the error code of the last GOAWAY, or null where it ended without one.</summary>
+    /// <summary>
+    /// Reads until the connection closes. Returns the error code of the last GOAWAY frame, or null if there was none.
+    /// </summary>
     public async Task<int?> Ending(CancellationToken cancellation)
     {
         int? code = null;
@@ -58,7 +60,7 @@ internal sealed class RawHttp2 : IAsyncDisposable
         }
         catch (IOException)
         {
-            // Cut off: an end like any other.
+            // Treat a reset as the end of the connection.
             return code;
         }
 

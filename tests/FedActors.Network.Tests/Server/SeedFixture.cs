@@ -17,7 +17,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>A real seed server on loopback with real certificates, and an aggregator that only listens.</summary>
+/// <summary>A real seed node server on loopback, with real certificates and a fake aggregator that records messages.</summary>
 internal sealed class SeedFixture : IAsyncDisposable
 {
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -137,7 +137,7 @@ internal sealed class SeedFixture : IAsyncDisposable
         Timeout = TimeSpan.FromSeconds(60),
     };
 
-    /// <summary>TLS as a member of that kit speaks it.</summary>
+    /// <summary>Returns the TLS client options for a kit.</summary>
     public SslClientAuthenticationOptions Tls(string kit)
     {
         SiteKit loaded = Federation.Load(kit);
@@ -149,7 +149,7 @@ internal sealed class SeedFixture : IAsyncDisposable
         };
     }
 
-    /// <summary>A connected WebSocket, before open.</summary>
+    /// <summary>Connects a WebSocket without sending the open message.</summary>
     public async Task<TestSocket> Dial(string kit = "hospital-a", string path = WirePaths.Session)
     {
         var socket = new ClientWebSocket();
@@ -165,7 +165,7 @@ internal sealed class SeedFixture : IAsyncDisposable
         return new TestSocket(socket);
     }
 
-    /// <summary>A node that was let in.</summary>
+    /// <summary>Connects a node and completes its handshake.</summary>
     public async Task<TestSocket> Join(string kit = "hospital-a", Guid? boot = null, int version = 1)
     {
         TestSocket socket = await Dial(kit);

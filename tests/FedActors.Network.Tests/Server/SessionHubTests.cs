@@ -11,7 +11,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Sessions of nodes: rows 19, 20, 22, 24, 28 and 31 of the fault list.</summary>
+/// <summary>Tests node sessions (rows 19, 20, 22, 24, 28 and 31 of tests/FAULTS.md).</summary>
 public sealed class SessionHubTests
 {
     [Fact]
@@ -275,7 +275,7 @@ public sealed class SessionHubTests
         await using SeedFixture seed = await SeedFixture.Start(new ServerLimits { PingInterval = TimeSpan.FromSeconds(0.5), PingTimeout = TimeSpan.FromSeconds(0.5) });
         using TestSocket node = await seed.Join();
 
-        // Nobody receives at the node's end, so no pong goes out.
+        // The node is not reading from its socket, so it sends no pong.
         await seed.Aggregator.Next<RunInput.SessionLost>();
         Assert.Empty(seed.Sessions.Sessions);
     }

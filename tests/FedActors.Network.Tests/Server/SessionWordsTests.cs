@@ -8,7 +8,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>When nodes are told things, and which.</summary>
+/// <summary>Tests which messages are sent to nodes, and when.</summary>
 public sealed class SessionWordsTests
 {
     [Fact]
@@ -22,7 +22,7 @@ public sealed class SessionWordsTests
         seed.Ask(round: 2);
         Task<ClientMessage> first = node.Next();
 
-        // A word that is not held back would be here long before; where the machine is too slow for that, this passes without having shown anything.
+        // A message that is not held back would arrive well within 200 ms. On a slower machine this check passes vacuously.
         await Task.Delay(200, TestContext.Current.CancellationToken);
         Assert.False(first.IsCompleted);
         seed.Sessions.Release();
@@ -43,7 +43,7 @@ public sealed class SessionWordsTests
         Answer(seed, UpdateAnswer.Counted);
         Task<ClientMessage> first = node.Next();
 
-        // As above: too slow a machine would only hide a word that does not wait.
+        // On a very slow machine this check passes vacuously, but it cannot fail spuriously.
         await Task.Delay(200, TestContext.Current.CancellationToken);
         Assert.False(first.IsCompleted);
         Answer(seed, UpdateAnswer.BodyMissing);
@@ -92,7 +92,7 @@ public sealed class SessionWordsTests
             Assert.Equal(isShort && round > 1, Assert.IsType<AggregatorMessage.UpdateReady>(said.Message).Note.Seal!.Certificate.Length == 0);
             await node.Send(said);
 
-            // The aggregator sees the whole offer, whatever of it travelled.
+            // The aggregator receives the complete offer, even if only part of it was sent.
             Assert.Equal(offer, (await seed.Aggregator.Next<FedActors.Core.Rounds.RunInput.FromClient>()).Message);
             var signed = new SignedReceipt(seal.ReceiptOf(node.Welcome!.RunId, key, node.Welcome.Client, offer.Note), seal);
             CountersignedReceipt receipt = Wire.WireSamples.Receipt with { Signed = signed, Path = [Wire.WireSamples.Model] };
@@ -107,7 +107,7 @@ public sealed class SessionWordsTests
             Assert.Equal(isShort && round > 1, bytes < first);
         }
 
-        // One whose update was offered in another session is whole.
+        // A receipt for an update that was offered in another session is sent in full.
         seed.Sessions.Send(new ClientId(0), new Incarnation(1), new ClientMessage.Receipted(Wire.WireSamples.Receipt));
         Assert.IsType<ClientMessage.Receipted>(await node.Next());
     }

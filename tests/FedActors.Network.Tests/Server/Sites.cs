@@ -3,7 +3,7 @@ using FedActors.Core.Identity;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Sites in memory.</summary>
+/// <summary>An in-memory site registry.</summary>
 internal sealed class Sites : ISiteRegistry
 {
     private readonly Dictionary<ClientId, (SiteName Site, List<Guid> Boots)> _sites = [];

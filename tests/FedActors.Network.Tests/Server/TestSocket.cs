@@ -31,7 +31,7 @@ internal sealed class TestSocket(ClientWebSocket socket) : IDisposable
         await socket.SendAsync(bytes, type, end, patience.Token);
     }
 
-    /// <summary>The next message; null where the seed closed.</summary>
+    /// <summary>Returns the next message, or null if the seed node closed the connection.</summary>
     public async Task<WireMessage?> Receive()
     {
         using var patience = new CancellationTokenSource(SeedFixture.Patience);
@@ -55,7 +55,7 @@ internal sealed class TestSocket(ClientWebSocket socket) : IDisposable
     /// <summary>The next control message.</summary>
     public async Task<ClientMessage> Next() => Assert.IsType<WireMessage.FromSeed>(await Receive()).Message;
 
-    /// <summary>Why the seed refused; it must close then.</summary>
+    /// <summary>Returns the seed node's refusal, and asserts that it then closes the connection.</summary>
     public async Task<Refusal> Refusal()
     {
         Refusal refusal = Assert.IsType<WireMessage.Refused>(await Receive()).Refusal;

@@ -13,7 +13,7 @@ using Shared;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Rows 23, 26, 27, 31, 32 and 33 of the fault list: who gets in, and what malformed HTTP gets.</summary>
+/// <summary>Tests TLS authentication and malformed HTTP (rows 23, 26, 27, 31, 32 and 33 of tests/FAULTS.md).</summary>
 public sealed class TlsTests
 {
     private static readonly string Blob = WirePaths.Blob(default);
@@ -88,7 +88,7 @@ public sealed class TlsTests
         using TcpClient tcp = await Dial(seed);
         using var ssl = new SslStream(tcp.GetStream());
         SslClientAuthenticationOptions tls = seed.Tls("hospital-a");
-#pragma warning disable CA5397, CS0618, SYSLIB0039 // The test speaks what is refused.
+#pragma warning disable CA5397, CS0618, SYSLIB0039 // The test deliberately offers obsolete protocols.
         tls.EnabledSslProtocols = SslProtocols.Tls11;
 #pragma warning restore CA5397, CS0618, SYSLIB0039
         await Assert.ThrowsAnyAsync<Exception>(() => ssl.AuthenticateAsClientAsync(tls, TestContext.Current.CancellationToken));
@@ -231,7 +231,7 @@ public sealed class TlsTests
         }
         catch (IOException)
         {
-            // A reset is an end too.
+            // Treat a reset as the end of the connection.
             return text.ToString();
         }
 

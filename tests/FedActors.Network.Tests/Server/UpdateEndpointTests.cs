@@ -13,7 +13,9 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Updates that come in order, in pieces, twice, or with breaks: rows 14, 15, 16, 17, 21 and 24 of the fault list.</summary>
+/// <summary>
+/// Tests updates that arrive whole, in parts, twice or interrupted (rows 14, 15, 16, 17, 21 and 24 of tests/FAULTS.md).
+/// </summary>
 public sealed class UpdateEndpointTests
 {
     private static readonly ClientId Client = new(0);
@@ -199,7 +201,7 @@ public sealed class UpdateEndpointTests
         Assert.Equal((503, Reasons.NoRound), await Put(new TaskKey(new RoundNumber(1), 1, 0)));
         TaskKey taken = seed.Ask(client: 1, round: 4, slot: 0), others = seed.Ask(client: 1, round: 5, slot: 0);
 
-        // In the first round that a leader opens, the one before it may have asked: nobody is to be warned of that.
+        // In a new leader's first round, the previous leader may have requested the update, so no warning is logged.
         Assert.Equal((410, Reasons.StaleRound), await Put(taken));
         Assert.Equal((410, Reasons.StaleRound), await Put(taken with { Attempt = 2 }));
         Assert.DoesNotContain(seed.Log.Lines, line => line.StartsWith("Warning", StringComparison.Ordinal));
@@ -243,7 +245,7 @@ public sealed class UpdateEndpointTests
         using HttpResponseMessage answer = await http.PutUpdate(earlier, Sha256Digest.Of(update.Values), SafetensorsWriter.ToArray(update));
         Assert.Equal(status, (int)answer.StatusCode);
 
-        // It says so of one task at a time.
+        // A client can report only one task in progress, so the new task replaces the earlier one.
         seed.Board.Adopt(Client, earlier with { Slot = 8 });
         Assert.Equal(Reasons.StaleRound, (await (await http.PutUpdate(earlier, default, SafetensorsWriter.ToArray(update))).Problem()).Reason);
     }
@@ -310,7 +312,7 @@ public sealed class UpdateEndpointTests
         await other.PutUpdate(second, digest, file, 0, 50);
         await Closed(seed);
 
-        // It goes on where it was, is opened for whoever reads, and can be read to its end even if it is thrown away meanwhile.
+        // The upload resumes at its offset. A reader can finish reading the update even if it is dropped in the meantime.
         await (await other.PutUpdate(second, digest, file, 50, file.Length - 50)).Receipt();
         IUpdateSource source = seed.Spool.Find(Client, digest)!;
         seed.Spool.Drop(Client);
@@ -343,7 +345,7 @@ public sealed class UpdateEndpointTests
         Assert.False(File.Exists(path));
     }
 
-    /// <summary>Waits until no file of the spool is open: a request is answered a moment before it lets go.</summary>
+    /// <summary>Waits until no spool file is open. The server responds shortly before it closes the file.</summary>
     private static async Task Closed(SeedFixture seed)
     {
         using var patience = new CancellationTokenSource(SeedFixture.Patience);

@@ -6,7 +6,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Server;
 
-/// <summary>Update files and what is asked about them.</summary>
+/// <summary>Builds update files and upload requests.</summary>
 internal static class UpdateFiles
 {
     public static ModelVector Values(ModelShape shape, int seed = 1)

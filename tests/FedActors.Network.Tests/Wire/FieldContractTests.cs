@@ -6,8 +6,9 @@ using FedActors.Network.Wire;
 namespace FedActors.Network.Tests.Wire;
 
 /// <summary>
-/// What becomes of a message when one of its fields is missing, doubled, null, of another type or out of range. Golden/fields.txt has a line for each field: one
-/// sign for each change, + where the message is taken and - where it is malformed, and a digest of what the taken ones say. FEDACTORS_WRITE_GOLDEN=FOLDER writes it anew.
+/// Tests each message with a field that is missing, duplicated, null, of the wrong type or out of range. Golden/fields.txt has
+/// a line per field with one sign per change (+ accepted, - malformed) and a digest of the accepted messages.
+/// FEDACTORS_WRITE_GOLDEN=FOLDER regenerates it.
 /// </summary>
 public sealed class FieldContractTests
 {
@@ -48,7 +49,7 @@ public sealed class FieldContractTests
         });
     }
 
-    /// <summary>Judges the fields that no sample of this kind had before.</summary>
+    /// <summary>Tests the fields that no earlier sample of this message kind had.</summary>
     private static IEnumerable<string> Judge(string name, string text, Func<string, string> read, HashSet<string> known)
     {
         foreach ((string path, JsonObject owner, string field) in Fields(JsonNode.Parse(text)!.AsObject(), name.Split('.')[0]))
@@ -62,7 +63,7 @@ public sealed class FieldContractTests
             var signs = new StringBuilder();
             foreach (string? changed in (string?[])[null, $"{value},\"{field}\":{value}", .. Values])
             {
-                // The place is marked by a number that no sample has.
+                // Mark the field with a number that occurs in no sample.
                 owner[field] = 8_642_086_420;
                 string whole = owner.Root.ToJsonString(WireSamples.Relaxed);
                 string mark = $"\"{field}\":8642086420";

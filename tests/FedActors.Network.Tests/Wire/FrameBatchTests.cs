@@ -40,7 +40,7 @@ public sealed class FrameBatchTests
         await _frames.FlushAsync(TestContext.Current.CancellationToken);
     }
 
-    /// <summary>Remembers each write by itself.</summary>
+    /// <summary>A stream that records each write separately.</summary>
     private sealed class Writes : MemoryStream
     {
         public List<byte[]> Pieces { get; } = [];

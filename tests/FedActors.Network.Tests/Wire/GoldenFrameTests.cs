@@ -4,7 +4,9 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Wire;
 
-/// <summary>The text of every message is frozen: a changed golden file is a changed protocol and a decision record.</summary>
+/// <summary>
+/// Freezes the text of every message. Changing a golden file changes the protocol and requires a decision record.
+/// </summary>
 public sealed class GoldenFrameTests
 {
     public static TheoryData<string> AllKinds => [.. WireSamples.All.Keys, .. WireSamples.Variants.Keys];

@@ -3,7 +3,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Wire;
 
-/// <summary>Whatever the bytes are, reading ends in a message or a <see cref="WireException"/>.</summary>
+/// <summary>Tests that parsing any bytes yields either a message or a <see cref="WireException"/>.</summary>
 public sealed class HostileFrameTests
 {
     public static TheoryData<string> AllKinds => [.. WireSamples.All.Keys];
@@ -137,7 +137,7 @@ public sealed class HostileFrameTests
     {
         try
         {
-            // What can be read can be written again, and says the same then.
+            // Any message that parses must survive a round trip.
             WireMessage message = WireCodec.Read(text, side);
             WireSamples.AssertSame(message, WireCodec.Read(WireSamples.Write(message), side));
             return true;

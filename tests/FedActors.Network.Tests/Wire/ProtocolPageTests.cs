@@ -3,7 +3,10 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Wire;
 
-/// <summary>docs/PROTOCOL.md says what the code does: its examples are the golden files, its table has every reason with its status.</summary>
+/// <summary>
+/// Checks docs/PROTOCOL.md against the code: its examples must equal the golden files, and its table must list every reason and
+/// status.
+/// </summary>
 public sealed class ProtocolPageTests
 {
     private static readonly string Page = File.ReadAllText(Path.Combine(Root(), "docs", "PROTOCOL.md"));

@@ -8,7 +8,9 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Wire;
 
-/// <summary>Fields that came after the first golden files were frozen: absent they change nothing, present they are read back.</summary>
+/// <summary>
+/// Tests fields added after the first golden files. They must have no effect if absent, and survive a round trip if present.
+/// </summary>
 public sealed class ReceiptFrameTests
 {
     private static readonly ClientMessage.TrainTask Task = new(

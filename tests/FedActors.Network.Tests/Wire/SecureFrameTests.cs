@@ -8,7 +8,9 @@ using FedActors.Security.Masks;
 
 namespace FedActors.Network.Tests.Wire;
 
-/// <summary>What only messages of secure aggregation have: keys that are points, exact lengths, and lists that come by letter.</summary>
+/// <summary>
+/// Tests the checks specific to secure aggregation messages: curve points, exact lengths, and lists sent as attachments.
+/// </summary>
 public sealed class SecureFrameTests
 {
     [Theory]

@@ -28,7 +28,7 @@ internal static class SecureSamples
         ["reveal-shares"] = FromSeed(Reveal(1, 3)),
     };
 
-    /// <summary>What the same messages say where updates are encrypted.</summary>
+    /// <summary>The same messages for rounds with encrypted updates.</summary>
     public static readonly IReadOnlyDictionary<string, WireMessage> Encrypted = new Dictionary<string, WireMessage>
     {
         ["advertise-keys.paillier"] = FromNode(new SecAggReply.Keys(Advertisement(3) with { SumKey = SumKey }, Filled(5, 1))),
@@ -36,11 +36,11 @@ internal static class SecureSamples
         ["revealed-shares.paillier"] = FromNode(new SecAggReply.Revealed(new RevealedShares(Context, 3, [], [], Filled(16, 8)))),
     };
 
-    /// <summary>What a round asks whose updates are encrypted and counted within the clip bound.</summary>
+    /// <summary>The task of a round with encrypted updates and a count of the updates within the clipping bound.</summary>
     public static MaskedTask EncryptedTask => new(
         Masked.Setting with { Encoding = new RingEncoding(64, 1, 1, 20, 4096), KeyBits = 2048, CountsClip = true, Dimension = 100 }, 512, NoiseKind.Skellam, 2048);
 
-    /// <summary>What a masked round asks of the sample's task.</summary>
+    /// <summary>The masking parameters of the sample task.</summary>
     public static MaskedTask Masked => new(new SecAggSetting
     {
         RunId = "mnist-1",
@@ -69,7 +69,9 @@ internal static class SecureSamples
 
     public static WireMessage FromNode(SecAggReply reply) => new WireMessage.FromNode(new AggregatorMessage.Secured(Key, reply));
 
-    /// <summary>All that a message holds, part by part: records compare lists and keys by reference.</summary>
+    /// <summary>
+    /// Renders a message's contents as text for comparison, because records compare lists and keys by reference.
+    /// </summary>
     public static string Words(object? part) => part switch
     {
         null => "none",
@@ -82,7 +84,7 @@ internal static class SecureSamples
         _ => $"{part}",
     };
 
-    /// <summary>No key that anybody has: one more than a power of two, and a residue.</summary>
+    /// <summary>A syntactically valid dummy key, whose modulus is a power of two plus one.</summary>
     private static PaillierPublicKey SumKey => PaillierPublicKey.Read([0x80, .. new byte[254], 1, .. new byte[511], 2])!;
 
     private static KeyAdvertisement Advertisement(int slot) => new(Context, slot, Point(slot + 1), Point(slot + 100), Filled(64, slot));

@@ -6,7 +6,7 @@ using FedActors.Network.Wire;
 
 namespace FedActors.Network.Tests.Wire;
 
-/// <summary>Models with more tensors than a welcome can list.</summary>
+/// <summary>Tests models with more tensors than a welcome message can list.</summary>
 public sealed class ShapeOutlineTests
 {
     [Theory]

@@ -235,7 +235,7 @@ public sealed class WireCodecTests
         long start = 0;
         for (int i = 0; i < 2_000; i++)
         {
-            // The first thousand are compiled and warm the thread's writer.
+            // The first 1,000 iterations warm up the JIT compiler and the thread's writer.
             start = i == 1_000 ? GC.GetAllocatedBytesForCurrentThread() : start;
             buffer.ResetWrittenCount();
             WireCodec.Write(message, buffer);

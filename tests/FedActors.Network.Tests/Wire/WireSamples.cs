@@ -75,7 +75,7 @@ internal static class WireSamples
         ["superseded"] = FromSeed(new ClientMessage.Superseded(new Incarnation(4))),
     }.Concat(SecureSamples.All).ToDictionary();
 
-    /// <summary>Messages with fields that the sample of their kind does not have, by the name of their golden file.</summary>
+    /// <summary>Messages with fields that their kind's sample lacks, by golden file name.</summary>
     public static IReadOnlyDictionary<string, WireMessage> Variants { get; } = new Dictionary<string, WireMessage>
     {
         ["hello.region"] = FromNode(new AggregatorMessage.Hello(60_000, null) { Region = new RegionSize(12, 9000, 60_000) }),
@@ -114,7 +114,7 @@ internal static class WireSamples
             Key, Model, 7, new LocalTraining { ClipNorm = 1 }, TimeSpan.FromSeconds(30), Masked: SecureSamples.Masked, Deferred: new DeferredUpdate(new RoundNumber(9), Model, 500))),
     }.Concat(SecureSamples.Encrypted).ToDictionary();
 
-    /// <summary>Messages with all that the others lack.</summary>
+    /// <summary>Messages with all remaining optional fields.</summary>
     public static IReadOnlyDictionary<string, WireMessage> Full { get; } = new Dictionary<string, WireMessage>
     {
         ["open.full"] = new WireMessage.Open([1, 4], Seal.Nonce, "FedActors 0.1.0", ["akka-1"]),
@@ -156,7 +156,7 @@ internal static class WireSamples
         }),
     };
 
-    /// <summary>JSON as the protocol writes it.</summary>
+    /// <summary>JSON options with the same escaping as the protocol.</summary>
     public static JsonSerializerOptions Relaxed { get; } = new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static WireMessage FromNode(AggregatorMessage message) => new WireMessage.FromNode(message);
@@ -173,7 +173,7 @@ internal static class WireSamples
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Equal in all parts; records compare lists by reference, so lists are compared apart.</summary>
+    /// <summary>Asserts deep equality. Records compare lists by reference, so lists are compared separately.</summary>
     public static void AssertSame(WireMessage expected, WireMessage actual)
     {
         switch (expected, actual)

@@ -5,7 +5,7 @@ using FedActors.Seed.State;
 
 namespace FedActors.Seed.Tests.Hosting;
 
-/// <summary>Whatever stops a run or rings an alarm says what is the matter, whom it concerns and what to do.</summary>
+/// <summary>Checks that every failure and alarm states the problem, who is affected and the fix.</summary>
 public sealed class AdviceTests
 {
     private static readonly string Manual = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "OPERATIONS.md"));

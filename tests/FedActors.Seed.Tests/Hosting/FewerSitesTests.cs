@@ -20,7 +20,7 @@ using Shared;
 
 namespace FedActors.Seed.Tests.Hosting;
 
-/// <summary>What an operator is told, and can do, when sites have left for good.</summary>
+/// <summary>Tests the operator's messages and options after sites have left permanently.</summary>
 public sealed class FewerSitesTests : IDisposable
 {
     private const string Masked = "aggregation.encryption = secagg, training.clip-norm = 1";

@@ -6,7 +6,7 @@ using FedActors.Seed.Registration;
 
 namespace FedActors.Seed.Tests.Hosting;
 
-/// <summary>A cohort whose messages would not fit is refused before the seed begins.</summary>
+/// <summary>Tests that a cohort whose messages would exceed the size limit is rejected before the seed node starts.</summary>
 public sealed class MaskedCohortTests
 {
     [Theory]

@@ -20,7 +20,7 @@ using Shared;
 
 namespace FedActors.Seed.Tests.Hosting;
 
-/// <summary>A whole seed in this process, over TLS on loopback.</summary>
+/// <summary>Tests a complete seed node in this process, over TLS on loopback.</summary>
 public sealed class SeedHostTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2), Look = TimeSpan.FromMilliseconds(20);
@@ -100,7 +100,7 @@ public sealed class SeedHostTests : IDisposable
         Assert.True(begun.Wait(Patience, TestContext.Current.CancellationToken));
         _stop.Ask("the test is over", HostExit.Done);
 
-        // The run goes into the store while the seed stops: everything else has ended, and this must still find the store open.
+        // The run is written to the store during shutdown. The store must still be open, although everything else has stopped.
         using HttpClient http = Http();
         await Closed(http);
         await Assert.ThrowsAsync<TimeoutException>(() => running.WaitAsync(TimeSpan.FromMilliseconds(500), TestContext.Current.CancellationToken));

@@ -87,7 +87,7 @@ public sealed class SeedViewTests : IDisposable
         Assert.Contains(expected, problem.Detail, StringComparison.Ordinal);
         Assert.Equal(reason == RunEndReason.Stopped, problem.Detail.Contains("cannot be resumed", StringComparison.Ordinal));
 
-        // Stopped after it has failed or finished, it does not go on with any restart.
+        // A run that is stopped after it has failed or finished cannot be resumed.
         Assert.True(_view.SetWish("trial", RunWish.Stop, "olga", out problem));
         Assert.Null(problem);
         _view.SetWish("trial", RunWish.Run, "olga", out problem);
@@ -272,7 +272,7 @@ public sealed class SeedViewTests : IDisposable
     [InlineData(30, 10, 0.9, true)]
     public void Masked_totals_are_published_by_the_rule_for_a_sites_report(int well, int ill, double? accuracy, bool hasAuc)
     {
-        // The two rows of each class that are nearest to the other class are taken for it.
+        // The two rows of each class that are nearest to the other class are misclassified.
         ScoreCounts counts = ScoreCounts.ForClasses(2);
         for (int row = 0; row < well + ill; row++)
         {
@@ -292,7 +292,9 @@ public sealed class SeedViewTests : IDisposable
         Assert.Equal("sqlite", _view.Status().Store.Kind);
     }
 
-    /// <summary>Another operator's stop reaches the store before each wish.</summary>
+    /// <summary>
+    /// A registry in which another operator's stop request arrives just before each change of the desired state.
+    /// </summary>
     private sealed class StoppedMeanwhile(IRunRegistry runs) : IRunRegistry
     {
         public RegisteredRun Open(RegisteredRun run) => runs.Open(run);

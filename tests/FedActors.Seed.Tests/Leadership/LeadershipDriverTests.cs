@@ -5,7 +5,9 @@ using FedActors.Seed.Leadership;
 
 namespace FedActors.Seed.Tests.Leadership;
 
-/// <summary>The driver in real time: leases that outlast a machine that stalls, but where their end is tested.</summary>
+/// <summary>
+/// Tests the driver in real time. Leases are long enough to survive a stalled machine, except in the tests of expiry.
+/// </summary>
 public sealed class LeadershipDriverTests : IDisposable
 {
     private static readonly SeedIncarnation Self = new("seed-1", Guid.NewGuid());
@@ -61,7 +63,7 @@ public sealed class LeadershipDriverTests : IDisposable
         using LeadershipDriver driver = DriverOf(Options with { TimeToLive = TimeSpan.FromMilliseconds(400), DemoteAfter = TimeSpan.FromMilliseconds(300) });
         driver.Start();
 
-        // A first claim that is answered too late is given back, and the next one has another epoch.
+        // If the first claim is answered too late, it is released, and the next claim has a different epoch.
         string led = _host.Next();
         Assert.StartsWith("lead ", led, StringComparison.Ordinal);
         _lease.Answers.Reset();

@@ -5,7 +5,7 @@ using FedActors.Seed.Leadership;
 
 namespace FedActors.Seed.Tests.Leadership;
 
-/// <summary>Notes what a seed is told to do.</summary>
+/// <summary>Records the driver's commands to a seed node.</summary>
 internal sealed class RecordingHost : ILeadershipHost
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -20,7 +20,7 @@ internal sealed class RecordingHost : ILeadershipHost
 
     public void NoLeader(string reason)
     {
-        // Told with every other order here.
+        // This accompanies other commands, so it is not recorded.
         Assert.NotEmpty(reason);
     }
 
@@ -32,7 +32,7 @@ internal sealed class RecordingHost : ILeadershipHost
         }
     }
 
-    /// <summary>The next order.</summary>
+    /// <summary>Waits for the next command.</summary>
     public string Next()
     {
         Assert.True(_orders.TryTake(out string? order, Patience), "The seed was told nothing.");

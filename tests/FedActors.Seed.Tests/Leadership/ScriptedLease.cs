@@ -4,20 +4,20 @@ using FedActors.Core.Leadership;
 
 namespace FedActors.Seed.Tests.Leadership;
 
-/// <summary>A lease in memory that the test can break or hold up. It never expires by itself.</summary>
+/// <summary>An in-memory lease that the test can block or make fail. It never expires.</summary>
 internal sealed class ScriptedLease : ILeaseStore
 {
     private readonly Lock _gate = new();
     private LeaseView _view = LeaseView.Never;
     private int _claims;
 
-    /// <summary>Claims wait here while it is not set.</summary>
+    /// <summary>Claims block while this is reset.</summary>
     public ManualResetEventSlim Answers { get; } = new(true);
 
     /// <summary>Set when a claim has begun.</summary>
     public AutoResetEvent Asked { get; } = new(false);
 
-    /// <summary>What claims throw; null where they do not.</summary>
+    /// <summary>The exception that claims throw, or null.</summary>
     public Exception? Trouble { get; set; }
 
     public int Claims => Volatile.Read(ref _claims);

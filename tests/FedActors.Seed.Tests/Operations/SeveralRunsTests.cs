@@ -22,7 +22,7 @@ using Shared;
 
 namespace FedActors.Seed.Tests.Operations;
 
-/// <summary>What operators see and do at a leader that has the queue's run <c>trial</c> and room for three runs.</summary>
+/// <summary>Tests operator commands at a leader that has the queued run <c>trial</c> and capacity for three runs.</summary>
 public sealed class SeveralRunsTests : IDisposable
 {
     private static readonly RunEnd Done = new(RunEndReason.RoundsDone, 10, default, "all 10 rounds are committed");
@@ -261,7 +261,7 @@ public sealed class SeveralRunsTests : IDisposable
         return problem;
     }
 
-    /// <summary>Starts a run now, and does what its lane does first.</summary>
+    /// <summary>Starts a concurrent run and performs the first steps of its lane.</summary>
     private RunProgress Lead(string name)
     {
         Assert.Null(Start(name));

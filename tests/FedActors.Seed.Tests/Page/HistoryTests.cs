@@ -9,7 +9,7 @@ using FedActors.Seed.State;
 
 namespace FedActors.Seed.Tests.Page;
 
-/// <summary>What the page draws is bounded, however long a run goes on.</summary>
+/// <summary>Tests that the dashboard's history stays bounded however long a run lasts.</summary>
 public sealed class HistoryTests
 {
     private static readonly ClientId Client = new(3);

@@ -15,7 +15,7 @@ using FedActors.Seed.Runs;
 
 namespace FedActors.Seed.Tests.Runs;
 
-/// <summary>Two seeds whose machines draw the first model a little differently, and the store that they share.</summary>
+/// <summary>Tests two seed nodes that share a store and generate slightly different initial models.</summary>
 public sealed class RunInStoreTests : IRunRegistry, IModelStore
 {
     private readonly List<RegisteredRun> _runs = [];
@@ -106,7 +106,7 @@ public sealed class RunInStoreTests : IRunRegistry, IModelStore
 
     void IModelStore.Keep(Sha256Digest digest)
     {
-        // Nothing is ever thrown away here.
+        // This store never deletes models.
     }
 
     ModelVector? IModelStore.Find(Sha256Digest digest) => _models.GetValueOrDefault(digest);

@@ -8,7 +8,7 @@ using FedActors.Sites.Terms;
 
 namespace FedActors.Seed.Tests.Tables;
 
-/// <summary>What a node has said of its table counts for one run and one process.</summary>
+/// <summary>Tests that a node's table description is valid for only one run and one incarnation.</summary>
 public sealed class TableRegistryTests
 {
     private static readonly PeerIdentity Anna = new("hospitals", PeerRole.Node, "anna", new ClientId(1), "1"), Ben = new("hospitals", PeerRole.Node, "ben", new ClientId(2), "2");

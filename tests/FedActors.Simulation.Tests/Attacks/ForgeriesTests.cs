@@ -15,7 +15,7 @@ public sealed class ForgeriesTests
         Assert.Equal([5f, -10f], Forgeries.Replacement([1, -2], 5));
         Assert.Equal([-0.3f, -0.6f], Forgeries.Ipm(Honest, 0.1));
 
-        // Deviations of the three: sqrt(8 / 3) and sqrt(8).
+        // The standard deviations of the three honest updates are sqrt(8 / 3) and sqrt(8).
         Assert.Equal([3 - (0.5 * Math.Sqrt(8 / 3.0)), 6 - (0.5 * Math.Sqrt(8))], Forgeries.Alie(Honest, 0.5).Select(value => (double)value), (x, y) => Math.Abs(x - y) < 1e-6);
     }
 

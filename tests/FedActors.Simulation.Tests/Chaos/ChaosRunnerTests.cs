@@ -64,11 +64,16 @@ public sealed class ChaosRunnerTests
         Assert.Contains(lines, line => line.Contains("round 79 attempt 50 failed", StringComparison.Ordinal));
     }
 
-    /// <summary>Its second process had joined before the first one's update was counted, and the leader was replaced before it committed.</summary>
+    /// <summary>
+    /// In this world, a node's second incarnation joins before the first one's update is counted, and the leader is replaced
+    /// before it commits.
+    /// </summary>
     [Fact]
     public void Update_of_a_process_that_a_newer_one_has_replaced_is_not_expected_of_the_newer_one() => Assert.Null(ChaosRun.Of(ChaosWorld.Draw(2162303)).Violation);
 
-    /// <summary>Openings were used up there although too few shares had come back, or the store could not have taken the round.</summary>
+    /// <summary>
+    /// In these worlds, too few shares arrive or the store cannot accept the round. Unmasking would waste the limited reveals.
+    /// </summary>
     [Theory]
     [InlineData(149)]
     [InlineData(158)]
@@ -116,7 +121,7 @@ public sealed class ChaosRunnerTests
     [Fact]
     public void A_failing_seed_fails_the_same_way_when_it_is_replayed()
     {
-        // A world that cannot do what is asked of it: too little time for even one round after the healing.
+        // Force a liveness violation by allowing too little time for a round after the faults end.
         ChaosWorld world = ChaosWorld.Draw(1003) with { LivenessLimit = TimeSpan.FromMilliseconds(1) };
         Violation first = ChaosRun.Of(world).Violation!, second = ChaosRun.Of(world).Violation!;
         Assert.Equal("liveness", first.Invariant);

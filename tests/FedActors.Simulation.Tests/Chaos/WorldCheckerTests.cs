@@ -14,7 +14,7 @@ using FedActors.Simulation.Tests.Cluster;
 
 namespace FedActors.Simulation.Tests.Chaos;
 
-/// <summary>Each checker passes an honest world and fails the same world after one thing in it was doctored.</summary>
+/// <summary>Each checker must pass a correct world and fail the same world after one alteration.</summary>
 public sealed class WorldCheckerTests : IDisposable
 {
     private const int Quorum = 2;
@@ -42,7 +42,7 @@ public sealed class WorldCheckerTests : IDisposable
         checker.Finish();
     }
 
-    /// <summary>Replaces one record on the disk and chains the later ones to it, as a wrong but consistent aggregator would have.</summary>
+    /// <summary>Replaces one stored record and rechains the later records, as a faulty but consistent aggregator would.</summary>
     private void Rewrite(int round, Func<RoundRecord, RoundRecord> change)
     {
         List<RoundRecord> records = [.. _cluster.FirstRun.Journal.ReadDisk()];

@@ -6,7 +6,7 @@ using FedActors.Simulation.Faults;
 
 namespace FedActors.Simulation.Tests.Cluster;
 
-/// <summary>The short run in which sites add up their columns, before the one that trains.</summary>
+/// <summary>Tests the short run in which sites sum their columns before training.</summary>
 public sealed class AddingRunTests
 {
     private const int Sites = 4;

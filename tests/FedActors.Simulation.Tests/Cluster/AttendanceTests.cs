@@ -66,7 +66,8 @@ public sealed class AttendanceTests
             }
         }
 
-        // A phase of its own: at any moment about 0.6 of them are up, and each is up for 60 of 100 seconds from the first day on.
+        // Each site has a random phase. About 60 % are up at any time, and each is up for 60 of every 100 seconds from the
+        // first cycle.
         Assert.All(up, seconds => Assert.InRange(seconds, 118, 122));
         Assert.InRange(Up(cluster, 201).Length, 90, 150);
     }
@@ -125,7 +126,7 @@ public sealed class AttendanceTests
         int asked = events.OfType<RunEvent.RoundStarted>().Sum(started => started.Plan.Slots.Count);
         int lost = events.OfType<RunEvent.SlotEnded>().Count(ended => ended.Outcome is SlotOutcome.DroppedOut or SlotOutcome.Straggler);
 
-        // A sixth of those that vanish do so after their work is done (a point up to 1.2 times the expected time).
+        // A dropout occurs at up to 1.2 times the expected duration, so a sixth of them occur after the work is done.
         Assert.InRange((double)lost / asked, 0.17, 0.33);
     }
 
@@ -146,7 +147,7 @@ public sealed class AttendanceTests
         Assert.True(everLost.Count > 20, $"{everLost.Count} of 30 ever vanished");
         Assert.Contains(countedLate, everLost.Contains);
 
-        // Whether a centre vanishes is drawn anew for each task.
+        // Whether a site drops out is drawn independently for each task.
         double lostLate = ended.Count(end => end.Key.Round.Value > 40 && end.Outcome == SlotOutcome.Straggler) / (double)ended.Count(end => end.Key.Round.Value > 40);
         Assert.InRange(lostLate, 0.08, 0.32);
         Assert.True(cluster.Living.Count() <= 10, "a centre on demand exists only while it has a task");

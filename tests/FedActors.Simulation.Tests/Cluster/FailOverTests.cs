@@ -7,7 +7,10 @@ using FedActors.Simulation.Store;
 
 namespace FedActors.Simulation.Tests.Cluster;
 
-/// <summary>Three seeds, three centres and one fault at second 10: who leads when, and that no round is lost, doubled or different.</summary>
+/// <summary>
+/// Injects one fault at second 10 into three seed nodes and three sites. Checks the failover times, and that no round is lost,
+/// duplicated or changed.
+/// </summary>
 public sealed class FailOverTests
 {
     private const int Rounds = 40;
@@ -45,7 +48,7 @@ public sealed class FailOverTests
         return world;
     }
 
-    /// <summary>Plays a world and compares its model with that of the undisturbed one: who adds updates up makes no difference.</summary>
+    /// <summary>Runs a world with one fault and checks that its model equals the model without faults.</summary>
     private static World Struck(FaultKind kind, double lasts, int target = 0)
     {
         World world = Play([new Fault(TimeSpan.FromSeconds(Strikes), kind, target, TimeSpan.FromSeconds(lasts))]);
@@ -98,7 +101,8 @@ public sealed class FailOverTests
     [InlineData(10.001, 5.5)]
     public void A_leader_without_the_store_stops_in_time_before_another_may_lead(double lasts, double atMost)
     {
-        // With odd milliseconds it is heard and hears nothing: its last renewals count, until it stops by its own clock.
+        // If the duration is an odd number of milliseconds, only the store's replies are lost. The leader's renewals succeed
+        // until it steps down by its own clock.
         World world = Struck(FaultKind.AggregatorWithoutStore, lasts);
         Assert.InRange(world.SteppedDownAfter, 1.4, 2.3);
         Assert.InRange(world.NextLeaderAfter, 2, atMost);
@@ -143,7 +147,8 @@ public sealed class FailOverTests
     [Fact]
     public void Seven_seeds_of_which_one_goes_and_one_comes_each_second_lead_one_at_a_time_and_lose_nothing()
     {
-        // Each is away for five seconds, killed or stopped in turn, so that two are there at the worst and all seven at the end.
+        // Each seed node is killed or stopped for five seconds in turn, so at least two are always up and all seven are up at
+        // the end.
         Fault[] churn = [.. Enumerable.Range(0, 30).Select(second => new Fault(
             TimeSpan.FromSeconds(Strikes + second), second % 2 == 0 ? FaultKind.SeedCrash : FaultKind.SeedStop, second % 7, TimeSpan.FromSeconds(5)))];
         World world = Play(churn, seeds: 7);

@@ -9,37 +9,37 @@ using FedActors.Simulation.Store;
 namespace FedActors.Simulation.Tests.Cluster;
 
 /// <summary>
-/// The seed that leads dies at its n-th effect, for every n of a small run: just before it, just after it, or with the n-th answer of the
-/// store on its way. Started again, or replaced by another seed, the run commits every round exactly once and ends with the model of the
-/// undisturbed run.
+/// Crashes the leader at its nth effect, for every n of a small run: before the effect, after it, or while the store's nth
+/// reply is in flight. After a restart or failover, every round must be committed exactly once and the model must equal that of
+/// a run without faults.
 /// </summary>
 public sealed class NthEffectTests
 {
     private const int Centres = 4, Rounds = 3, EffectsMax = 1000;
 
-    /// <summary>Where the seed dies.</summary>
+    /// <summary>The point at which the seed node crashes.</summary>
     public enum Moment
     {
-        /// <summary>Before it performs its n-th effect.</summary>
+        /// <summary>Before its nth effect.</summary>
         BeforeEffect,
 
-        /// <summary>After it has performed its n-th effect.</summary>
+        /// <summary>After its nth effect.</summary>
         AfterEffect,
 
-        /// <summary>After the store has carried out its n-th question, before the answer arrives.</summary>
+        /// <summary>After the store has executed its nth request, but before the reply arrives.</summary>
         AnswerLost,
     }
 
-    /// <summary>What the rounds promise.</summary>
+    /// <summary>The privacy guarantee of the rounds.</summary>
     public enum Promise
     {
-        /// <summary>The exact mean.</summary>
+        /// <summary>None: the exact mean of plain updates.</summary>
         Nothing,
 
-        /// <summary>The exact mean, of updates that nobody sees.</summary>
+        /// <summary>The exact mean of masked updates.</summary>
         Masks,
 
-        /// <summary>Noise, and a ledger that knows of it.</summary>
+        /// <summary>Differential privacy, with noise that is recorded in a ledger.</summary>
         Noise,
     }
 
@@ -66,7 +66,7 @@ public sealed class NthEffectTests
             Assert.Equal((n, "1 2 3"), (n, string.Join(' ', disk.Select(record => record.Round.Value))));
             if (promise != Promise.Noise)
             {
-                // Noise is never drawn twice alike.
+                // Noise differs between runs, so models are compared only without it.
                 Assert.Equal((n, undisturbed.FirstRun.End!.Model), (n, cluster.FirstRun.End!.Model));
             }
 
@@ -76,7 +76,8 @@ public sealed class NthEffectTests
                 return;
             }
 
-            // A death after the last commit is found by the next leader, which ends the run; only the end itself needs none.
+            // After a crash that follows the last commit, the next leader ends the run. Only a crash during the ending needs no
+            // new leader.
             Assert.True(cluster.FirstRun.Leader!.Number >= 2 || cluster.FirstRun.Leader.Machine.End is not null, $"death {n}: nobody took over");
         }
 

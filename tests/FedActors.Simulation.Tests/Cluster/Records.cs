@@ -3,7 +3,7 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Simulation.Tests.Cluster;
 
-/// <summary>Records that fit a chain, for journals and checkers.</summary>
+/// <summary>Creates chained records for journal and checker tests.</summary>
 internal static class Records
 {
     public static RoundRecord Make(int round, long epoch, RoundRecord? previous, int attempt = 1) => new()

@@ -6,7 +6,7 @@ using FedActors.Simulation.Cluster;
 
 namespace FedActors.Simulation.Tests.Cluster;
 
-/// <summary>Runs that look at single updates take each region for one centre.</summary>
+/// <summary>Tests that runs that inspect individual updates treat each region as one site.</summary>
 public sealed class RegionMeanTests
 {
     private const int Centres = 12, Regions = 3, Rounds = 4;

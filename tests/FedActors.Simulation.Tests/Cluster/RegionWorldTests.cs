@@ -39,7 +39,7 @@ public sealed class RegionWorldTests
         Assert.Equal(2, cluster.Regions[1].FirstRun.Leader!.Number);
     }
 
-    /// <summary>The quorum is everybody, so that each round must have each centre once, whatever happens to regions, centres and run meanwhile.</summary>
+    /// <summary>The quorum is all sites, so every round must contain each site exactly once despite the faults.</summary>
     [Fact]
     public void Faults_on_either_level_leave_the_model_as_it_is()
     {
@@ -85,7 +85,7 @@ public sealed class RegionWorldTests
         });
     }
 
-    /// <summary>Region 1's sum is in, and the run above waits for that of region 2, when the aggregator of region 1 dies.</summary>
+    /// <summary>Region 1's aggregator crashes after its sum was counted, while the parent run waits for region 2.</summary>
     [Theory]
     [InlineData(1, 4)]
     [InlineData(2, 4)]
@@ -105,7 +105,10 @@ public sealed class RegionWorldTests
         Assert.Equal(RoundsWith(cluster.FirstRun.Journal, update => update.Client.Value == 1), RoundsWith(region, _ => true));
     }
 
-    /// <summary>Region 1's sum is in, and the run above waits for that of region 2, when its aggregator dies; the next one does without region 1.</summary>
+    /// <summary>
+    /// The parent run's aggregator crashes after counting region 1, while it waits for region 2. Its successor proceeds without
+    /// region 1.
+    /// </summary>
     [Fact]
     public void Sum_that_counted_in_vain_is_in_no_record_of_its_region()
     {
@@ -130,7 +133,9 @@ public sealed class RegionWorldTests
         Assert.Equal(above, RoundsWith(cluster.Regions[1].FirstRun.Journal, _ => true));
     }
 
-    /// <summary>Its seeds are well and greet, so that only its own word tells the run above that there will be no sum.</summary>
+    /// <summary>
+    /// The region's seed nodes still send heartbeats, so the region must report explicitly that it will send no sum.
+    /// </summary>
     [Fact]
     public void Region_with_too_few_centres_holds_up_no_round()
     {
@@ -141,7 +146,7 @@ public sealed class RegionWorldTests
         Assert.Equal(RunEndReason.RoundsDone, end.Reason);
         Assert.Contains(above, record => record.Accepted.Count == 2);
         Assert.Equal(Regions, above[^1].Accepted.Count);
-        // The round in which they vanish waits for them, as it would without regions.
+        // The round in which the sites disappear waits for them, as it would without regions.
         Assert.InRange(above.Count(record => record.ClosedAt - record.StartedAt > TimeSpan.FromSeconds(5)), 0, 1);
     }
 

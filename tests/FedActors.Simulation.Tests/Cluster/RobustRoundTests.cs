@@ -8,7 +8,7 @@ using FedActors.Simulation.Faults;
 
 namespace FedActors.Simulation.Tests.Cluster;
 
-/// <summary>Rounds under robust rules survive what other rounds survive, with the same model as if nothing had happened.</summary>
+/// <summary>Tests that rounds with robust rules survive the same faults as other rounds, with an unchanged model.</summary>
 public sealed class RobustRoundTests
 {
     private const int Centres = 7, Rounds = 20;

@@ -6,7 +6,7 @@ using FedActors.Simulation.Faults;
 
 namespace FedActors.Simulation.Tests.Cluster;
 
-/// <summary>What centres remember of a run whose leaders die.</summary>
+/// <summary>Tests what sites remember of a run across leader failures.</summary>
 public sealed class SeenRunTests
 {
     [Fact]

@@ -9,7 +9,7 @@ using FedActors.Simulation.Store;
 
 namespace FedActors.Simulation.Tests.Cluster;
 
-/// <summary>What each fault does to a small world of three centres, and how the world goes on after it.</summary>
+/// <summary>Tests the effect of each fault on a world of three sites, and the recovery from it.</summary>
 public sealed class SimulatedClusterTests
 {
     private static IEnumerable<RunEvent.SlotEnded> Ended(List<RunEvent> events, SlotOutcome outcome) =>
@@ -122,7 +122,7 @@ public sealed class SimulatedClusterTests
         Assert.All(Enumerable.Range(1, 11), i => Assert.Equal((disk[i - 1].Hash, disk[i - 1].NextModel), (disk[i].Previous, disk[i].Model)));
         Assert.Equal(disk[^1].NextModel, cluster.FirstRun.End!.Model);
 
-        // The model is that of a run in which nothing failed: which updates there are does not depend on who adds them up.
+        // The model equals that of a run without faults, because the updates do not depend on the aggregator.
         Assert.Equal(TestWorld.Play(3, TestWorld.Options(3, 3, 12)).Cluster.FirstRun.End!.Model, cluster.FirstRun.End.Model);
         Assert.Equal(12, TestWorld.Committed(events).Count);
     }
@@ -141,7 +141,7 @@ public sealed class SimulatedClusterTests
         Assert.Equal(Enumerable.Range(1, 8), cluster.FirstRun.Journal.ReadDisk().Select(record => record.Round.Value));
         Assert.Equal([1L, 2L], cluster.FirstRun.Journal.ReadDisk().Select(record => record.Epoch.Value).Distinct());
 
-        // A record that reached the disk is not reported by the one that died, and not made again by the one that resumes.
+        // A record that reached the disk is neither reported by the crashed leader nor repeated by its successor.
         Assert.Equal(lostShare + tornShare == 0 ? 7 : 8, TestWorld.Committed(events).Count);
         Assert.Equal(TestWorld.Play(3, TestWorld.Options(3, 3, 8)).Cluster.FirstRun.End!.Model, cluster.FirstRun.End!.Model);
     }

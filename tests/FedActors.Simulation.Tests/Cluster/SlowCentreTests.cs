@@ -8,7 +8,7 @@ using FedActors.Simulation.Devices;
 
 namespace FedActors.Simulation.Tests.Cluster;
 
-/// <summary>Four centres, one of them ten times slower: fifty steps take the others five seconds, and it fifty.</summary>
+/// <summary>Uses four sites, one of them ten times slower. Fifty steps take that site 50 s and the others 5 s.</summary>
 public sealed class SlowCentreTests
 {
     private const int Rounds = 12;
@@ -25,7 +25,7 @@ public sealed class SlowCentreTests
         Assert.All(sized, record => Assert.Contains(record.Accepted, update => update.Client == slow));
         Assert.All(sized, record => Assert.Empty(record.Stragglers));
 
-        // The first round ended its training in time; from the second on it is asked for no more than it can do.
+        // The slow site cut its training short in round 1. From round 2 on, its tasks are sized to fit.
         Assert.All(sized.Skip(1), record => Assert.Equal(slow, record.Cohort[record.Sized.Single().Slot]));
         Assert.All(sized.Skip(1), record => Assert.InRange(record.Sized.Single().StepsMax, 5, 10));
     }
@@ -33,7 +33,7 @@ public sealed class SlowCentreTests
     [Fact]
     public void Slow_link_leaves_less_time_for_training_once_it_is_measured()
     {
-        // A megabyte takes a second down and ten up; five seconds of training beside them do not fit into a deadline of fifteen.
+        // A megabyte takes 1 s to download and 10 s to upload. Adding 5 s of training exceeds the deadline of 15 s.
         var devices = new DeviceOptions
         {
             Compute = new SpeedOptions { Median = 100 },
@@ -46,7 +46,7 @@ public sealed class SlowCentreTests
         Assert.All(sized.Skip(2), record => Assert.Equal((1, 4), (record.Attempt, record.Accepted.Count)));
         Assert.All(sized.Skip(2), record => Assert.True((record.ClosedAt - record.StartedAt).TotalSeconds < 13));
 
-        // Otherwise nobody is in time, and each round takes two attempts.
+        // Without task sizing no site meets the deadline, so each round needs two attempts.
         Assert.All(Play(isSized: false, devices, dimension: 250_000, deadline: 15), record => Assert.NotEqual(1, record.Attempt));
     }
 
@@ -74,7 +74,7 @@ public sealed class SlowCentreTests
         return TestWorld.Committed(events);
     }
 
-    /// <summary>Draws its updates, and says how many steps a real one would have taken.</summary>
+    /// <summary>A trainer with synthetic updates that reports the number of steps that a real trainer would take.</summary>
     private sealed class CountingTrainer(ITrainer trainer) : ITrainer
     {
         public long Examples => trainer.Examples;

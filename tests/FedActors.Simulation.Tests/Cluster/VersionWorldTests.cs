@@ -8,7 +8,7 @@ using FedActors.Simulation.Faults;
 
 namespace FedActors.Simulation.Tests.Cluster;
 
-/// <summary>Worlds without rounds: six centres, of which a third is ten times slower, and versions of three updates.</summary>
+/// <summary>Tests asynchronous runs with six sites, a third of them ten times slower, and three updates per version.</summary>
 public sealed class VersionWorldTests
 {
     private static ClusterOptions Options(params Fault[] faults)

@@ -21,7 +21,7 @@ public sealed class DeviceTests
         double[] speeds = Speeds(new SpeedOptions { Distribution = DistributionKind.LogNormal, Median = 250, Sigma = 0.8 });
         Assert.InRange(speeds[Centres / 2], 242, 258);
 
-        // One standard deviation up lies at the quantile 0.8413.
+        // One standard deviation above the median is the 0.8413 quantile.
         Assert.InRange(speeds[(int)(Centres * 0.8413)] / speeds[Centres / 2], Math.Exp(0.8) * 0.96, Math.Exp(0.8) * 1.04);
     }
 

@@ -4,7 +4,7 @@ using FedActors.Simulation.Tests.Scenarios;
 
 namespace FedActors.Simulation.Tests.Learning;
 
-/// <summary>What training must reach, on real and on generated data, run as a user runs it.</summary>
+/// <summary>Checks the accuracy that ordinary runs must reach on real and generated data.</summary>
 [Trait("Category", "Learning")]
 public sealed class LearningMarkTests(ITestOutputHelper output)
 {
@@ -34,8 +34,9 @@ public sealed class LearningMarkTests(ITestOutputHelper output)
         Assert.InRange(MeanOfLast(Fashion(), 10), 0.76, 0.83);
 
     /// <summary>
-    /// Four data sets of an independent reference gave 0.625 to 0.865, on average 0.738: about 0.10 between sets, so 0.05 for a mean of four.
-    /// Our four are others of the same distribution: single ones within what was seen and a little more, the mean within two such errors.
+    /// An independent implementation gave 0.625 to 0.865 on four data sets, with a mean of 0.738. That is a standard deviation
+    /// of about 0.10, or 0.05 for a mean of four. This test draws four other sets: each must be near that range, and the mean
+    /// within two standard errors.
     /// </summary>
     [Fact]
     public void Synthetic_1_1_is_learnt_by_plain_averaging()

@@ -2,7 +2,7 @@ using FedActors.Simulation.Tests.Scenarios;
 
 namespace FedActors.Simulation.Tests.Learning;
 
-/// <summary>A fifth of the centres is malicious: what that costs under each rule, on an easy problem.</summary>
+/// <summary>Tests the accuracy of each rule on an easy problem if a fifth of the sites are malicious.</summary>
 public sealed class RobustLearningTests
 {
     private const double Points = 0.05;

@@ -6,11 +6,17 @@ using Shared.Learning;
 
 namespace FedActors.Simulation.Tests.Learning;
 
-/// <summary>What strategies are for: the order, and where there are some the numbers, that their papers or independent runs of them give.</summary>
+/// <summary>
+/// Checks that strategies reproduce the rankings and, if available, the figures of their papers or of independent
+/// implementations.
+/// </summary>
 [Trait("Category", "Learning")]
 public sealed class StrategyMarkTests(ITestOutputHelper output)
 {
-    /// <summary>An independent program had 0.842, 0.774 and 0.648 on average of four data sets from the same generator, and this order on each.</summary>
+    /// <summary>
+    /// An independent implementation averaged 0.842, 0.774 and 0.648 over four data sets from this generator, with this ranking
+    /// on each.
+    /// </summary>
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
@@ -25,7 +31,7 @@ public sealed class StrategyMarkTests(ITestOutputHelper output)
         Assert.True(held > free + 0.01 && free > dropped + 0.01, $"{held:0.000} > {free:0.000} > {dropped:0.000}");
     }
 
-    /// <summary>As numpy 1.24 has drawn them.</summary>
+    /// <summary>The expected values were generated with numpy 1.24.</summary>
     [Theory]
     [InlineData(0, new[] { 789, 1322, 1791, 2169, 1905, 10749, 2514, 598, 149, 363 })]
     [InlineData(3, new[] { 503, 551, 579, 205, 159, 1669, 2052, 1389, 135, 892 })]
@@ -44,7 +50,7 @@ public sealed class StrategyMarkTests(ITestOutputHelper output)
         Assert.Equal(examplesByClass, found);
     }
 
-    /// <summary>The same order where nobody draws who does how much: slow machines do what they have time for.</summary>
+    /// <summary>The ranking also holds if partial work results from slow machines instead of random assignment.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -60,7 +66,7 @@ public sealed class StrategyMarkTests(ITestOutputHelper output)
     private static double OfSlowMachines(int seed, params string[] settings) =>
         Played.Of("partial-work", [$"seed={seed}", .. settings]).Rows.TakeLast(50).Average(row => row.EvaluatedAccuracy!.Value);
 
-    /// <summary>An independent program had 0.668 for the worst centre with q = 0 and 0.742 with q = 5.</summary>
+    /// <summary>An independent implementation gave 0.668 for the worst site with q = 0 and 0.742 with q = 5.</summary>
     [Fact]
     public void Fairness_raises_the_worst_of_three_centres()
     {
@@ -70,7 +76,10 @@ public sealed class StrategyMarkTests(ITestOutputHelper output)
         Assert.True(fair >= plain + 0.05, $"q = 5 {fair:0.000}, q = 0 {plain:0.000}");
     }
 
-    /// <summary>Published runs of Ditto and FedPer on such data have 0.974 with a convolutional network; a perceptron stays some points below.</summary>
+    /// <summary>
+    /// Published runs of Ditto and FedPer on such data reach 0.974 with a convolutional network. A perceptron is a few points
+    /// lower.
+    /// </summary>
     [Theory]
     [InlineData("name = ditto, ditto.lambda = 0.1")]
     [InlineData("name = fedper")]

@@ -37,8 +37,8 @@ public sealed class DeterminismTests
     }
 
     /// <summary>
-    /// Shuffled arrival: every centre that is asked counts (no over-selection, nobody late), so that each round has the same updates; but
-    /// machines, links and the order of simultaneous events differ, and so does the order in which the updates arrive.
+    /// Every selected site is counted (no over-selection or late updates), so each round has the same updates. Only their
+    /// arrival order varies, through different machines, links and ordering of simultaneous events.
     /// </summary>
     [Fact]
     public void The_order_of_arrival_changes_no_bit_of_the_model()
@@ -67,6 +67,6 @@ public sealed class DeterminismTests
         }
     }
 
-    /// <summary>The centres of each round, whatever their order.</summary>
+    /// <summary>Returns the sites of each round in sorted order.</summary>
     private static IEnumerable<int> Rounds(List<int> order) => order.Chunk(10).SelectMany(round => round.Order());
 }

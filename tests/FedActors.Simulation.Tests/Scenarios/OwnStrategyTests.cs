@@ -2,7 +2,7 @@ using My.Strategies;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary>A strategy from an assembly that the command line names, in the simulator.</summary>
+/// <summary>Tests a custom strategy in the simulator, from an assembly that the command line names.</summary>
 public sealed class OwnStrategyTests
 {
     [Fact]

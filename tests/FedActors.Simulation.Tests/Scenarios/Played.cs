@@ -5,7 +5,7 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary>A scenario that was run to its end, as the command line runs it.</summary>
+/// <summary>A scenario that was run to completion, as the command line runs it.</summary>
 internal sealed record Played(SimulationResult Result, RunLog Log)
 {
     public RunSummary Summary => Result.Summary;
@@ -22,7 +22,7 @@ internal sealed record Played(SimulationResult Result, RunLog Log)
         return new Played(ScenarioRun.Run(Scenario.Load(PathOf(scenario), overrides), log, CancellationToken.None), log);
     }
 
-    /// <summary>Runs a scenario in a cluster that can be looked at, with events of one moment in another order if asked.</summary>
+    /// <summary>Runs a scenario and returns its cluster for inspection. The options may reorder simultaneous events.</summary>
     public static (SimulatedCluster Cluster, List<int> ArrivalOrder) Watched(string scenario, Func<ClusterOptions, ClusterOptions> change, params string[] settings)
     {
         var loaded = Scenario.Load(PathOf(scenario), new ScenarioOverrides { Settings = settings });

@@ -8,7 +8,7 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary>Each scenario file shows what it is there to show.</summary>
+/// <summary>Checks that each scenario file demonstrates its intended effect.</summary>
 public sealed class ScenarioFilesTests
 {
     public static TheoryData<string> Files() =>
@@ -82,7 +82,7 @@ public sealed class ScenarioFilesTests
     {
         string[] all = ["run.cohort = 30", "run.rounds = 15"];
         Played whole = Done("compressed", all), steps = Done("compressed", [.. all, "compression.download = int4"]);
-        // The first two models are fetched whole: nobody has one, and no step had been offered when the first was fetched.
+        // The first two models are downloaded in full: no site has a model at first, and no step was offered with the first.
         Assert.InRange((double)steps.Summary.DownloadedBytes / whole.Summary.DownloadedBytes, (2 + (13 * 0.12)) / 15, (2 + (13 * 0.16)) / 15);
         Assert.Equal(Steady(whole), Steady(steps), 0.02);
     }
@@ -123,7 +123,7 @@ public sealed class ScenarioFilesTests
         Assert.True(versions.Summary.VirtualSeconds < rounds.Summary.VirtualSeconds / 2, $"{versions.Summary.VirtualSeconds} s and {rounds.Summary.VirtualSeconds} s");
         Assert.All(versions.Rows, row => Assert.Equal(10, row.Counted + row.Carried));
 
-        // Slow centres are not left out: of some versions there are updates that are much older than the rest.
+        // Slow sites are not excluded. Their updates are counted even if they are much staler than the rest.
         Assert.Equal(0, versions.Summary.Stragglers + versions.Summary.LateUpdates);
     }
 

@@ -1,6 +1,9 @@
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary>Whom to ask makes a difference where centres differ: virtual time until the target accuracy of scenario <c>selection</c>.</summary>
+/// <summary>
+/// Compares selection strategies on heterogeneous sites by the virtual time to the target accuracy of the scenario
+/// <c>selection</c>.
+/// </summary>
 public sealed class SelectionScenarioTests(ITestOutputHelper output)
 {
     private const int Worlds = 5;

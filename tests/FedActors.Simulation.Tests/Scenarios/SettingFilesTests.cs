@@ -4,7 +4,9 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary>The files that are written from the declarations of settings. FEDACTORS_WRITE_SETTINGS=1 writes them anew.</summary>
+/// <summary>
+/// Checks the files that are generated from the setting declarations. FEDACTORS_WRITE_SETTINGS=1 regenerates them.
+/// </summary>
 public sealed class SettingFilesTests
 {
     private static readonly SettingFile[] References =

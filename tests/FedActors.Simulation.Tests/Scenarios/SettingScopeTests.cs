@@ -4,24 +4,27 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary>No setting is accepted and then ignored, and no warning is false: the scopes are compared with what the places do.</summary>
+/// <summary>
+/// Compares each setting's declared scope with its actual effect, so that no setting is silently ignored and no warning is
+/// false.
+/// </summary>
 public sealed class SettingScopeTests : IDisposable
 {
     private static readonly (string Path, SettingEntry Entry)[] OfRun = [.. ReferenceConfiguration.Run.Settings], OfWorld = [.. ScenarioSettings.Reference.Settings];
 
-    // These small runs cannot show the effect of these settings, so the place only has to keep their values.
+    // These small runs cannot show the effect of these settings, so the test checks only that their values are retained.
     private static readonly string[] NotInOutcome =
     [
-        // They change no model.
+        // These settings do not affect the model.
         "description", "threads", "export.", "training.evaluate-first", "strategy.ditto.", "privacy.population", "privacy.delta", "privacy.accountant",
         "training.example-privacy.delta", "data.synthetic.alpha", "validation.",
 
-        // They act on faults, delays and bounds that do not occur.
+        // These settings apply to faults, delays and limits that do not occur here.
         "run.uploads-min", "run.members-min", "run.attempts-max", "run.retry-delay", "run.silence-max", "run.suspicion.", "run.recon", "run.staleness-max",
         "run.examples-max", "run.adaptive-deadline.", "run.task-sizing.", "run.fedbuff.hinge.", "run.fedasync.hinge.", "clients.retr", "selection.oort.",
         "aggregation.krum.", "aggregation.dropout-rate", "aggregation.corruption-rate", "cluster.seeds", "faults.journal.", "faults.aggregator-restart",
 
-        // They need other files, a larger model, or are seen only by a part of the hosts.
+        // These settings need other files or a larger model, or affect only some hosts.
         "data.csv.numeric", "data.csv.dates", "data.csv.delimiter", "data.csv.decimal", "data.centres", "partition.kind", "partition.correlation",
         "compression.block", "strategy.perfedavg.delta",
     ];
@@ -60,7 +63,7 @@ public sealed class SettingScopeTests : IDisposable
                 continue;
             }
 
-            // All at once, and one by one only to name the culprit.
+            // Try all settings at once, and individually only to identify a failure.
             string[] lines = [.. Warned(place, context)];
             if (Outcome(place, context, string.Join('\n', lines)) != expected)
             {
@@ -77,7 +80,10 @@ public sealed class SettingScopeTests : IDisposable
     private string? Outcome(SettingPlace place, string context, string settings) =>
         _trials.Read(place, context, settings)?.Outcome is { } outcome ? SettingTrials.Unless(outcome) : null;
 
-    /// <summary>A line for each setting that gets a warning in that context; beyond the first context, only for the sections that it sets.</summary>
+    /// <summary>
+    /// Returns a line for each setting that causes a warning in the context. Except in the first context, only the sections
+    /// that it sets are covered.
+    /// </summary>
     private IEnumerable<string> Warned(SettingPlace place, string context)
     {
         SettingUse use = _trials.Use(place, context);
@@ -88,13 +94,13 @@ public sealed class SettingScopeTests : IDisposable
     }
 
     /// <summary>Tries the setting in the first context that accepts it without a message.</summary>
-    /// <returns>The setting and that context if no value changes anything; else null.</returns>
+    /// <returns>The setting and the context if no value has an effect; otherwise null.</returns>
     private string? IgnoredIn(SettingPlace place, string path, SettingEntry entry)
     {
         string[] lines = [.. SettingTrials.ValuesOf(path, entry)];
         Assert.True(lines.Length > 0, $"No value is known for {path}; add one to {nameof(SettingTrials)}.");
 
-        // The first context is tried whatever the scope says; it only chooses among the others.
+        // The first context is always tried. The scope only selects among the others.
         foreach (string context in SettingTrials.Contexts.Where(context => context.Length == 0 || entry.Scope!.Holds(_trials.Use(place, context))))
         {
             bool isObserved = SettingTrials.IsRun(context) && !NotInOutcome.Any(start => path.StartsWith(start, StringComparison.Ordinal));

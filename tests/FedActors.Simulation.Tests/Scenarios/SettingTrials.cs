@@ -26,7 +26,9 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary>Tries settings in small configurations, and observes what each place does with them without asking their scopes.</summary>
+/// <summary>
+/// Tries settings in small configurations and observes their effect on each host, independently of their declared scopes.
+/// </summary>
 internal sealed class SettingTrials : IDisposable
 {
     private const string Base = """
@@ -38,7 +40,7 @@ internal sealed class SettingTrials : IDisposable
     private const string Table = "data { source = csv, csv { file = table.csv, label = y } }", Masks = "training.clip-norm = 10, run.cohort = 6";
     private const string Private = "privacy { mechanism = central, noise-multiplier = 2, accountant = rdp, epsilon = 100 }";
 
-    // Only read, because they need files or programs that are not here.
+    // These contexts are only parsed, because running them needs files or programs that may be missing.
     private static readonly string[] Unrun =
     [
         "data.source = idx", "data.source = pictures, model.kind = cnn", "data.source = text, partition.kind = natural", "model.kind = python",
@@ -108,7 +110,7 @@ internal sealed class SettingTrials : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    /// <summary>Values other than the default, as they follow from the declaration.</summary>
+    /// <summary>Returns non-default values for a setting, derived from its declaration.</summary>
     public static IEnumerable<string> ValuesOf(string path, SettingEntry entry)
     {
         string type = entry.Type, usual = entry.Default;
@@ -130,11 +132,11 @@ internal sealed class SettingTrials : IDisposable
         return values.Where(value => value != usual || Examples.ContainsKey(path)).Select(value => $"{path} = {value}");
     }
 
-    /// <summary>Whether the context is trained here, and not only read.</summary>
+    /// <summary>Whether the context is trained, as opposed to only parsed.</summary>
     public static bool IsRun(string context) => !Unrun.Contains(context) && !context.Contains("paillier", StringComparison.Ordinal);
 
-    /// <summary>Reads a configuration as that place does.</summary>
-    /// <returns>Null if it is refused.</returns>
+    /// <summary>Reads a configuration as the given host does.</summary>
+    /// <returns>Null if the configuration is rejected.</returns>
     public Reading? Read(SettingPlace place, string context, string settings)
     {
         string own = place switch
@@ -161,7 +163,7 @@ internal sealed class SettingTrials : IDisposable
         });
     }
 
-    /// <summary>A context as scopes see it.</summary>
+    /// <summary>Returns the description of a context against which scopes are evaluated.</summary>
     public SettingUse Use(SettingPlace place, string context)
     {
         if (!_uses.TryGetValue(context, out SettingUse? use))
@@ -173,7 +175,7 @@ internal sealed class SettingTrials : IDisposable
         return use with { Place = place };
     }
 
-    /// <summary>What is computed; null if the product refuses its input.</summary>
+    /// <summary>Returns the computed value, or null if the input is rejected.</summary>
     public static T? Unless<T>(Func<T?> compute)
         where T : class
     {
@@ -196,7 +198,7 @@ internal sealed class SettingTrials : IDisposable
 
     private static string OfRegion(FederationOptions own) => Options(own with { Run = RegionOptions.Of(own.Run) with { Privacy = own.Run.Privacy } });
 
-    /// <summary>A node has no use for the options of rounds: its tasks say how to train.</summary>
+    /// <summary>A node ignores the round options, because its tasks specify how to train.</summary>
     private static string OfNode(FederationOptions own) => Options(own with
     {
         Run = FederationSettings.Defaults.Run with { ExamplesMax = own.Run.ExamplesMax, Local = new LocalTraining { ClipNorm = own.Run.Local.ClipNorm } },
@@ -210,7 +212,7 @@ internal sealed class SettingTrials : IDisposable
         return $"{summary.Scenario} {summary.ModelDigest} {summary.VirtualSeconds} {summary.Loss} {summary.EndReason} {summary.Best}";
     }
 
-    /// <summary>The update with which a node answers one and the same task.</summary>
+    /// <summary>Returns the node's update for a fixed task.</summary>
     private static string Trained(NodeOptions node)
     {
         NodeTask task = NodeTask.Create(node, new ClientId(1));
@@ -219,7 +221,7 @@ internal sealed class SettingTrials : IDisposable
         return $"{Sha256Digest.Of(update)} {task.Trainer.Examples} {task.ClipNorm} {task.Evaluator?.Evaluate(model)}";
     }
 
-    /// <summary>What a seed gives its aggregator, and tells the nodes.</summary>
+    /// <summary>Returns the options that a seed node passes to its aggregator and sends to the nodes.</summary>
     private static string Led(FederationOptions run)
     {
         if (run.Study is not null)
@@ -235,11 +237,11 @@ internal sealed class SettingTrials : IDisposable
             + $"{task.Evaluator?.Evaluate(model)} {(run.Data.Source == DataSource.Declared ? $"{JsonSerializer.Serialize(run.Data.RequestForSites)} {run.Data.Schema?.Label.Name}" : "")}";
     }
 
-    /// <param name="Options">The options that the place keeps.</param>
-    /// <param name="Outcome">What the place does; null if that is not observed here.</param>
+    /// <param name="Options">The options that the host retains.</param>
+    /// <param name="Outcome">The host's behaviour, or null if it is not observed.</param>
     internal sealed record Reading(IReadOnlyList<IneffectiveSetting> Warnings, Func<string> Options, Func<string>? Outcome)
     {
-        /// <summary>Whether there is a warning of that setting, or of a section around it.</summary>
+        /// <summary>Whether there is a warning about the setting or an enclosing section.</summary>
         public bool WarnsOf(string path) => Warnings.Any(warning => $"{path}.".StartsWith($"{warning.Path}.", StringComparison.Ordinal));
     }
 }

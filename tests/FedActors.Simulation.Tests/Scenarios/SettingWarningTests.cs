@@ -8,7 +8,7 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary>What people are told of a setting that has no effect where they wrote it.</summary>
+/// <summary>Tests the warnings about settings that have no effect in their context.</summary>
 public sealed class SettingWarningTests : IDisposable
 {
     private const string Node = "node.seeds = [\"https://seed.example\"]", Table = "data { source = csv, csv { file = a.csv, label = y } }";

@@ -8,7 +8,7 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary><c>hocon/simulation.conf</c> against the reader whose settings it describes.</summary>
+/// <summary>Checks <c>hocon/simulation.conf</c> against the reader whose settings it documents.</summary>
 public sealed class SimulationReferenceTests
 {
     private static readonly string Text = ScenarioSettings.Reference.Text;
@@ -22,7 +22,7 @@ public sealed class SimulationReferenceTests
         Assert.Empty(written.Devices.Trace);
         Assert.Null(written.Membership);
 
-        // Lists compare by identity; the two of them have been compared above.
+        // Records compare lists by reference, so the lists were compared separately above.
         Assert.Equal(
             builtIn with { Faults = [], Script = [], ScriptedRuns = [], Devices = builtIn.Devices with { Trace = [] } },
             written with { Faults = [], Script = [], ScriptedRuns = [], Devices = written.Devices with { Trace = [] } });

@@ -6,7 +6,7 @@ using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
 
-/// <summary>The same machines under two hosts: virtual time and the real scheduler.</summary>
+/// <summary>Runs the same state machines in virtual time and on the real scheduler.</summary>
 public sealed class TwoHostsTests
 {
     [Theory]

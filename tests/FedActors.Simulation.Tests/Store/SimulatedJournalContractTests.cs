@@ -6,7 +6,7 @@ using FedActors.Simulation.Store;
 
 namespace FedActors.Simulation.Tests.Store;
 
-/// <summary>The virtual journal without faults keeps what the real ones keep.</summary>
+/// <summary>Checks that the simulated journal without faults satisfies the contract of the real journals.</summary>
 public sealed class SimulatedJournalContractTests : SharedJournalContract
 {
     private readonly SimulatedLease _lease = new(() => 0);

@@ -27,11 +27,11 @@ public sealed class SimulatedJournalTests
 
     private static IRoundJournal Opened(SimulatedJournal journal, int process) => journal.OpenedBy(process, Seed(process));
 
-    /// <summary>That process becomes the leader; its epoch fences all before.</summary>
+    /// <summary>Makes the given process the leader. Its epoch fences all earlier leaders.</summary>
     private Epoch TakeLease(int process) =>
         _lease.Claim(new LeaseClaim(Seed(process), "https://seed", TimeSpan.FromSeconds(3), _lease.Epoch)).Epoch;
 
-    /// <summary>A journal whose last append is unknown, and was written or not, as asked.</summary>
+    /// <summary>Returns a journal whose last append has an unknown outcome and was written or not, as requested.</summary>
     private (SimulatedJournal Journal, IRoundJournal View, RoundRecord Record) Unknown(bool written, JournalFaultOptions faults)
     {
         for (ulong seed = 0; ; seed++)
@@ -90,7 +90,7 @@ public sealed class SimulatedJournalTests
         TakeLease(2);
         young.Append(Records.Make(2, 2, first));
 
-        // Even a fenced process learns that its own record is durable.
+        // Even a fenced process is told that its own record is committed.
         Assert.Equal(CommitOutcome.Committed, view.Append(first));
         Assert.Equal(2, journal.Disk.Count);
     }

@@ -4,7 +4,9 @@ using FedActors.Simulation.Store;
 
 namespace FedActors.Simulation.Tests.Store;
 
-/// <summary>The virtual lease keeps what the real ones keep, so that what is rehearsed is what runs.</summary>
+/// <summary>
+/// Checks that the simulated lease satisfies the contract of the real leases, so that simulations are representative.
+/// </summary>
 public sealed class SimulatedLeaseTests : LeaseStoreContract
 {
     private readonly SimulatedLease _lease;

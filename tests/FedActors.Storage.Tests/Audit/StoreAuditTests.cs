@@ -27,7 +27,8 @@ public sealed class StoreAuditTests : IDisposable
         Assert.Empty(report.Findings);
         Assert.True(report.IsSound);
 
-        // Kept are model 0 and the last nine of each run: the runs share their first models, and the second one leaves alone what the first may need.
+        // The store retains model 0 and the last nine models of each run. The runs share their early models, and the second run
+        // does not prune models that the first may need.
         Assert.Equal((2, 310L, 1 + 9 + 9, 8 + 8 + 8), (report.Runs, report.Rounds, report.Blobs, report.RoundsRecomputed));
     }
 
@@ -78,7 +79,8 @@ public sealed class StoreAuditTests : IDisposable
         TrainedRun run = new TrainedRun(_ground.Store, SomeSeeds.A).Commit(3);
         using FederationStore reader = _ground.Open(new StoreOptions { ReadOnly = true });
 
-        // Between the look at what is there and the look at the last model: more rounds than models are kept, and another leader.
+        // During the audit, between listing the store and reading the last model, change the leader and commit more rounds than
+        // the store retains models for.
         AuditReport report = StoreAudit.Check(reader, settingsOf: settings =>
         {
             run.Commit(10);

@@ -8,7 +8,7 @@ using FedActors.Storage.Sqlite;
 
 namespace FedActors.Storage.Tests.Blobs;
 
-/// <summary>Blob files on a disk that is full or fails (rows 38 and 39).</summary>
+/// <summary>Tests blob files on a full or failing disk (rows 38 and 39 of tests/FAULTS.md).</summary>
 public sealed class FaultyDiskTests : IDisposable
 {
     private static readonly byte[] Large = [.. Enumerable.Range(0, 300_000).Select(i => (byte)(i * 7))];

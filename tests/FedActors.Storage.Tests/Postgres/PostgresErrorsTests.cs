@@ -11,7 +11,7 @@ using Npgsql;
 
 namespace FedActors.Storage.Tests.Postgres;
 
-/// <summary>What a person is told when a shared store is not as it should be (reliability reference 4.3, rows 45 to 50).</summary>
+/// <summary>Tests the error messages for a faulty or misconfigured shared store (rows 45 to 50 of tests/FAULTS.md).</summary>
 public sealed class PostgresErrorsTests : IDisposable
 {
     private readonly PostgresGround _ground = new();

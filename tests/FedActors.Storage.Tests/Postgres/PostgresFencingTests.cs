@@ -7,7 +7,7 @@ using Npgsql;
 
 namespace FedActors.Storage.Tests.Postgres;
 
-/// <summary>The races of the reliability reference, 3.3 (T1 to T6), with real connections; A leads at first, B wants to.</summary>
+/// <summary>Tests races between two leaders with real connections. A is the initial leader, and B tries to take over.</summary>
 public sealed class PostgresFencingTests : IDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);

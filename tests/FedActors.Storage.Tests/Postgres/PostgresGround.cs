@@ -6,7 +6,7 @@ using FedActors.Storage.Opening;
 
 namespace FedActors.Storage.Tests.Postgres;
 
-/// <summary>A PostgreSQL store as two seeds see it, in a schema that is gone after the test.</summary>
+/// <summary>A PostgreSQL store shared by two seed nodes, in a schema that is dropped after the test.</summary>
 internal sealed class PostgresGround : IDisposable
 {
     private readonly List<FederationStore> _stores = [];

@@ -13,6 +13,6 @@ public sealed class PostgresLeaseTests : LeaseStoreContract, IDisposable
 
     protected override ILeaseStore Another() => new PatientLease(_ground.Second.Lease);
 
-    // The database's clock cannot be moved, so a fifth of a second is waited.
+    // The database's clock cannot be advanced, so wait in real time.
     protected override void Pass(TimeSpan time) => Thread.Sleep(time + TimeSpan.FromMilliseconds(20));
 }

@@ -11,7 +11,7 @@ using Npgsql;
 
 namespace FedActors.Storage.Tests.Postgres;
 
-/// <summary>A server of this class's own that crashes and stands still.</summary>
+/// <summary>Tests crashes and pauses of a PostgreSQL server that is private to this class.</summary>
 public sealed class PostgresOutageTests : IDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
@@ -103,7 +103,7 @@ public sealed class PostgresOutageTests : IDisposable
         AfterACut(() => _store.Blobs.Delete(Sha256Digest.Of(large)));
         AfterACut(() => Assert.Null(journal.Last(Records.Run)));
 
-        // Whether an append had an effect is for the next one to find out.
+        // The next append determines whether this one took effect.
         RoundRecord first = Records.Make(1, epoch, null);
         AfterACut(() => Assert.Contains(journal.Append(first), new[] { CommitOutcome.Unknown, CommitOutcome.Committed }));
         Assert.Equal(CommitOutcome.Committed, journal.Append(first));
@@ -160,7 +160,7 @@ public sealed class PostgresOutageTests : IDisposable
         call();
     }
 
-    /// <summary>Ends every connection of the stores, as a restart of the database or a firewall does while nobody uses them.</summary>
+    /// <summary>Terminates all connections of the stores, as a database restart or a firewall does to idle connections.</summary>
     private void CutAll()
     {
         using var connection = new NpgsqlConnection(_server.ConnectionString("outage"));

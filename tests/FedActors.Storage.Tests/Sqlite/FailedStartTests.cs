@@ -4,7 +4,9 @@ using FedActors.Core.Rounds;
 
 namespace FedActors.Storage.Tests.Sqlite;
 
-/// <summary>A start that fails leaves an embedded store as it was: the next one opens it, and a log that is really lost is still missed.</summary>
+/// <summary>
+/// Tests that a failed start leaves an embedded store unchanged: the next start opens it, and a missing log is still detected.
+/// </summary>
 public sealed class FailedStartTests : IDisposable
 {
     private static readonly StoreOptions Own = new() { Federation = "hospitals" }, Wrong = new() { Federation = "banks" };
@@ -99,7 +101,7 @@ public sealed class FailedStartTests : IDisposable
         return new TrainedRun(store, SomeSeeds.A).Commit(5).Last!;
     }
 
-    /// <summary>What lies there when the process is gone in the middle: the files of the open store, put back after its end.</summary>
+    /// <summary>Simulates a crash by copying the open store's files and restoring them after it is closed.</summary>
     private RoundRecord CommitAndCrash()
     {
         _ground.Close();

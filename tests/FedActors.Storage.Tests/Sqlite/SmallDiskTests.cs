@@ -9,7 +9,7 @@ using FedActors.Storage.Opening;
 
 namespace FedActors.Storage.Tests.Sqlite;
 
-/// <summary>An embedded store on a file system that has no place for another file, or is read-only (row 38).</summary>
+/// <summary>Tests an embedded store on a file system that is out of inodes or read-only (row 38 of tests/FAULTS.md).</summary>
 public sealed class SmallDiskTests
 {
     private const int FilesMax = 30, Plenty = 1000;

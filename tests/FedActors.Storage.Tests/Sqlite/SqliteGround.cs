@@ -5,7 +5,7 @@ using FedActors.Storage.Opening;
 
 namespace FedActors.Storage.Tests.Sqlite;
 
-/// <summary>A SQLite store in a directory that is gone after the test.</summary>
+/// <summary>A SQLite store in a directory that is deleted after the test.</summary>
 internal sealed class SqliteGround : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -12,7 +12,9 @@ using Microsoft.Data.Sqlite;
 
 namespace FedActors.Storage.Tests.Sqlite;
 
-/// <summary>An embedded store from one process to the next, and what a person is told when it is not as it should be (rows 38 to 40, 50, 51).</summary>
+/// <summary>
+/// Tests an embedded store across restarts, and its error messages (rows 38 to 40, 50 and 51 of tests/FAULTS.md).
+/// </summary>
 public sealed class SqliteStoreTests : IDisposable
 {
     private readonly SqliteGround _ground = new();

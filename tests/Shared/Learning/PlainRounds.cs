@@ -15,8 +15,8 @@ using FedActors.Learning.Trainers;
 namespace Shared.Learning;
 
 /// <summary>
-/// Rounds of a strategy without a cluster around them, so that a published setting can be followed to the letter: who trains how much is given. Training,
-/// sum and server's step are those of every run.
+/// Runs rounds of a strategy without a cluster, so that a test can set each site's amount of training exactly as in a paper.
+/// Training, summation and the server step use the production code.
 /// </summary>
 internal sealed class PlainRounds
 {
@@ -32,13 +32,13 @@ internal sealed class PlainRounds
     private ModelVector _shared;
     private int _round;
 
-    /// <summary>A run before its first round.</summary>
+    /// <summary>Creates a run that has not started its first round.</summary>
     /// <param name="strategy">The section <c>strategy</c> of a configuration, such as <c>name = fedprox, fedprox.mu = 1</c>.</param>
-    /// <param name="local">How centres train; their epochs are given round by round.</param>
+    /// <param name="local">The local training options. The epochs are set for each round.</param>
     /// <param name="spec">The model.</param>
-    /// <param name="train">What each centre trains on.</param>
-    /// <param name="seed">The run seed.</param>
-    /// <exception cref="HoconException">The strategy is not described as it should be.</exception>
+    /// <param name="train">Each site's training examples.</param>
+    /// <param name="seed">The run's random seed.</param>
+    /// <exception cref="HoconException">The strategy's settings are invalid.</exception>
     public PlainRounds(string strategy, LocalTraining local, ModelSpec spec, IReadOnlyList<ExampleSet> train, ulong seed)
     {
         _options = FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText($"strategy {{ {strategy} }}, model {{ kind = mlp, hidden = [1], normalisation = layer }}", "strategy"))).Strategy;
@@ -51,10 +51,10 @@ internal sealed class PlainRounds
         (_length, _seed) = (spec.Shape.Dimension, seed);
     }
 
-    /// <summary>The present global model, float32[d].</summary>
+    /// <summary>The current global model, float32[d].</summary>
     public ReadOnlyMemory<float> Model => _shared.Memory[.._length];
 
-    /// <summary>One round of these centres, each with its epochs; the same bits at any number of processors.</summary>
+    /// <summary>Runs one round with the given sites and epochs. The result does not depend on the number of processors.</summary>
     public void Round(IReadOnlyList<(int Centre, int Epochs)> cohort)
     {
         var round = new RoundNumber(++_round);
@@ -80,7 +80,7 @@ internal sealed class PlainRounds
         _shared = next;
     }
 
-    /// <summary>The model that a centre would use itself, float32[d].</summary>
+    /// <summary>Returns a site's personalised model, float32[d].</summary>
     public float[] PersonalOf(int centre)
     {
         var change = new float[_shared.Dimension];

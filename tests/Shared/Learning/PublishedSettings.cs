@@ -10,21 +10,24 @@ using FedActors.Learning.Training;
 
 namespace Shared.Learning;
 
-/// <summary>Settings in which papers show what their strategies are for, small enough to be tried in seconds.</summary>
+/// <summary>Experiments from the strategies' papers, scaled down to run in seconds.</summary>
 internal static class PublishedSettings
 {
     private const int PicturesOfAKind = 1000, Pictures = 24_000, UnlikeCentres = 20;
     private static readonly int[] Tops = [0, 2, 6];
 
     /// <summary>
-    /// Synthetic(1,1) with 30 centres, ten a round, nine of which have time for 1 to 19 of 20 epochs only: T. Li et al., "Federated optimization in
-    /// heterogeneous networks", MLSys 2020, figure 1. Who takes part moves a run by a point, and by ten and more where stragglers are dropped: several
-    /// runs count, and half of their rounds.
+    /// Synthetic(1,1) with 30 sites and ten per round, nine of which complete only 1 to 19 of 20 epochs: T. Li et al.,
+    /// "Federated optimization in heterogeneous networks", MLSys 2020, figure 1. The choice of sites changes the accuracy by
+    /// about one point, or by ten or more if stragglers are dropped, so the result averages several runs.
     /// </summary>
     /// <param name="strategy">The section <c>strategy</c>.</param>
-    /// <param name="keepsPartialWork">Whether the nine count with what they have done, or are dropped.</param>
-    /// <param name="dataSet">The seed of <see cref="PublishedSynthetic"/>.</param>
-    /// <returns>The mean test accuracy of the last 100 of 200 rounds, over two runs in which others take part, or eight where stragglers are dropped.</returns>
+    /// <param name="keepsPartialWork">Whether the stragglers' partial work is counted or dropped.</param>
+    /// <param name="dataSet">The random seed for <see cref="PublishedSynthetic"/>.</param>
+    /// <returns>
+    /// The mean test accuracy of the last 100 of 200 rounds, over two runs with different cohorts, or eight if stragglers are
+    /// dropped.
+    /// </returns>
     public static double WithStragglers(string strategy, bool keepsPartialWork, int dataSet)
     {
         const int Rounds = 200, Counted = 100, Centres = 30, Cohort = 10, Epochs = 20;
@@ -49,12 +52,12 @@ internal static class PublishedSettings
     }
 
     /// <summary>
-    /// Three centres of one kind of clothing each, T-shirts, pullovers and shirts: T. Li et al., "Fair resource allocation in federated learning", ICLR 2020,
-    /// table 2.
+    /// Three sites with one class each (T-shirts, pullovers and shirts): T. Li et al., "Fair resource allocation in federated
+    /// learning", ICLR 2020, table 2.
     /// </summary>
-    /// <param name="q">How fair.</param>
+    /// <param name="q">The fairness parameter of q-FedAvg.</param>
     /// <param name="images">Fashion-MNIST.</param>
-    /// <returns>The accuracy of the worst centre, as the mean of the last 50 of 1,500 rounds.</returns>
+    /// <returns>The accuracy of the worst site, averaged over the last 50 of 1,500 rounds.</returns>
     public static double WorstOfThree(double q, ImageSet images)
     {
         const int Rounds = 1500, Counted = 50;
@@ -77,12 +80,12 @@ internal static class PublishedSettings
     }
 
     /// <summary>
-    /// Twenty centres with few kinds of clothing each, divided by Dirichlet(0.1); a quarter of each centre's pictures is kept for its test. The setting of
-    /// published comparisons of personalised strategies, with a perceptron in the place of their convolutional network.
+    /// Twenty sites with a Dirichlet(0.1) partition, each holding out a quarter of its images for testing. This follows
+    /// published comparisons of personalised strategies, with a perceptron instead of their convolutional network.
     /// </summary>
     /// <param name="strategy">The section <c>strategy</c>.</param>
     /// <param name="images">Fashion-MNIST.</param>
-    /// <returns>The accuracy over all centres' own tests: of each centre's own model, and of the global one.</returns>
+    /// <returns>The accuracy of the personalised models and of the global model, over all sites' test sets.</returns>
     public static (double Personal, double Global) OfTheirOwn(string strategy, ImageSet images)
     {
         (ExampleSet Train, ExampleSet Test)[] centres = Divide(images, new DirichletPartitioner(0.1, 40));
@@ -90,12 +93,12 @@ internal static class PublishedSettings
     }
 
     /// <summary>
-    /// Twenty centres with like clothing, photographed by unlike cameras: each has its own contrast and brightness. The perceptron normalises its hidden layer
-    /// over batches. Feature shift as in X. Li et al., "FedBN", ICLR 2021, whose centres hold digits of different looks.
+    /// Twenty sites with IID classes but different contrast and brightness. The perceptron uses batch normalisation in its
+    /// hidden layer. This is feature shift as in X. Li et al., "FedBN", ICLR 2021, which uses digits of different styles.
     /// </summary>
     /// <param name="strategy">The section <c>strategy</c>.</param>
     /// <param name="images">Fashion-MNIST.</param>
-    /// <returns>As <see cref="OfTheirOwn"/>.</returns>
+    /// <returns>The same pair as <see cref="OfTheirOwn"/>.</returns>
     public static (double Personal, double Global) OfTheirCameras(string strategy, ImageSet images)
     {
         (ExampleSet Train, ExampleSet Test)[] centres = [.. Divide(images, new IidPartitioner()).Select((sets, centre) => (Taken(sets.Train, centre), Taken(sets.Test, centre)))];
@@ -142,7 +145,7 @@ internal static class PublishedSettings
         return (all.Subset(shuffled[test..]), all.Subset(shuffled[..test]));
     }
 
-    /// <summary>Pictures of one of the three kinds, labelled by its place among them.</summary>
+    /// <summary>Returns the images of one of the three classes, labelled with its index among them.</summary>
     private static ExampleSet Only(ExampleSet all, int place)
     {
         int[] rows = [.. Enumerable.Range(0, all.Count).Where(row => all.Labels[row] == Tops[place]).Take(PicturesOfAKind)];

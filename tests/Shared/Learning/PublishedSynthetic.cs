@@ -4,8 +4,8 @@ using FedActors.Learning.Datasets;
 namespace Shared.Learning;
 
 /// <summary>
-/// Synthetic(1, 1) as the script that its authors published draws it: the very data sets that others have. The script draws from numpy's
-/// <c>RandomState</c>: a Mersenne twister, and Gaussians by the polar method.
+/// Reproduces the Synthetic(1, 1) data sets of the authors' published script exactly. The script uses numpy's
+/// <c>RandomState</c>: a Mersenne twister, with Gaussians by the polar method.
 /// </summary>
 /// <remarks>
 /// M. Matsumoto, T. Nishimura, "Mersenne twister", 1998; G. Marsaglia, T. Bray, "A convenient method for generating normal variables", 1964. The script does

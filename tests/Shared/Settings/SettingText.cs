@@ -10,7 +10,7 @@ internal static class SettingText
 
     extension(SettingFile file)
     {
-        /// <summary>The whole file: each setting with its default below its sentence.</summary>
+        /// <summary>The whole file, with each setting's description followed by its default.</summary>
         public string Text
         {
             get
@@ -60,7 +60,7 @@ internal static class SettingText
         text.Append(indent).Append("}\n");
     }
 
-    /// <summary>What the sections of a list have stands above it, since there are none yet.</summary>
+    /// <summary>Describes the settings of a list's entries in a comment above the list, which is empty by default.</summary>
     private static void WriteItem(StringBuilder text, IReadOnlyList<SettingEntry> settings, string indent)
     {
         if (settings.Count == 0)
