@@ -11,7 +11,7 @@ internal sealed class HostProcess : Site
     private readonly ManualResetEventSlim _hasEnded = new();
 
     private HostProcess(
-        ClusterLog log, string name, string program, string[] arguments, IReadOnlyDictionary<string, string>? environment = null, string directory = "")
+        ClusterLog log, string name, string program, string[] arguments, IReadOnlyDictionary<string, string>? environment = null)
         : base(log, name)
     {
         var start = new ProcessStartInfo("dotnet")
@@ -19,7 +19,6 @@ internal sealed class HostProcess : Site
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            WorkingDirectory = directory,
         };
         start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, "..", "..", program, "release", $"{program}.dll"));
         foreach (string argument in arguments)
@@ -64,18 +63,6 @@ internal sealed class HostProcess : Site
     /// <summary>Starts a node with the configuration of a kit.</summary>
     public static HostProcess Node(ClusterLog log, string name, string kit, params string[] settings) =>
         new(log, name, "FedActors.Node", Arguments(kit, "node", settings));
-
-    /// <summary>Starts a seed node or node with the arguments that a user types after <c>./fedactors</c>.</summary>
-    /// <param name="log">The cluster's log.</param>
-    /// <param name="directory">The working directory.</param>
-    /// <param name="words">The arguments, which must include <c>--kit</c> and the site's directory.</param>
-    /// <param name="environment">Additional environment variables.</param>
-    public static HostProcess Typed(ClusterLog log, string directory, string[] words, IReadOnlyDictionary<string, string> environment)
-    {
-        string name = Path.GetFileName(words[Array.IndexOf(words, "--kit") + 1]);
-        (string program, string section) = words[0] == "seed" ? ("FedActors.Seed", "seed-node") : ("FedActors.Node", "node");
-        return new HostProcess(log, name, program, [.. words[1..], "--set", $"{section}.log.format=json"], environment, directory);
-    }
 
     /// <summary>Sends SIGKILL and waits until all output has been read.</summary>
     public void Kill()

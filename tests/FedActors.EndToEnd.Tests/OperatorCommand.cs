@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using FedActors.Cli;
 using FedActors.Cli.Commands;
@@ -28,22 +27,5 @@ internal static class OperatorCommand
         }
 
         return $"{said}";
-    }
-
-    /// <summary>Runs a command with <c>--json</c> in a separate process with the given working directory.</summary>
-    public static JsonElement AskIn(string directory, params string[] arguments)
-    {
-        var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = directory };
-        foreach (string argument in (string[])[Path.Combine(AppContext.BaseDirectory, "..", "..", "FedActors.Cli", "release", "FedActors.Cli.dll"), .. arguments, "--json"])
-        {
-            start.ArgumentList.Add(argument);
-        }
-
-        using Process process = Process.Start(start)!;
-        Task<string> errors = process.StandardError.ReadToEndAsync();
-        string output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, $"{string.Join(' ', arguments)}: {errors.GetAwaiter().GetResult()}");
-        return JsonDocument.Parse(output).RootElement;
     }
 }

@@ -55,27 +55,6 @@ public sealed class SampleRunsTests : IDisposable
         AssertAsOnPage("Hospitals", output, "2.71 (2.14 to 3.43)", "0.81 (0.70 to 0.93)");
     }
 
-    [Fact]
-    public async Task The_tutorial_of_analyses_gives_the_same_coefficients_in_one_process_and_on_a_masked_cluster()
-    {
-        Copy("Hospitals");
-        string tutorial = File.ReadAllText(Path.Combine(Cluster.Root, "docs", "ANALYSES.md")).Split("\n## ")[1];
-        string commands = string.Concat(tutorial.Split("```bash\n")[1..].Select(block => block.Split("```")[0]));
-        File.WriteAllText(
-            Path.Combine(_directory.FullName, "tutorial"),
-            $"set -e\ntrap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT\n{commands.Replace("7443", $"{FreePorts.Take()}")}");
-        await RunAsync("timeout 300 bash tutorial");
-
-        string Read(string file) => File.ReadAllText(Path.Combine(_directory.FullName, "runs", "heart", file));
-        Assert.Equal(Read("local-report/coefficients.csv"), Read("report/coefficients.csv"));
-        string page = Read("report/index.html");
-        Assert.Contains("saw only totals", page, StringComparison.Ordinal);
-        foreach (string figure in (string[])["2044", "2.71 (2.14 to 3.43)", "0.878", "0.81 (0.70 to 0.93)"])
-        {
-            Assert.All([tutorial, page], text => Assert.Contains(figure, text, StringComparison.Ordinal));
-        }
-    }
-
     private static void AssertAsOnPage(string name, string output, params string[] words) => Assert.All(words, word =>
     {
         Assert.Contains(word, output, StringComparison.Ordinal);

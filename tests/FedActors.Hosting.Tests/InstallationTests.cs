@@ -59,6 +59,24 @@ public sealed class InstallationTests : IDisposable
             clinic.Kill();
             seed.Kill();
         }
+
+        await FollowTheAkkaTutorialAsync(packages);
+    }
+
+    /// <summary>Part of the test above, because packing and installing a second time would be slow.</summary>
+    private async Task FollowTheAkkaTutorialAsync(string packages)
+    {
+        ProcessStartInfo start = Isolated("dotnet", []);
+        start.WorkingDirectory = Directory.CreateDirectory(Path.Combine(_directory, "tutorial")).FullName;
+        start.Environment["PATH"] = $"{Path.GetDirectoryName(Tool)}:{start.Environment["PATH"]}";
+        start.Environment["RestoreSources"] = packages;
+        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
+        string page = File.ReadAllText(Path.Combine(Checkout.Root, "docs/tutorials/akka-dotnet.md"));
+
+        string output = await Tutorial.RunAsync(Tutorial.Commands(page), start);
+
+        Assert.Equal(2, output.Split('\n').Count(line => line.EndsWith(" has 12 free beds", StringComparison.Ordinal)));
+        Assert.Contains("round 5 committed ", output, StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> PythonFiles(string folder) => Directory.GetFiles(folder, "*.py", SearchOption.AllDirectories)
@@ -93,7 +111,9 @@ public sealed class InstallationTests : IDisposable
         return said;
     }
 
-    private Process Start(string program, params string[] arguments)
+    private Process Start(string program, params string[] arguments) => Process.Start(Isolated(program, arguments))!;
+
+    private ProcessStartInfo Isolated(string program, string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = _directory, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
 
@@ -101,11 +121,11 @@ public sealed class InstallationTests : IDisposable
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         start.Environment["DOTNET_CLI_HOME"] = _directory;
         start.Environment["NUGET_FALLBACK_PACKAGES"] = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(home, ".nuget", "packages");
-        if (program != "dotnet" || arguments[0] != "pack")
+        if (program != "dotnet" || arguments is not ["pack", ..])
         {
             start.Environment["NUGET_PACKAGES"] = Path.Combine(_directory, "cache");
         }
 
-        return Process.Start(start)!;
+        return start;
     }
 }

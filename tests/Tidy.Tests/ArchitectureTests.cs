@@ -36,7 +36,7 @@ public sealed class ArchitectureTests
     public void The_round_table_names_what_exists()
     {
         string page = SourceTree.Read(RoundTable.Path);
-        Assert.True(RoundTable.Names(page).Count >= 10, $"{RoundTable.Path}: the round table (columns stage and where) names {RoundTable.Names(page).Count} places; a round has more.");
+        Assert.True(RoundTable.Names(page).Count >= 10, $"{RoundTable.Path}: the round table (columns Stage and Where) names {RoundTable.Names(page).Count} places; a round has more.");
         SourceTree.RequireNone("Who follows the table must find each step under the name it gives.", RoundTable.Check(page, SourceTree.Sources));
     }
 

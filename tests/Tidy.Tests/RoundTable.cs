@@ -7,7 +7,7 @@ public static partial class RoundTable
 {
     public const string Path = "docs/ARCHITECTURE.md";
 
-    /// <summary>The names in the column "where", with their lines.</summary>
+    /// <summary>The names in the column "Where", with their lines.</summary>
     public static IReadOnlyList<(string Name, int Line)> Names(string page)
     {
         var names = new List<(string Name, int Line)>();
@@ -20,7 +20,7 @@ public static partial class RoundTable
             {
                 column = -1;
             }
-            else if (Array.IndexOf(cells, "where") is var at and >= 0 && cells.Contains("stage"))
+            else if (Array.IndexOf(cells, "Where") is var at and >= 0 && cells.Contains("Stage"))
             {
                 column = at;
             }

@@ -37,7 +37,7 @@ public sealed class RulesCanFailTests
     [Fact]
     public void A_name_of_the_round_table_that_is_gone_is_found()
     {
-        const string Page = "| # | stage | where |\n|---|---|---|\n| 1 | select | `Thing.Select` -> `Gone` |\n| 2 | close | `Thing.Close` |\n\n`Elsewhere.Free`\n";
+        const string Page = "| # | Stage | Where |\n|---|---|---|\n| 1 | select | `Thing.Select` -> `Gone` |\n| 2 | close | `Thing.Close` |\n\n`Elsewhere.Free`\n";
         SourceFile file = File("public sealed class Thing\n{\n    public void Select() => Close();\n}\n");
         Finding[] found = [.. RoundTable.Check(Page, [file])];
         Assert.Equal(["no type Gone is in src/", "declares no Close"], found.Select(finding => finding.Message.Contains("Gone") ? "no type Gone is in src/" : "declares no Close"));

@@ -132,9 +132,10 @@ public sealed class FrameworkTests : IDisposable
         File.WriteAllText(script, $"""
             import sys
             sys.path.append("{Path.Combine(AppContext.BaseDirectory, "python")}")
-            {guide[guide.IndexOf("from collections import OrderedDict", StringComparison.Ordinal)..guide.IndexOf("from torchvision", StringComparison.Ordinal)]}
             import fedactors
-            print(fedactors.load(cnn, "{file}").fc2.weight[9, 511].item())
+            import torch
+            {guide[guide.IndexOf("class Cnn(", StringComparison.Ordinal)..guide.IndexOf("model = Cnn(", StringComparison.Ordinal)]}
+            print(fedactors.load(Cnn(1, 28, 28, 10), "{file}").fc2.weight[9, 511].item())
             """);
 
         Assert.Equal(model.Values[^1], float.Parse(OwnAssembly.Said(python, script), CultureInfo.InvariantCulture));

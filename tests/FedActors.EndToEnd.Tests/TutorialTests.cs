@@ -1,0 +1,94 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using FedActors.Federation.Tests.Tasks;
+using Shared;
+
+namespace FedActors.EndToEnd.Tests;
+
+/// <summary>
+/// The commands of the README and the tutorials work as written. The Akka.NET tutorial needs the packages, so the hosting tests run it.
+/// </summary>
+public sealed class TutorialTests : IDisposable
+{
+    private const string FlowerStep = "## 2. Run the Flower app";
+
+    private readonly DirectoryInfo _clone = Directory.CreateTempSubdirectory("fedactors-test-");
+
+    public void Dispose() => _clone.Delete(recursive: true);
+
+    [Fact]
+    public async Task The_readme_leads_from_csv_files_to_predictions()
+    {
+        foreach (string file in (string[])["north", "south", "east", "new"])
+        {
+            File.WriteAllLines(
+                Path.Combine(_clone.FullName, $"{file}.csv"),
+                ["age,outcome", .. Enumerable.Range(0, 120).Select(row => $"{20 + (row % 60)},{(row % 60 < 30 ? "no" : "yes")}")]);
+        }
+
+        // The reader stops `up` with Ctrl-C, and has the default port to themselves.
+        string commands = Tutorial.Commands(File.ReadAllText(Path.Combine(Cluster.Root, "README.md")));
+        await RunAsync(commands.Replace(" up study", $" up study --exit-when-run-ends --port {FreePorts.Take()}"));
+
+        string[] predictions = Read("predictions.csv").Split('\n');
+        Assert.StartsWith("no,", predictions[1], StringComparison.Ordinal);
+        Assert.StartsWith("yes,", predictions[60], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_hospital_study_is_masked_and_has_the_stated_figures()
+    {
+        string page = Page("hospital-study");
+        await RunAsync(Tutorial.Commands(page));
+
+        string report = Read("runs/hospitals/heart/results/heart/report/index.html");
+        Assert.Contains("only totals", report, StringComparison.Ordinal);
+        foreach (string figure in (string[])["2044", "2.71 (2.14 to 3.43)", "0.878", "0.81 (0.70 to 0.93)"])
+        {
+            Assert.All([page, report], text => Assert.Contains(figure, text, StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    public async Task The_pytorch_loop_learns_in_one_process_and_on_a_cluster()
+    {
+        IEnumerable<string> steps = Steps("flower-pytorch").Where(step => !step.StartsWith(FlowerStep, StringComparison.Ordinal));
+        string output = await RunAsync(Tutorial.Commands(string.Concat(steps)), Python.With("torch"));
+
+        Assert.Matches(@"(?m)^accuracy 9\d\.\d %", output);
+        Assert.Matches(@"round 10 of 10 .*counted 4/4", Read("runs/flower/points/logs/seed-1.log"));
+    }
+
+    [Fact]
+    public async Task The_flower_app_trains()
+    {
+        string[] steps = Steps("flower-pytorch")[..3];
+        Assert.StartsWith(FlowerStep, steps[^1], StringComparison.Ordinal);
+        Assert.Contains("40 updates counted", await RunAsync(Tutorial.Commands(string.Concat(steps)), Python.With("flwr")), StringComparison.Ordinal);
+    }
+
+    private static string Page(string name) => File.ReadAllText(Path.Combine(Cluster.Root, "docs", "tutorials", $"{name}.md"));
+
+    private static string[] Steps(string name) => Regex.Split(Page(name), "(?m)^(?=## )");
+
+    private string Read(string file) => File.ReadAllText(Path.Combine(_clone.FullName, file));
+
+    /// <summary>Runs the commands in a folder that looks like a clone, but whose launcher starts the program that is already built.</summary>
+    private Task<string> RunAsync(string commands, string? python = null)
+    {
+        foreach (string sample in (string[])["samples/Hospitals", "samples/Banks"])
+        {
+            File.Copy(Path.Combine(Cluster.Root, sample, "Data.cs"), Path.Combine(_clone.CreateSubdirectory(sample).FullName, "Data.cs"));
+        }
+
+        string program = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "FedActors.Cli", "release", "FedActors.Cli.dll"));
+        File.WriteAllText(Path.Combine(_clone.FullName, "fedactors"), $"#!/bin/sh\nexec dotnet '{program}' \"$@\"\n");
+        var start = new ProcessStartInfo { WorkingDirectory = _clone.FullName };
+        if (Path.GetDirectoryName(python) is { Length: > 0 } folder)
+        {
+            start.Environment["PATH"] = $"{folder}:{start.Environment["PATH"]}";
+        }
+
+        return Tutorial.RunAsync($"chmod +x fedactors\n{commands}", start);
+    }
+}
