@@ -50,6 +50,13 @@ public sealed class TutorialTests : IDisposable
     }
 
     [Fact]
+    public async Task The_banks_model_equals_the_pooled_one_and_explains_a_decision()
+    {
+        Assert.Contains("The models are identical.", await RunAsync(Tutorial.Commands(Page("bank-model"))), StringComparison.Ordinal);
+        Assert.Matches(@"(?s)reasons\(yes\).*\n1,yes,[^\n]*late_payments = 4 \(\+.*\n2,no,", Read("runs/banks/decisions.csv"));
+    }
+
+    [Fact]
     public async Task The_pytorch_loop_learns_in_one_process_and_on_a_cluster()
     {
         IEnumerable<string> steps = Steps("flower-pytorch").Where(step => !step.StartsWith(FlowerStep, StringComparison.Ordinal));
