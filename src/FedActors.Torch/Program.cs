@@ -1,6 +1,6 @@
 using TorchSharp;
 
-// FedActors starts this program as a child process and communicates with it over its standard streams; see docs/TRAINERS.md.
+// FedActors starts this program as a child process and communicates with it over its standard streams; see docs/PROTOCOL.md.
 if (NetworkSource.Parse(args) is not { } source)
 {
     Console.Error.WriteLine($"FedActors starts this program when model.kind requires it. Usage: {NetworkSource.Usage}");

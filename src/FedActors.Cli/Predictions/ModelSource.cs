@@ -8,7 +8,7 @@ internal static class ModelSource
     private static readonly Option<string?> Model = Options.Text("--model", "FILE", "A model's safetensors file, or the --out "
         + "directory of fedactors run that contains it.");
     private static readonly Option<string?> Given = Options.Text("--schema", "FILE.json", "The model's columns and classes, if "
-        + "its file does not record them. docs/PREDICTIONS.md has an example.");
+        + "its file does not record them. docs/PROTOCOL.md#model-files has an example.");
 
     public static IReadOnlyList<Option> Chosen { get; } = [Model, Given];
 

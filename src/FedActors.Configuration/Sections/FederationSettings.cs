@@ -80,7 +80,7 @@ internal static class FederationSettings
             .In(RunOrRegion)
         .Section("clients", Clients, o => o.Clients, "Heartbeats and retries of the sites.")
         .Section("export", ExportSettings.Section, o => o.Export,
-            "Export of the run's metrics to other tools (docs/OPERATIONS.md).")
+            "Export of the run's metrics to other tools (docs/MONITORING.md).")
             .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Region))
         .Set("agreed-cell-min", Whole(1), o => o.CellMin,

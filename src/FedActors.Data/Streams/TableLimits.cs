@@ -1,7 +1,7 @@
 namespace FedActors.Data.Streams;
 
 /// <summary>
-/// The limits beyond which a file is rejected before it can exhaust memory or time. They are documented in docs/TABLES.md.
+/// The limits beyond which a file is rejected before it can exhaust memory or time. They are documented in docs/PROTOCOL.md#table-files.
 /// </summary>
 internal static class TableLimits
 {

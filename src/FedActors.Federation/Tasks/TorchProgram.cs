@@ -59,7 +59,7 @@ internal static class TorchProgram
         string root = RootAbove(AppContext.BaseDirectory) ?? throw new MalformedInputException(
             what, $"its trainer is not here, and is built from FedActors' sources. In the source directory, run \"./{Launcher} "
                 + $"{Command}\" and copy artifacts/bin/{Project}/release to {own}; or use model.kind = python "
-                + "(docs/TRAINERS.md).");
+                + "(docs/INSTALLING.md).");
         var start = new ProcessStartInfo(Path.Combine(root, Launcher), [Command]) { RedirectStandardOutput = true, RedirectStandardInput = true, UseShellExecute = false };
         try
         {

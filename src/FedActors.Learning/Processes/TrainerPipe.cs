@@ -104,7 +104,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         bytes &= ~IsShared;
         if (got < HeadBytes || (isShared && bytes / sizeof(float) > (ulong)(_shared?.Values.Length ?? 0)) || !Enum.IsDefined((FrameKind)kind) || length > TextMax || bytes % sizeof(float) != 0)
         {
-            throw new IOException("the received data is not a frame of this protocol (docs/TRAINERS.md)");
+            throw new IOException("the received data is not a frame of this protocol (docs/PROTOCOL.md)");
         }
 
         if (bytes / sizeof(float) > ModelShape.DimensionMax)
@@ -151,7 +151,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
 /// <param name="Floats">The number of float32 values that follow.</param>
 public readonly record struct TrainerFrame(FrameKind Kind, byte[] Text, int Floats);
 
-/// <summary>The kind of a frame between FedActors and a trainer process. See docs/TRAINERS.md for the protocol.</summary>
+/// <summary>The kind of a frame between FedActors and a trainer process. See docs/PROTOCOL.md for the protocol.</summary>
 public enum FrameKind : uint
 {
     /// <summary>To the trainer, first: the run's random seed and the shape of the examples.</summary>
