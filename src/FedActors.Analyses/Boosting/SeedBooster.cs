@@ -1,3 +1,4 @@
+using System.Numerics;
 using FedActors.Analyses.Histograms;
 using FedActors.Analyses.TreeModels;
 
@@ -9,7 +10,7 @@ namespace FedActors.Analyses.Boosting;
 internal sealed class SeedBooster(
     TreeProblem problem, TestMetrics metrics, PageStore pages, BoostSetup setup, IReadOnlyList<Tree> earlier, bool hasTestRows)
 {
-    private const int AnswerLengthMax = 1 << 21;
+    private const int AnswerLengthMax = 1 << 21, PaddedLengthMin = 1 << 13;
 
     private readonly SplitFinder _finder = new(problem, setup);
     private readonly Lock _gate = new();
@@ -29,7 +30,7 @@ internal sealed class SeedBooster(
         int[] nodes = growth is null ? []
             : [.. BatchOf(growth, layout).SelectMany(open => growth.AskedOf(open).SelectMany(node => (int[])[open.Output, node]))];
         bool asksMetrics = state.StartsIteration && hasTestRows;
-        int length = (nodes.Length / 2 * layout.Length) + (asksMetrics ? metrics.Length : 0);
+        int length = (Padded(nodes.Length / 2, layout) * layout.Length) + (asksMetrics ? metrics.Length : 0);
         var query = new LevelQuery(step, state.Iteration, length, TreeCodec.ForSites(growth?.Trees ?? []), nodes, asksMetrics);
         return state.Resends ? query with { Setup = setup, Ensemble = TreeCodec.ForSites(Ensemble(state, state.Iteration)) }
             : state.StartsIteration ? query with { Previous = TreeCodec.ForSites(TreeCodec.Decode(pages.NewestFirst(state.Trees).First())) }
@@ -71,8 +72,18 @@ internal sealed class SeedBooster(
     public double[][] History(TrainingState state) =>
         [.. pages.NewestFirst(state.History).Reverse().Select(page => MemoryMarshal.Cast<byte, double>(page).ToArray())];
 
-    private OpenSiblings[] BatchOf(TreeGrowth growth, HistogramLayout layout) =>
-        growth.Batch(Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / 2) / layout.Length));
+    private OpenSiblings[] BatchOf(TreeGrowth growth, HistogramLayout layout) => growth.Batch(HistogramsMax(layout));
+
+    private int HistogramsMax(HistogramLayout layout) =>
+        Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / 2) / layout.Length);
+
+    /// <summary>Rounds a number of large histograms up to 2^k or 3 * 2^k, so that answers have few lengths and reuse buffers.</summary>
+    private int Padded(int histograms, HistogramLayout layout)
+    {
+        int power = (int)BitOperations.RoundUpToPowerOf2((uint)histograms), threeQuarters = power / 4 * 3;
+        return layout.Length < PaddedLengthMin ? histograms
+            : Math.Min(HistogramsMax(layout), histograms <= threeQuarters ? threeQuarters : power);
+    }
 
     private TrainingState Evaluate(TrainingState state, double[] values)
     {

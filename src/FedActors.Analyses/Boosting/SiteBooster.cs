@@ -43,7 +43,7 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
 
         if (query.AsksMetrics)
         {
-            metrics.Add(_shards[^1], _setup!, sums.Span[length..]);
+            metrics.Add(_shards[^1], _setup!, sums.Span[^metrics.Length..]);
         }
 
         return true;

@@ -43,6 +43,9 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     private float _nodeScore, _bestGain;
     private GradientSum _bestLeft;
 
+    /// <summary>Slightly less than the score that a candidate must exceed, in fixed-point units.</summary>
+    private double Bar => ((double)_bestGain + _nodeScore) * (1 - 1e-5) * _hessianUnit / (GradientUnit * GradientUnit);
+
     /// <summary>Whether the rows could fill two leaves.</summary>
     public bool CanSplit(NodeTotals node) =>
         node.Depth < problem.Options.Depth && node.Sum.Hessian >= 2 * _hessianMin && node.Sum.Rows >= 2 * _rowsMin;
@@ -87,20 +90,25 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     {
         int direction = problem.Monotone[feature], firstRight = -1;
         bool missingGoesLeft = false;
+        var screen = new Screen(_node.Sum.Gradient, _node.Sum.Hessian, _l2 / _hessianUnit);
+        double bar = Bar;
         GradientSum below = default;
         for (int at = 0; at < bins.Length; at += width)
         {
             below += GradientSum.At(bins, at, width);
-            firstRight = bins[at + 1] != 0 && Improves(below, direction) ? at + width : firstRight;
+            if (screen.Reaches(below, bar) && bins[at + 1] != 0 && Improves(below, direction))
+            {
+                (firstRight, bar) = (at + width, Bar);
+            }
         }
 
         GradientSum left = _node.Sum;
         for (int at = below == left ? 0 : bins.Length - width; at > 0; at -= width)
         {
             left -= GradientSum.At(bins, at, width);
-            if (bins[at + 1] != 0 && Improves(left, direction))
+            if (screen.Reaches(left, bar) && bins[at + 1] != 0 && Improves(left, direction))
             {
-                (firstRight, missingGoesLeft) = (at, true);
+                (firstRight, missingGoesLeft, bar) = (at, true, Bar);
             }
         }
 
@@ -155,7 +163,7 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     }
 
     /// <summary>Records the candidate if it is valid and better than all before it.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool Improves(GradientSum left, int direction)
     {
         GradientSum right = _node.Sum - left;
@@ -196,4 +204,15 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
 
     private float FreeWeight(GradientSum sum) =>
         sum.Hessian < _hessianMin ? 0 : (float)(-sum.Gradient * GradientUnit / ((sum.Hessian * _hessianUnit) + _l2));
+
+    /// <summary>Rejects most candidates without a division. A constrained score is never above the free one.</summary>
+    private readonly record struct Screen(double Gradient, double Hessian, double L2)
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public bool Reaches(GradientSum left, double bar)
+        {
+            double g = left.Gradient, h = left.Hessian + L2, otherG = Gradient - g, otherH = Hessian - left.Hessian + L2;
+            return (g * g * otherH) + (otherG * otherG * h) >= bar * h * otherH;
+        }
+    }
 }
