@@ -83,6 +83,7 @@ internal sealed class TreeTensors
         }
 
         Require(reached == nodes.Length, "a tree has a split without children");
+        Require(nodes.Skip(1).All(node => node.Cover > 0), "a node's cover is not positive");
         Require(depth <= TreeOptions.DepthMax, $"a tree has depth {depth}; the limit is {TreeOptions.DepthMax}");
         return new Tree(nodes);
     }
@@ -93,7 +94,6 @@ internal sealed class TreeTensors
         int known = feature < 0 ? 0 : _features[feature].Levels?.Count ?? 0;
         int listed = Integer(
             _nodes[3][at], Math.Min(1, known), Math.Min(known, _levels.Length - _nextLevel), "the number of levels of a node");
-        Require(_nodes[4][at] >= 0, "a node has a negative cover");
         return new TreeNode(feature, _nodes[1][at], feature < 0 ? -1 : left)
         {
             MissingGoesLeft = Integer(_nodes[2][at], 0, 1, "the direction of missing values") == 1,

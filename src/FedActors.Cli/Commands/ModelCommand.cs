@@ -1,4 +1,5 @@
 using FedActors.Analyses.Models;
+using FedActors.Analyses.TreeFiles;
 
 namespace FedActors.Cli.Commands;
 
@@ -37,6 +38,12 @@ internal static class ModelCommand
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new MalformedInputException(path, $"the model file cannot be read{(File.Exists(path) ? "" : "; there is no such file")}. {Fix}");
+        }
+
+        if (TreeModelFile.Open(path) is { } trees)
+        {
+            EnsembleText.Print(trees);
+            return;
         }
 
         if (FittedModelFile.Open(path) is { } fitted)

@@ -1,4 +1,6 @@
 using FedActors.Analyses.Models;
+using FedActors.Analyses.TreeExports;
+using FedActors.Analyses.TreeFiles;
 using FedActors.Learning.Onnx;
 
 namespace FedActors.Cli.Commands;
@@ -6,7 +8,7 @@ namespace FedActors.Cli.Commands;
 /// <summary><c>fedactors model export</c>: exports a model from a running cluster or from a file.</summary>
 internal static class ModelExportCommand
 {
-    private const string Safetensors = "safetensors", Onnx = "onnx", Peft = "peft";
+    private const string Safetensors = "safetensors", Onnx = "onnx", Peft = "peft", XGBoost = "xgboost";
 
     public static Command Build()
     {
@@ -14,12 +16,14 @@ internal static class ModelExportCommand
             + "recent models are kept. Default: the best round with run.best-by, otherwise the last.", HelpName = "N" };
         Option<string> to = Options.Required("--to", "FILE", "The file to write, or the folder with --format peft.");
         Option<string?> format = Options.Text("--format", "FORMAT", "safetensors; onnx, which takes a table's raw columns as "
-            + "inputs; or peft, for the adapter of a peft model. Default: from the file extension.");
-        format.AcceptOnlyFromAmong(Safetensors, Onnx, Peft);
+            + "inputs; xgboost, XGBoost's JSON for boosted trees; or peft, for the adapter of a peft model. Default: from the "
+            + "file extension.");
+        format.AcceptOnlyFromAmong(Safetensors, Onnx, XGBoost, Peft);
         return new DocumentedCommand("export", "Export a committed model from a running cluster, or convert a model file. An "
             + "interrupted download resumes.",
             "fedactors model export --kit kits/olga --to model.safetensors",
             "fedactors model export --model model.safetensors --to model.onnx",
+            "fedactors model export --model runs/loans --to xgboost.json",
             "fedactors model export --model runs/tuning --format peft --to adapter")
         {
             Options.Run, round, to, format, Options.Json, ModelSource.Chosen, ClusterConnection.Chosen,
@@ -38,7 +42,19 @@ internal static class ModelExportCommand
             }
 
             OutputPlace.RequireFile("--to", file);
-            bool isOnnx = (parsed.GetValue(format) ?? Path.GetExtension(file).TrimStart('.').ToLowerInvariant()) == Onnx;
+            string chosen = parsed.GetValue(format) ?? Path.GetExtension(file).TrimStart('.').ToLowerInvariant();
+            if (ModelSource.IsNamed(parsed) && ModelSource.OpenTrees(parsed) is { } trees)
+            {
+                Export(trees, "", file, chosen, parsed.WantsJson);
+                return;
+            }
+
+            if (parsed.GetValue(format) == XGBoost && (ModelSource.IsNamed(parsed) || parsed.GetValue(round) is not null))
+            {
+                throw NotTrees();
+            }
+
+            bool isOnnx = chosen == Onnx;
             if (ModelSource.IsNamed(parsed) && ModelSource.OpenFitted(parsed) is { } fitted)
             {
                 Export(fitted, file, isOnnx, parsed.WantsJson);
@@ -65,11 +81,11 @@ internal static class ModelExportCommand
             ModelPlace place;
             try
             {
-                place = Fetch(parsed, parsed.GetValue(round), fetched);
+                place = Fetch(parsed, parsed.GetValue(round), fetched, needsTrees: chosen == XGBoost);
             }
             catch (ProblemException error) when (error.Problem.Reason == Reasons.NoResult && parsed.GetValue(round) is null)
             {
-                Export(FetchFitted(parsed), file, isOnnx, parsed.WantsJson);
+                ExportResult(parsed, file, chosen);
                 return;
             }
 
@@ -96,27 +112,55 @@ internal static class ModelExportCommand
         Say(wantsJson, new ModelPlace(wantsJson ? model.Card.RunId ?? "" : "", 0, digest, ""), file, isOnnx);
     }
 
-    /// <summary>Fetches the fitted model of a cluster's run of analyses. Fails unless there is exactly one.</summary>
-    private static FittedModel FetchFitted(ParseResult parsed)
+    private static void Export(TreeModelFile trees, string run, string file, string format, bool wantsJson)
+    {
+        bool isXGBoost = format is XGBoost or "json";
+        byte[] bytes = isXGBoost ? XGBoostJson.Write(trees) : format == Onnx ? TreeOnnx.Write(trees) : trees.ToBytes();
+        DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);
+        IEnumerable<string> renamed = trees.Model.Features.Zip(XGBoostJson.FeatureNames(trees.Model))
+            .Where(each => each.First.Name != each.Second).Select(each => $"\"{each.First.Name}\" is \"{each.Second}\"");
+        if (isXGBoost && string.Join(", ", renamed) is { Length: > 0 } names)
+        {
+            Console.Error.WriteLine(Screen.Printable($"note: XGBoost forbids [, ] and < in column names, so {names}"));
+        }
+
+        Say(wantsJson, new ModelPlace(wantsJson ? run : "", 0, $"{trees.Digest}", ""), file, format == Onnx,
+            isXGBoost ? "Use it: docs/TREES.md has an example in Python" : null);
+    }
+
+    private static UsageException NotTrees() =>
+        new("--format xgboost needs the final model of a run with model.kind = trees. Use --format onnx or safetensors.");
+
+    /// <summary>Exports the model in the result of a cluster's run of trees or analyses.</summary>
+    private static void ExportResult(ParseResult parsed, string file, string format)
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);
         (StudyResult result, StudyFacts facts) = ClusterResults.Fetch(connection, connection.RunOf(parsed), waits: false);
-        return FittedModelFile.Models(facts.Plan ?? new StudyPlan([]), result, facts.Run) switch
+        if (TreeModelFile.Of(result) is { } trees)
+        {
+            Export(trees, facts.Run, file, format, parsed.WantsJson);
+            return;
+        }
+
+        Export(format == XGBoost ? throw NotTrees() : OnlyModel(result, facts), file, format == Onnx, parsed.WantsJson);
+    }
+
+    private static FittedModel OnlyModel(StudyResult result, StudyFacts facts) =>
+        FittedModelFile.Models(facts.Plan ?? new StudyPlan([]), result, facts.Run) switch
         {
             [var only] => only,
             [] => throw new UsageException($"run {facts.Run} has fitted no model; {CommandText.Of("results", "--run", facts.Run)} shows its result."),
             var several => throw new UsageException($"run {facts.Run} has fitted {several.Count} models. "
                 + $"{CommandText.Of("results", "--run", facts.Run, "--to", "DIR")} writes them all, and --model FILE exports one."),
         };
-    }
 
     /// <summary>Fetches the trained tensors and adds the frozen ones from the run's initial model.</summary>
-    private static ModelPlace Fetch(ParseResult parsed, int? round, string file)
+    private static ModelPlace Fetch(ParseResult parsed, int? round, string file, bool needsTrees = false)
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);
         string meant = connection.RunOf(parsed), first = $"{file}.first", trained = $"{file}.trained";
         ModelPlace place = connection.Ask(client => client.ModelAsync(meant, round));
-        ModelCard card = connection.Ask(client => ClusterCard.OfAsync(client, place));
+        ModelCard card = needsTrees ? throw NotTrees() : connection.Ask(client => ClusterCard.OfAsync(client, place));
         connection.Ask(client => client.ExportAsync(place, place.Whole is null ? file : trained));
         if (place.Whole is not { } whole)
         {

@@ -1,4 +1,6 @@
 using FedActors.Analyses.Models;
+using FedActors.Analyses.TreeFiles;
+using FedActors.Analyses.TreePredictions;
 
 namespace FedActors.Cli.Commands;
 
@@ -19,15 +21,24 @@ internal static class PredictCommand
             + "configuration that it was trained with.");
         Option<string[]> at = Options.Several("--time", "TIME", "For a Cox model with a common baseline: also output the "
             + "survival probability at this time.");
+        Option<bool> explain = Options.Flag("--explain", "For boosted trees: also output each row's main reasons for each outcome, "
+            + "and the SHAP value of every column.");
         return new DocumentedCommand("predict", "Predict a class or value for each row of a table, or a class for each image.",
             "fedactors predict --model runs/heart/model.safetensors --data patients.csv --keep id --to predictions.csv", "fedactors predict --model runs/photos/model.safetensors --data photos")
         {
-            data, to, keep, at, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
+            data, to, keep, at, explain, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
         }.Does(parsed =>
         {
             var answers = new Answers(parsed.GetValue(data)!, parsed.GetValue(to) is "-" ? null : parsed.GetValue(to), parsed.GetValue(commas), parsed.WantsJson);
             (string path, ModelCard card) = ModelSource.Look(parsed);
             double[] times = TimesOf(parsed.GetValue(at)!, () => ModelSource.OpenFitted(parsed));
+            TreeModelFile? trees = ModelSource.OpenTrees(parsed);
+            if (trees is null && parsed.GetValue(explain))
+            {
+                throw new UsageException("--explain needs boosted trees (model.kind = trees), because exact SHAP values are computed "
+                    + $"from their splits; {path} has another kind of model. For a regression, `fedactors model show` lists the coefficients.");
+            }
+
             if (card.Schema is { Picture: not null } pictures)
             {
                 return OfPictures(path, card, pictures, answers, parsed.GetValue(run), () => ModelSource.Open(parsed));
@@ -39,7 +50,8 @@ internal static class PredictCommand
                 ModelSource.Require("--data", answers.Data);
             }
 
-            return ModelSource.OpenFitted(parsed) is { } fitted ? OfTable(fitted, said, parsed.GetValue(keep)!, times, answers)
+            return trees is not null ? OfTable(trees, said, parsed.GetValue(keep)!, parsed.GetValue(explain), answers)
+                : ModelSource.OpenFitted(parsed) is { } fitted ? OfTable(fitted, said, parsed.GetValue(keep)!, times, answers)
                 : OfTable(ModelSource.Open(parsed), said, parsed.GetValue(keep)!, answers);
         });
     }
@@ -56,6 +68,13 @@ internal static class PredictCommand
         answers.RequirePlace();
         Table table = TablePredictor.OpenTable(answers.Data, model.Schema, said);
         return answers.Write(new FittedPredictor(model, table, kept) { Times = times }, model.Card, kept, "row");
+    }
+
+    private static int OfTable(TreeModelFile trees, TableOptions said, string[] kept, bool explains, Answers answers)
+    {
+        answers.RequirePlace();
+        Table table = TablePredictor.OpenTable(answers.Data, trees.Schema, said);
+        return answers.Write(new TreePredictor(trees, table, kept, explains), trees.Card, kept, "row");
     }
 
     private static int OfTable(TrainedModel model, TableOptions said, string[] kept, Answers answers)

@@ -41,7 +41,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
             using Stream output = Console.OpenStandardOutput();
             using var answer = new PredictionJson(output, classes, kept)
             {
-                IsFloat64 = predictor.IsFloat64, FurtherScores = predictor.FurtherScores,
+                IsFloat64 = predictor.IsFloat64, FurtherScores = predictor.FurtherScores, Explains = predictor.Explains,
             };
             answer.Begin(card);
             if (To is null)
@@ -75,7 +75,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         using var text = new StreamWriter(file, new UTF8Encoding(encoderShouldEmitUTF8Identifier: HasDecimalCommas && To is not null), leaveOpen: true);
         var csv = new PredictionCsv(text, HasDecimalCommas)
         {
-            IsFloat64 = predictor.IsFloat64, FurtherScores = predictor.FurtherScores,
+            IsFloat64 = predictor.IsFloat64, FurtherScores = predictor.FurtherScores, Explains = predictor.Explains,
         };
         csv.WriteHeader(kept, classes);
         foreach (Prediction row in predictor.Run())
@@ -118,16 +118,24 @@ internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
 
     public IReadOnlyList<string> FurtherScores { get; init; } = [];
 
+    public ExplanationNames? Explains { get; init; }
+
+    private string[] ExplanationHeaders => field ??= Explains is null ? [] : [.. ExplanationOutput.Headers(Explains).Select(Quoted)];
+
     /// <param name="classes">The class names; empty for regression.</param>
     public void WriteHeader(IEnumerable<string> kept, IReadOnlyList<string> classes) =>
-        WriteLine([.. kept.Select(Text), "prediction", .. classes.Select(name => Quoted($"P({name})")), .. FurtherScores, "problem"]);
+        WriteLine([
+            .. kept.Select(Text), "prediction", .. classes.Select(name => Quoted($"P({name})")), .. FurtherScores,
+            .. ExplanationHeaders, "problem"]);
 
     public void Write(Prediction row, IReadOnlyList<string> classes)
     {
         IEnumerable<string> scores = row.Problem is null ? row.Scores.Select(Number)
             : Enumerable.Repeat("", Math.Max(1, classes.Count) + FurtherScores.Count);
         string[] answer = classes.Count == 0 ? [.. scores] : [row.Class < 0 ? "" : Text(classes[row.Class]), .. scores];
-        WriteLine([.. row.Kept.Select(Text), .. answer, Text(row.Problem ?? "")]);
+        IEnumerable<string> explanation = row.Explanation is not { } parts ? Enumerable.Repeat("", ExplanationHeaders.Length)
+            : parts.Reasons.Select(ExplanationOutput.Text).Select(Text).Concat(parts.Contributions.SelectMany(each => each).Select(Number));
+        WriteLine([.. row.Kept.Select(Text), .. answer, .. explanation, Text(row.Problem ?? "")]);
     }
 
     /// <summary>Formats a text cell, with a leading apostrophe if a spreadsheet would evaluate it as a formula.</summary>

@@ -53,5 +53,5 @@ internal static class CardText
 
     private static string Number(double value) => $"{value:0.####}";
 
-    private static string Some(IReadOnlyList<string> values) => string.Join(", ", values.Take(ValuesMax)) + (values.Count > ValuesMax ? $" and {values.Count - ValuesMax} more" : "");
+    public static string Some(IReadOnlyList<string> values) => string.Join(", ", values.Take(ValuesMax)) + (values.Count > ValuesMax ? $" and {values.Count - ValuesMax} more" : "");
 }

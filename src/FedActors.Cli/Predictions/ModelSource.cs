@@ -1,4 +1,5 @@
 using FedActors.Analyses.Models;
+using FedActors.Analyses.TreeFiles;
 
 namespace FedActors.Cli.Predictions;
 
@@ -32,6 +33,11 @@ internal static class ModelSource
     public static FittedModel? OpenFitted(ParseResult parsed) => FittedModelFile.Open(PathOf(parsed)) is not { } fitted ? null
         : parsed.GetValue(Given) is null ? fitted
         : throw new UsageException("--schema does not apply to the model of an analysis, whose file has its formula. Remove it.");
+
+    /// <summary>Opens boosted trees, or returns null if the file holds another kind of model.</summary>
+    public static TreeModelFile? OpenTrees(ParseResult parsed) => TreeModelFile.Open(PathOf(parsed)) is not { } trees ? null
+        : parsed.GetValue(Given) is null ? trees
+        : throw new UsageException("--schema does not apply to boosted trees, whose file has their columns. Remove it.");
 
     private static string PathOf(ParseResult parsed)
     {

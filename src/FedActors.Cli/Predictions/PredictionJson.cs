@@ -12,6 +12,8 @@ internal sealed partial class PredictionJson(Stream output, IReadOnlyList<string
 
     public IReadOnlyList<string> FurtherScores { get; init; } = [];
 
+    public ExplanationNames? Explains { get; init; }
+
     public void Begin(ModelCard card)
     {
         _json.WriteStartObject();
@@ -98,6 +100,11 @@ internal sealed partial class PredictionJson(Stream output, IReadOnlyList<string
             }
 
             _json.WriteEndObject();
+        }
+
+        if (row.Explanation is { } explanation)
+        {
+            ExplanationOutput.Write(_json, Explains!, explanation);
         }
 
         _json.WriteEndObject();

@@ -96,6 +96,24 @@ internal sealed class FeatureEncoder
         return true;
     }
 
+    /// <summary>
+    /// Reads one value per column: a number, the index of a level, or NaN if it is missing. Returns false if the rule rejects the row.
+    /// </summary>
+    public bool ReadValues(CellRows row, Span<double> values)
+    {
+        for (int i = 0; i < Columns.Length; i++)
+        {
+            int found = Columns[i].Decode(row[Columns[i].Place], out double number);
+            values[i] = found < 0 ? double.NaN : Columns[i].Column.HasCategories ? found : number;
+            if (found < 0 && !_mayFill(row, i, found == ColumnEncoder.Missing ? CellGap.Missing : CellGap.Unknown))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     /// <summary>Rejects the table if a numeric or date column is ambiguous.</summary>
     public void RequireClear(IEnumerable<ColumnEncoder> encoders, Func<ColumnEncoder, string?> doubtOf)
     {

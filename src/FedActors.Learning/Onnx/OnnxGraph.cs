@@ -6,11 +6,14 @@ internal sealed class OnnxGraph
 {
     // Operator set 20 adds RegexFullMatch. Runtimes have supported it since early 2024.
     private const int OperatorSet = 20, IrVersion = 9;
-    private const int AttributeFloat = 1, AttributeInt = 2, AttributeText = 3, AttributeInts = 7;
+    private const int AttributeFloat = 1, AttributeInt = 2, AttributeText = 3, AttributeFloats = 6, AttributeInts = 7, AttributeTexts = 8;
+    private const int MachineLearningSet = 3;
+    private const string MachineLearning = "ai.onnx.ml";
 
     private readonly List<ProtoMessage> _nodes = [], _constants = [], _inputs = [], _outputs = [];
     private readonly HashSet<string> _names;
     private int _next;
+    private bool _usesMachineLearning;
 
     /// <param name="taken">The names of the inputs and outputs, which internal values must not use.</param>
     public OnnxGraph(IEnumerable<string> taken) => _names = [.. taken];
@@ -63,6 +66,15 @@ internal sealed class OnnxGraph
         return result;
     }
 
+    /// <summary>Applies an operator of the domain <c>ai.onnx.ml</c>.</summary>
+    public string MachineLearningNode(string type, IEnumerable<string> inputs, params ReadOnlySpan<(string Name, object Value)> attributes)
+    {
+        string result = Node(type, inputs, attributes);
+        _nodes[^1].Add(7, MachineLearning);
+        _usesMachineLearning = true;
+        return result;
+    }
+
     public byte[] ToFile(IReadOnlyDictionary<string, string> notes)
     {
         var graph = new ProtoMessage();
@@ -73,6 +85,11 @@ internal sealed class OnnxGraph
         Add(11, _inputs);
         Add(12, _outputs);
         using ProtoMessage model = new ProtoMessage().Add(1, IrVersion).Add(2, "FedActors").Add(7, graph).Add(8, new ProtoMessage().Add(1, "").Add(2, OperatorSet));
+        if (_usesMachineLearning)
+        {
+            model.Add(8, new ProtoMessage().Add(1, MachineLearning).Add(2, MachineLearningSet));
+        }
+
         foreach ((string name, string note) in notes.OrderBy(note => note.Key, StringComparer.Ordinal))
         {
             model.Add(14, new ProtoMessage().Add(1, name).Add(2, note));
@@ -93,6 +110,12 @@ internal sealed class OnnxGraph
             case long[] numbers:
                 Array.ForEach(numbers, number => attribute.Add(8, number));
                 return attribute.Add(20, AttributeInts);
+            case float[] numbers:
+                Array.ForEach(numbers, number => attribute.Add(7, number));
+                return attribute.Add(20, AttributeFloats);
+            case string[] texts:
+                Array.ForEach(texts, text => attribute.Add(9, text));
+                return attribute.Add(20, AttributeTexts);
             default:
                 return attribute.Add(3, (long)value).Add(20, AttributeInt);
         }

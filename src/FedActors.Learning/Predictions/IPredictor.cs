@@ -14,6 +14,9 @@ internal interface IPredictor
     /// <summary>The names of the scores that follow a predicted value.</summary>
     IReadOnlyList<string> FurtherScores => [];
 
+    /// <summary>The names of the parts of each prediction's explanation, or null if there are no explanations.</summary>
+    ExplanationNames? Explains => null;
+
     /// <summary>Warnings about the reliability of the predictions that are known before scoring starts.</summary>
     IReadOnlyList<string> Warnings => [];
 

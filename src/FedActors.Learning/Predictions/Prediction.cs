@@ -17,4 +17,6 @@ internal sealed record Prediction(long Line, IReadOnlyList<string> Kept)
 
     /// <summary>Why the row cannot be scored; null if it was scored.</summary>
     public string? Problem { get; init; }
+
+    public Explanation? Explanation { get; init; }
 }

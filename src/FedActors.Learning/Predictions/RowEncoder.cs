@@ -38,6 +38,9 @@ internal sealed class RowEncoder
             : encoder.Column.Kind == ColumnKind.Date ? encoder.Profile?.DateDoubt : encoder.Profile?.NumberDoubt);
     }
 
+    /// <summary>Whether the model accepts missing values, as trees do. Otherwise they are filled from the schema.</summary>
+    public bool KeepsMissing { get; init; }
+
     public bool HasLabel => _label is not null;
 
     /// <summary>Warnings about columns in which the model recognises no value. They are shown before any prediction.</summary>
@@ -57,7 +60,8 @@ internal sealed class RowEncoder
             if (_filled.Count > 0)
             {
                 notes.Add(
-                    $"{Count(_filled.Values.Sum(), "missing value")} filled from the model's schema: "
+                    $"{Count(_filled.Values.Sum(), "missing value")} "
+                    + (KeepsMissing ? "followed the direction that each split has learned: " : "filled from the model's schema: ")
                     + $"{Named(_filled.Select(column => $"{column.Key} {column.Value}"))}");
             }
 
@@ -72,16 +76,22 @@ internal sealed class RowEncoder
         }
     }
 
-    public EncodedRow? Read(CellRows rows, Span<float> features)
-    {
-        if (!TableScan.ReadRow(rows, _table.Layout, ref _emptyRows))
-        {
-            return null;
-        }
+    public EncodedRow? Read(CellRows rows, Span<float> features) => Advance(rows) ? Finish(rows, _encoder.Encode(rows, features)) : null;
 
+    /// <summary>Reads the next row with <see cref="FeatureEncoder.ReadValues"/>. Returns null at the end of the table.</summary>
+    public EncodedRow? ReadValues(CellRows rows, Span<double> values) =>
+        Advance(rows) ? Finish(rows, _encoder.ReadValues(rows, values)) : null;
+
+    private bool Advance(CellRows rows)
+    {
         _problem = null;
         _gapsOfRow.Clear();
-        if (_encoder.Encode(rows, features) && !HasValue(rows))
+        return TableScan.ReadRow(rows, _table.Layout, ref _emptyRows);
+    }
+
+    private EncodedRow Finish(CellRows rows, bool isEncoded)
+    {
+        if (isEncoded && !HasValue(rows))
         {
             _problem = _gapsOfRow.TrueForAll(gap => gap.Unknown is null) ? "the row has no value in any column of the model"
                 : "the row has no value that the model knows";
@@ -129,7 +139,8 @@ internal sealed class RowEncoder
     private string? Unheard(ColumnEncoder encoder)
     {
         SchemaColumn column = encoder.Column;
-        if (column.FillCategory is not { } usual || encoder.Profile is not { Categories: { Count: > 0 } found }
+        string? usual = column.FillCategory is { } fill ? $"\"{fill}\"" : KeepsMissing && column.HasCategories ? "a missing value" : null;
+        if (usual is null || encoder.Profile is not { Categories: { Count: > 0 } found }
             || found.Any(word => encoder.Rank(word.Value) != ColumnEncoder.Unknown))
         {
             return null;
@@ -137,7 +148,7 @@ internal sealed class RowEncoder
 
         string[] words = [.. found.OrderByDescending(word => word.Count).Select(word => Cells.Shorten(word.Value))];
         return $"the model knows no value of {column.Name} in this file ({Named(words.Select(word => $"\"{word}\""))}) and uses "
-            + $"\"{usual}\" in every row: the predictions may be wrong. If the model uses other names for these values, "
+            + $"{usual} in every row: the predictions may be wrong. If the model uses other names for these values, "
             + $"{ColumnAdvice.HowToMap(column.Name, [.. words.Take(NamedMax)], column.Categories)}";
     }
 
@@ -162,7 +173,7 @@ internal sealed class RowEncoder
     {
         ColumnEncoder encoder = _columns[place];
         (string name, string text) = (encoder.Column.Name, Cells.Shorten(rows[encoder.Place].ToString()));
-        bool mayFill = encoder.CanFill && _table.Options.MissingValues == MissingValues.Fill;
+        bool mayFill = (KeepsMissing || encoder.CanFill) && _table.Options.MissingValues == MissingValues.Fill;
         _problem = gap switch
         {
             CellGap.OutOfRange => $"{name}: \"{text}\" is too large",

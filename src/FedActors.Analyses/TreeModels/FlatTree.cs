@@ -1,0 +1,56 @@
+namespace FedActors.Analyses.TreeModels;
+
+/// <summary>A node of a <see cref="FlatTree"/>. A row goes right if its key reaches the threshold or its level's bit is set.</summary>
+/// <param name="Keys">The offset of the feature's keys in a block.</param>
+/// <param name="Left">The left child. A leaf is its own left child.</param>
+/// <param name="FirstBit">The position of key 0 in <see cref="FlatTree.LevelBits"/>, or 0 unless the split is on a category.</param>
+[StructLayout(LayoutKind.Sequential)]
+internal readonly record struct FlatNode(uint Keys, int Threshold, uint Left, int FirstBit);
+
+/// <summary>A tree in the form that <see cref="BatchPredictor"/> evaluates. Every row takes <see cref="Depth"/> steps.</summary>
+internal sealed class FlatTree
+{
+    public FlatTree(Tree tree, FeatureKeys keys)
+    {
+        var depths = new int[tree.Nodes.Length];
+        List<uint> bits = [0];
+        (Nodes, Values) = (new FlatNode[depths.Length], [.. tree.Nodes.Select(node => node.Value)]);
+        foreach ((int index, TreeNode node) in tree.Nodes.Index())
+        {
+            if (node.IsLeaf)
+            {
+                Nodes[index] = new FlatNode(0, FeatureKeys.Unreached, (uint)index, 0);
+                continue;
+            }
+
+            depths[node.Left] = depths[node.Left + 1] = depths[index] + 1;
+            Nodes[index] = node.RightLevels is null
+                ? new FlatNode(keys.OffsetOf(node), FeatureKeys.OfNumber(node.Value + 0f), (uint)node.Left, 0)
+                : new FlatNode(keys.OffsetOf(node), FeatureKeys.Unreached, (uint)node.Left, AddLevels(node, keys.LevelsOf(node), bits));
+        }
+
+        (Depth, LevelBits) = (depths.Max(), bits.Count > 1 ? [.. bits] : null);
+    }
+
+    public FlatNode[] Nodes { get; }
+
+    public float[] Values { get; }
+
+    public int Depth { get; }
+
+    /// <summary>For each split on a category, one bit per key. Null if all splits are numeric.</summary>
+    public uint[]? LevelBits { get; }
+
+    private static int AddLevels(TreeNode node, int levels, List<uint> bits)
+    {
+        int first = bits.Count;
+        bits.AddRange(new uint[(levels / 32) + 1]);
+        bits[first] = node.MissingGoesLeft ? 0u : 1u;
+        foreach (int key in node.RightLevels!.Where(level => level < levels).Select(level => level + 1))
+        {
+            bits[first + (key / 32)] |= 1u << key;
+        }
+
+        return checked(first * 32);
+    }
+}
