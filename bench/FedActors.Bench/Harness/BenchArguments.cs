@@ -6,7 +6,7 @@ internal sealed record BenchArguments
         usage: bench [NAME]... [--quick] [--json] [--gate]
                bench NAME... --beside DIR [--turns N] [--quick]
                bench --list
-          NAME     the benchmarks to run (default: all)
+          NAME     the benchmarks to run (default: all); a prefix such as trees selects trees-scores and so on
           --quick  fewer and smaller repetitions
           --json   one JSON object on standard output
           --gate   exit with code 1 if a mark (target value) is missed
@@ -59,7 +59,7 @@ internal sealed record BenchArguments
                     Console.Error.WriteLine(option is "--help" or "-h" ? Usage : $"bench: unknown option {option}.\n{Usage}");
                     return null;
                 case var name:
-                    if (Catalogue.Find(name) is not { } found)
+                    if (Catalogue.Find(name) is not [_, ..] found)
                     {
                         Console.Error.WriteLine(
                             $"bench: there is no benchmark \"{name}\"; did you mean \"{Catalogue.Nearest(name)}\"? Available "
@@ -67,7 +67,7 @@ internal sealed record BenchArguments
                         return null;
                     }
 
-                    chosen.Add(found);
+                    chosen.AddRange(found);
                     break;
             }
         }

@@ -23,6 +23,9 @@ internal sealed class BenchReport(string benchmark, bool isQuick, Action<BenchRo
     /// </summary>
     public void Peer(string what, double? value, string unit, string? note = null) => Add(BenchRole.Peer, what, value, unit, note);
 
+    /// <summary>Prints the step that starts now on standard error, which keeps the rows on standard output clean.</summary>
+    public void Progress(string step) => Console.Error.WriteLine($"{benchmark}: {step} ...");
+
     private void Add(
         BenchRole role, string what, double? value, string unit, string? note, double? atLeast = null, double? atMost = null) => add(new BenchRow
         {

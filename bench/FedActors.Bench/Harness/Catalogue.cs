@@ -12,6 +12,7 @@ using FedActors.Bench.Rounds;
 using FedActors.Bench.SecureAggregation;
 using FedActors.Bench.Simulation;
 using FedActors.Bench.Tables;
+using FedActors.Bench.Trees;
 using FedActors.Hocon.Reading;
 
 namespace FedActors.Bench.Harness;
@@ -93,10 +94,18 @@ internal static class Catalogue
         new("tables-limits", "refusing a 2 GB decompression bomb and a line of 200 MB",
             TableLimitsBench.ZeroBytes, TableLimitsBench.ZeroRows, TableLimitsBench.FirstLine, TableLimitsBench.LaterLine, TableLimitsBench.ManyFields),
         new("analyses", "a logistic regression on a million rows and 50 terms, compared with statsmodels", GlmBench.Run),
+        new("trees-scores", "test scores of boosted trees, compared with XGBoost and LightGBM", TreeScoreBench.Scores),
+        new("trees-agreement", "probabilities compared with XGBoost's for the same bin edges", TreeScoreBench.Agreement),
+        new("trees-one-thread", "time, memory and scaling of training on a million rows", TreeSpeedBench.OneThread),
+        new("trees-two-threads", "time of training on a million rows with two threads", TreeSpeedBench.TwoThreads),
+        new("trees-cluster", "training on four nodes over TLS, with and without 50 ms round trips", TreeClusterBench.Run),
+        new("trees-predict", "predicted rows per second, compared with XGBoost", TreeSpeedBench.Predict),
         new("hocon", "parsing a 1 MB configuration", HoconBench.Run),
     ];
 
-    public static Benchmark? Find(string name) => All.FirstOrDefault(benchmark => benchmark.Name == name);
+    /// <summary>Returns the benchmark with this name or, if there is none, all whose names start with it and a hyphen.</summary>
+    public static Benchmark[] Find(string name) => All.FirstOrDefault(benchmark => benchmark.Name == name) is { } exact ? [exact]
+        : [.. All.Where(benchmark => benchmark.Name.StartsWith($"{name}-", StringComparison.Ordinal))];
 
     /// <summary>Returns the benchmark name with the smallest edit distance from the given name.</summary>
     public static string Nearest(string name) => All.MinBy(benchmark => Names.Distance(name, benchmark.Name))!.Name;

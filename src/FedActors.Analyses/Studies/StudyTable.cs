@@ -73,6 +73,13 @@ internal sealed class StudyTable
         };
     }
 
+    /// <summary>Wraps columns that are already in memory. Missing values are allowed, and rows have no fingerprints.</summary>
+    public static StudyTable Of(ValueColumn[] columns) =>
+        new(columns, new bool[columns.Length], new long[columns[0].Values.Length], null, new(() => throw new NotSupportedException()))
+        {
+            Options = new TableOptions(),
+        };
+
     /// <summary>The rows in which none of the columns is missing.</summary>
     public static int[] CompleteAmong(IEnumerable<double[]> columns, int rows)
     {
