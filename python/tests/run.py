@@ -19,7 +19,11 @@ def flatten(suite: unittest.TestSuite) -> Iterator[unittest.TestCase]:
 
 
 def matches(name: str, patterns: list[str]) -> bool:
-    return not patterns or any(fnmatch.fnmatchcase(name.lower(), pattern.lower()) for pattern in patterns)
+    return any(fnmatch.fnmatchcase(name.lower(), pattern.lower()) for pattern in patterns)
+
+
+def is_selected(name: str, included: list[str], excluded: list[str]) -> bool:
+    return (not included or matches(name, included)) and not matches(name, excluded)
 
 
 class Result(unittest.TestResult):
@@ -35,6 +39,8 @@ def main() -> int:
     parser = argparse.ArgumentParser(allow_abbrev=False)
     parser.add_argument("--filter-class", action="append", default=[])
     parser.add_argument("--filter-method", action="append", default=[])
+    parser.add_argument("--filter-not-class", action="append", default=[])
+    parser.add_argument("--filter-not-method", action="append", default=[])
     filters, others = parser.parse_known_args()
     if any(word.startswith("--filter") for word in others):
         return NOTHING_SELECTED
@@ -46,7 +52,8 @@ def main() -> int:
     selected = [
         test
         for test in flatten(unittest.defaultTestLoader.discover(str(folder)))
-        if matches(test.id().rpartition(".")[0], filters.filter_class) and matches(test.id(), filters.filter_method)
+        if is_selected(test.id().rpartition(".")[0], filters.filter_class, filters.filter_not_class)
+        and is_selected(test.id(), filters.filter_method, filters.filter_not_method)
     ]
     if not selected:
         return NOTHING_SELECTED

@@ -13,7 +13,7 @@ public sealed class LauncherTests : IDisposable
           --version) echo 10.0.100 ;;
           restore) : ;;
           build) echo begins >> "$(dirname "$0")/builds"; sleep 0.3; echo ends >> "$(dirname "$0")/builds" ;;
-          *) cat "$(dirname "$1")/summary"; exit "$(cat "$(dirname "$1")/code")" ;;
+          *) echo "${*:6}" >> "$(dirname "$1")/filters"; cat "$(dirname "$1")/summary"; exit "$(cat "$(dirname "$1")/code")" ;;
         esac
         """;
 
@@ -60,6 +60,34 @@ public sealed class LauncherTests : IDisposable
         CliOutcome tested = Launch("fedactors", "test");
         Assert.Equal("7 passed, 0 failed, 1 skipped", LastLine(tested));
         Assert.Equal(0, tested.Code);
+    }
+
+    [Fact]
+    public void Quick_tests_leave_out_what_is_listed_as_slow_and_install_nothing()
+    {
+        _installs = true;
+        AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 0);
+        AddProject("Two.Tests", 0, passed: 4, failed: 0, skipped: 0);
+        AddProject("Three.Tests", 0, passed: 5, failed: 0, skipped: 0);
+        File.WriteAllText(_directory["tests/slow.txt"], "[One.Tests]\n# Why.\nLongTests\nMixedTests.A_long\n\n[Three.Tests]\nall\n");
+        CliOutcome tested = Launch("fedactors", "test", "--quick", "Sum");
+        Assert.Equal(0, tested.Code);
+        Assert.StartsWith("7 passed, 0 failed, ", LastLine(tested));
+        Assert.Equal(["--filter-class *Sum* --filter-not-class *.LongTests --filter-not-method *.MixedTests.A_long*"], FiltersOf("One.Tests"));
+        Assert.Equal(["--filter-class *Sum*"], FiltersOf("Two.Tests"));
+        Assert.DoesNotContain("Three", File.ReadAllText(_directory["artifacts/quick.slnf"]));
+        Assert.False(File.Exists(_directory["bin/installs"]));
+    }
+
+    [Fact]
+    public void The_end_to_end_tests_are_divided_into_a_set_of_classes_and_its_complement()
+    {
+        const string Project = "FedActors.EndToEnd.Tests";
+        AddProject(Project, 0, passed: 3, failed: 0, skipped: 0);
+        Assert.StartsWith("6 passed, 0 failed, ", LastLine(Launch("fedactors", "test")));
+        string[] filters = [.. FiltersOf(Project).Order(StringComparer.Ordinal)];
+        Assert.StartsWith($"--filter-class {Project}.A* ", filters[0]);
+        Assert.Equal(filters[0].Replace("--filter-class", "--filter-not-class"), filters[1]);
     }
 
     [Fact]
@@ -140,6 +168,8 @@ public sealed class LauncherTests : IDisposable
         Assert.Contains("no network", tested.Errors);
         Assert.Equal("1 passed, 0 failed, 1 skipped", LastLine(Launch("fedactors", "test", "Good")));
     }
+
+    private string[] FiltersOf(string project) => File.ReadAllLines(_directory[$"artifacts/bin/{project}/release/filters"]);
 
     private void AddProgram(string name, string text)
     {

@@ -27,7 +27,9 @@ internal static class Python
     {
         try
         {
-            using Process process = Process.Start(new ProcessStartInfo(command, ["-c", $"import {module}"]) { RedirectStandardError = true })!;
+            // Only looks for the module, because importing PyTorch takes seconds.
+            string code = $"import importlib.util, sys; sys.exit(importlib.util.find_spec('{module}') is None)";
+            using Process process = Process.Start(new ProcessStartInfo(command, ["-c", code]) { RedirectStandardError = true })!;
             process.StandardError.ReadToEnd();
             process.WaitForExit();
             return process.ExitCode == 0;

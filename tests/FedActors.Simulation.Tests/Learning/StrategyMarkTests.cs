@@ -13,15 +13,16 @@ namespace FedActors.Simulation.Tests.Learning;
 [Trait("Category", "Learning")]
 public sealed class StrategyMarkTests(ITestOutputHelper output)
 {
+    /// <summary>Each data set shows the expected order by itself, so one is enough unless FEDACTORS_FULL_SWEEPS is 1.</summary>
+    public static TheoryData<int> DataSets { get; } =
+        Environment.GetEnvironmentVariable("FEDACTORS_FULL_SWEEPS") == "1" ? [0, 1, 2, 3] : [0];
+
     /// <summary>
     /// An independent implementation averaged 0.842, 0.774 and 0.648 over four data sets from this generator, with this ranking
     /// on each.
     /// </summary>
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
+    [MemberData(nameof(DataSets))]
     public void With_nine_stragglers_of_ten_partial_work_beats_dropping_them_and_a_proximal_term_beats_both(int dataSet)
     {
         double held = PublishedSettings.WithStragglers("name = fedprox, fedprox.mu = 1", true, dataSet);
@@ -52,12 +53,10 @@ public sealed class StrategyMarkTests(ITestOutputHelper output)
 
     /// <summary>The ranking also holds if partial work results from slow machines instead of random assignment.</summary>
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
-    public void With_nine_slow_machines_of_ten_too(int seed)
+    [MemberData(nameof(DataSets))]
+    public void With_nine_slow_machines_of_ten_too(int dataSet)
     {
+        int seed = dataSet + 1;
         double held = OfSlowMachines(seed), free = OfSlowMachines(seed, "strategy.name=fedavg"), dropped = OfSlowMachines(seed, "strategy.name=fedavg", "run.task-sizing.enabled=false");
         output.WriteLine($"seed {seed}: held together {held:0.000}, partial work kept {free:0.000}, dropped {dropped:0.000}");
         Assert.True(held > free + 0.01 && free > dropped + 0.1, $"{held:0.000} > {free:0.000} > {dropped:0.000}");
