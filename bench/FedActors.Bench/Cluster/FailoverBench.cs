@@ -17,7 +17,7 @@ internal static class FailoverBench
 
     public static void Killed(BenchReport report)
     {
-        Gaps gaps = Measure(report, report.IsQuick ? 5 : 50, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Kill));
+        Gaps gaps = Measure(report, report.IsQuick ? 3 : 50, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Kill));
         report.Ours("leader killed, until the new leader counts an update, median", gaps.Counted.Percentile(0.5) / 1000, "s", atMost: 1, note: Note(gaps));
         report.Ours("leader killed, until the new leader counts an update, worst", gaps.Counted.Percentile(1) / 1000, "s", atMost: 2);
     }
@@ -25,14 +25,14 @@ internal static class FailoverBench
     /// <summary>Suspends the leader with SIGSTOP, so that its connections stay open but it does not respond.</summary>
     public static void Stopped(BenchReport report)
     {
-        Gaps gaps = Measure(report, report.IsQuick ? 2 : 10, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Stop));
+        Gaps gaps = Measure(report, report.IsQuick ? 1 : 10, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Stop));
         report.Ours("leader hangs, until the new leader counts an update, worst", gaps.Counted.Percentile(1) / 1000, "s", atMost: 4, note: Note(gaps));
     }
 
     /// <summary>Stops the leader gracefully, as in an upgrade.</summary>
     public static void Resigned(BenchReport report)
     {
-        Gaps gaps = Measure(report, report.IsQuick ? 3 : 20, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Terminate));
+        Gaps gaps = Measure(report, report.IsQuick ? 2 : 20, (trio, leader) => trio.Seeds[leader].Signal(ProcessFacts.Terminate));
         report.Ours("leader hands over, until the new leader counts an update, median", gaps.Counted.Percentile(0.5), "ms", atMost: 300, note: Note(gaps));
         report.Ours("leader hands over, until the new leader counts an update, worst", gaps.Counted.Percentile(1), "ms");
     }
@@ -76,7 +76,7 @@ internal static class FailoverBench
         try
         {
             fleet.Connect(ConnectMax);
-            int times = report.IsQuick ? 3 : 12;
+            const int times = 12;
             for (int i = 0; i < times; i++)
             {
                 fleet.AwaitPast(fleet.Rounds.Latest + 1, RoundMax);

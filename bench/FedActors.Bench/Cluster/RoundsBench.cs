@@ -22,6 +22,11 @@ internal static class RoundsBench
     {
         foreach ((int nodes, double bare, double signed) in ((int, double, double)[])[(10, 350, 250), (50, 100, 80)])
         {
+            if (report.IsQuick && nodes > 10)
+            {
+                break;
+            }
+
             using var cluster = new BenchCluster();
             IReadOnlyList<string> kits = cluster.Kits(nodes);
             Measure(report, cluster, kits, "off", bare, areMembers: true);
@@ -31,7 +36,7 @@ internal static class RoundsBench
 
     public static void MembersLimits(BenchReport report)
     {
-        foreach (int nodes in (int[])[10, 50])
+        foreach (int nodes in report.IsQuick ? [10] : (int[])[10, 50])
         {
             using var cluster = new BenchCluster();
             RawLimit(report, cluster, nodes);

@@ -7,7 +7,7 @@ internal sealed record BenchArguments
                bench NAME... --beside DIR [--turns N] [--quick]
                bench --list
           NAME     the benchmarks to run (default: all); a prefix such as trees selects trees-scores and so on
-          --quick  fewer and smaller repetitions
+          --quick  fewer repetitions, smaller sizes and no long parts: about a minute at most for each benchmark
           --json   one JSON object on standard output
           --gate   exit with code 1 if a mark (target value) is missed
           --beside alternate with the benchmarks of another checkout; prints the medians and their ratio

@@ -47,15 +47,12 @@ internal static class BenchProgram
             Console.Out.WriteLine(Heading(machine));
         }
 
-        foreach (Benchmark benchmark in arguments.Benchmarks)
+        foreach ((int index, Benchmark benchmark) in arguments.Benchmarks.Index())
         {
-            for (int part = 0; part < benchmark.Parts.Length; part++)
+            string title = arguments.Benchmarks.Count == 1 ? benchmark.Name : $"{benchmark.Name} ({index + 1} of {arguments.Benchmarks.Count})";
+            if (!RunParts(benchmark, title, arguments.IsQuick, Add))
             {
-                if (!BenchChild.Run(benchmark, part, arguments.IsQuick, Add))
-                {
-                    broken.Add(benchmark.Name);
-                    Console.Error.WriteLine($"bench: part {part} of {benchmark.Name} failed; see the error above.");
-                }
+                broken.Add(benchmark.Name);
             }
         }
 
@@ -73,6 +70,29 @@ internal static class BenchProgram
                 Console.Out.WriteLine(row.Text);
             }
         }
+    }
+
+    /// <returns>False if a part failed.</returns>
+    private static bool RunParts(Benchmark benchmark, string title, bool isQuick, Action<BenchRow> add)
+    {
+        int parts = isQuick ? benchmark.QuickParts : benchmark.Parts.Length;
+        bool isComplete = true;
+        for (int part = 0; part < parts; part++)
+        {
+            using var progress = new BenchProgress(parts == 1 ? title : $"{title}, part {part + 1} of {parts}");
+            if (!BenchChild.Run(benchmark, part, isQuick, add))
+            {
+                isComplete = false;
+                Console.Error.WriteLine($"bench: part {part + 1} of {benchmark.Name} failed; see the error above.");
+            }
+        }
+
+        if (parts < benchmark.Parts.Length)
+        {
+            Console.Error.WriteLine($"bench: --quick ran {parts} of the {benchmark.Parts.Length} parts of {benchmark.Name}.");
+        }
+
+        return isComplete;
     }
 
     private static string Heading(Machine machine)

@@ -5,4 +5,8 @@ namespace FedActors.Bench.Harness;
 /// <param name="Parts">
 /// The parts. Each runs in a separate process, so that they do not share a heap, compiled code or peak memory.
 /// </param>
-internal sealed record Benchmark(string Name, string Description, params Action<BenchReport>[] Parts);
+internal sealed record Benchmark(string Name, string Description, params Action<BenchReport>[] Parts)
+{
+    /// <summary>The number of leading parts that --quick runs. A quick benchmark should end within a minute on two cores.</summary>
+    public int QuickParts { get; init; } = Parts.Length;
+}

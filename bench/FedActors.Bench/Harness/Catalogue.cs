@@ -28,16 +28,18 @@ internal static class Catalogue
         new("trainer", "local training of a 784-200-200-10 perceptron on one core", TrainerBench.Run, TorchPeer.Run),
         new("dpsgd", "local training with example-level differential privacy, compared with plain SGD, on one "
             + "core", PrivateTrainerBench.Run),
-        new("torch", "the convolutional network in its trainer process, compared with PyTorch, on one "
-            + "thread", TorchBench.Speed, TorchBench.Privacy, TorchBench.Pipe, TorchLifeBench.Ends, TorchLifeBench.Tasks, TorchLifeBench.Garbage),
+        new("torch", "the convolutional network in its trainer process, compared with PyTorch, on one thread",
+            TorchBench.Speed, TorchBench.Privacy, TorchBench.Pipe, TorchLifeBench.Ends, TorchLifeBench.Tasks, TorchLifeBench.Garbage)
+        { QuickParts = 2 },
         new("python", "memory and time added to a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 "
             + "million",
-            PythonBench.SmallLora, PythonBench.LargeLora, PythonBench.Whole),
+            PythonBench.Whole, PythonBench.SmallLora, PythonBench.LargeLora) { QuickParts = 2 },
         new("round", "a FedAvg round on Fashion-MNIST, simulated and on the real scheduler", RoundBench.Simulated, RoundBench.InProcess),
         new("export", "time that exporting to TensorBoard, MLflow and an OpenTelemetry collector adds to a "
             + "round", ExportBench.Run),
         new("learning", "accuracy of strategies, robust rules and compression in their intended scenarios, compared with FedAvg",
-            WorldBench.Malicious, WorldBench.Slow, StrategyBench.Rounds, StrategyBench.Stragglers, StrategyBench.Centres, CompressedLearningBench.Run),
+            WorldBench.Malicious, WorldBench.Slow, StrategyBench.Stragglers, CompressedLearningBench.Run, StrategyBench.Rounds,
+            StrategyBench.Centres) { QuickParts = 4 },
         new("heart", "heart disease in four hospitals: accuracy compared with published "
             + "results", HeartBench.Published, HeartBench.AsFound),
         new("actors", "messages between actors of one process", ActorsBench.Throughput),
@@ -60,7 +62,7 @@ internal static class Catalogue
             + "TLS", RoundsBench.Members, RoundsBench.MembersLimits),
         new("cluster-fedbuff", "asynchronous no-op updates of 50 nodes over TLS", VersionsBench.Run),
         new("cluster-large", "a round of a 100 MB model with 8 and 16 nodes: time and the seed node's "
-            + "memory", LargeModelBench.Eight, LargeModelBench.Sixteen),
+            + "memory", LargeModelBench.Eight, LargeModelBench.Sixteen) { QuickParts = 1 },
         new("cluster-distance", "downloading and uploading 100 MB with a one-way delay of 25 ms, compared with no "
             + "delay", DistanceBench.Run),
         new("cluster-idle", "10,000 idle nodes on one seed node, and a round with 1,000 of them", IdleBench.Run),
@@ -69,9 +71,11 @@ internal static class Catalogue
         new("cluster-heartbeat", "latency of messages to the aggregator during 8 x 100 MB transfers", HeartbeatBench.Run),
         new("cluster-members", "Akka.NET cluster members: join time, reply latency, round rate, and failover with an "
             + "unreachable member",
-            MembersBench.Fifty, MembersBench.Hundred, MembersBench.TwoHundred, HeartbeatBench.Members, RoundsBench.Members, FailoverBench.Members),
+            MembersBench.Fifty, FailoverBench.Members, MembersBench.Hundred, MembersBench.TwoHundred, HeartbeatBench.Members,
+            RoundsBench.Members) { QuickParts = 2 },
         new("cluster-failover", "failover among three seed nodes on PostgreSQL when the leader is killed, hangs or hands "
-            + "over", FailoverBench.Killed, FailoverBench.Stopped, FailoverBench.Resigned, FailoverBench.Trainings),
+            + "over", FailoverBench.Killed, FailoverBench.Stopped, FailoverBench.Resigned, FailoverBench.Trainings)
+        { QuickParts = 3 },
         new("cluster-runs", "concurrent runs: total rate, a short run during a long one, and failover",
             ConcurrentRunsBench.Rate, ConcurrentRunsBench.QuickBesideLong, ConcurrentRunsBench.Killed),
         new("cluster-dispatch", "latency of dispatching a task to a node", DispatchBench.Run),

@@ -20,7 +20,7 @@ internal static class StrategyBench
     /// </summary>
     public static void Rounds(BenchReport report)
     {
-        int rounds = report.IsQuick ? 60 : 200;
+        const int rounds = 200;
         using var pictures = new PictureFiles();
         double[] plain = Smooth(pictures, rounds, "strategy.name=fedavg");
         double target = plain[^1];

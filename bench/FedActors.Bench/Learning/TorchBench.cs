@@ -87,7 +87,7 @@ internal static class TorchBench
         trainer.Train(new LocalTraining());
         var added = new List<double>();
         var whole = new List<double>();
-        for (int turn = 0; turn < (report.IsQuick ? 3 : 9); turn++)
+        for (int turn = 0; turn < 9; turn++)
         {
             whole.Add(trainer.Seconds(1, new LocalTraining()).Both);
             added.Add((trainer.Seconds(60, new LocalTraining { StepsMax = 1 }).Both - whole[^1]) / 59);

@@ -30,7 +30,7 @@ internal static class TorchLifeBench
     {
         using var trainer = new TorchTrainer(600);
         float[] first = [.. trainer.Train(OneStep, round: 0)];
-        int tasks = report.IsQuick ? 100 : 1000;
+        const int tasks = 1000;
         trainer.Seconds(tasks / 10, OneStep);
         double before = ProcessFacts.Megabytes(trainer.Process, "VmRSS");
         trainer.Seconds(tasks - (tasks / 10), OneStep);
@@ -55,7 +55,7 @@ internal static class TorchLifeBench
             build.StandardOutput.ReadToEnd();
         }
 
-        var local = new LocalTraining { BatchSize = 10, LearningRate = 0.001, Epochs = report.IsQuick ? 50 : 1000 };
+        var local = new LocalTraining { BatchSize = 10, LearningRate = 0.001, Epochs = 1000 };
         float[][] updates = [.. new[] { "Calm", "Restless" }.Select(network =>
         {
             using var trainer = new TorchTrainer(1000, $"data.blobs {{ features = 20, classes = 3 }}, model {{ kind = module, class = {network}, assembly = \"{root}/artifacts/bin/My.Networks/release/My.Networks.dll\" }}");

@@ -34,7 +34,7 @@ internal static class PythonBench
 
     public static void LargeLora(BenchReport report)
     {
-        if (report.IsQuick || Lacks(report, "LoRA", "torch", "transformers", "peft"))
+        if (Lacks(report, "LoRA", "torch", "transformers", "peft"))
         {
             return;
         }

@@ -22,7 +22,7 @@ namespace FedActors.Bench.Rounds;
 /// </summary>
 internal static class ExportBench
 {
-    private const int TurnRounds = 30, TurnsQuick = 6, TurnsMost = 22, WarmRounds = 10, ReplayedQuick = 60, ReplayedMost = 180;
+    private const int TurnRounds = 30, TurnsQuick = 2, TurnsMost = 22, WarmRounds = 10, ReplayedQuick = 20, ReplayedMost = 180;
 
     // Exporters send pending data every five seconds.
     private static readonly TimeSpan LastDelivery = TimeSpan.FromSeconds(6);
