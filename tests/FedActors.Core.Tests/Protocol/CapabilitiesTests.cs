@@ -39,7 +39,7 @@ public sealed class CapabilitiesTests
         var demand = new TaskDemand("managed", Parameters: 1 << 20);
         RunDriver run = new RunDriver(Samples.Options with { Demand = demand, CohortSize = 4 }).Start();
         run.Says(1, new AggregatorMessage.Hello(100, null, Good with { Trainers = ["synthetic"] }));
-        Assert.Contains("trainer of the kind managed; it names synthetic", Unfit(run));
+        Assert.Contains("trainer of the kind managed; the node has synthetic", Unfit(run));
         run.Says(2, new AggregatorMessage.Hello(100, null, Good with { MemoryBytes = demand.MemoryBytesMin - 1 }));
         Assert.Contains("16777216 bytes of memory or more; the node has 16777215", Unfit(run));
         Assert.Null(run.Machine.Round);

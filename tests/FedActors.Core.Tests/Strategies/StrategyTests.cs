@@ -122,7 +122,7 @@ public sealed class StrategyTests
         Assert.All([made, StrategyCatalogue.BuiltIn.Create(terms)], strategy => Assert.NotNull(strategy.Flaw(Tenth with { Momentum = 0.9 })));
         Assert.Contains("no strategy", Refusal(new StrategyTerms("fedzero", [])));
         Assert.Contains("lacks the setting mu", Refusal(new StrategyTerms("fednova", [])));
-        Assert.Contains("allowed", Refusal(new StrategyTerms("fednova", [new StrategySetting("mu", -1)])));
+        Assert.Contains("mu = -1; expected ", Refusal(new StrategyTerms("fednova", [new StrategySetting("mu", -1)])));
         Assert.Contains("does not know", Refusal(new StrategyTerms("fednova", [new StrategySetting("mu", 0), new StrategySetting("nu", 0)])));
     }
 
