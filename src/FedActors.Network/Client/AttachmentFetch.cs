@@ -50,6 +50,8 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
             }
             catch (Exception error)
             {
+                // End the download before reporting, so that a message that is resent at once starts a new one.
+                End(cancellation);
                 failed(error);
             }
             finally
