@@ -16,7 +16,7 @@ public sealed class PrivacyCommandTests : IDisposable
     {
         CliOutcome outcome = Run("plan --rounds 100 --cohort 100 --population 1000 --epsilon 2 --delta 1e-6 --dimension 1000000");
         Assert.Equal((0, ""), (outcome.Code, outcome.Errors));
-        Match noise = Regex.Match(outcome.Output, @"noise multiplier ([0-9.]+) for epsilon 2 \(pld wants ([0-9.]+), rdp ([0-9.]+)\)");
+        Match noise = Regex.Match(outcome.Output, @"noise multiplier ([0-9.]+) for epsilon 2 \(pld requires ([0-9.]+), rdp ([0-9.]+)\)");
         Assert.Equal(2.4977, Number(noise, 2), 2e-3);
         Assert.Equal(2.6699, Number(noise, 3), 2e-3);
         Assert.Equal(Number(noise, 2), Number(noise, 1));

@@ -44,7 +44,7 @@ public sealed class HostReaderTests
     {
         { "node.kit = a", "node.conf:1:1: node.seeds:", ["found no seed node", "https://seed.example:7443"] },
         { Seeds + "\nnode.centre = -1", "node.conf:2:15: node.centre:", ["from 0"] },
-        { Seeds + "\nseed-node.kit = a", "node.conf:2:1: seed-node:", ["it belongs in a seed's file"] },
+        { Seeds + "\nseed-node.kit = a", "node.conf:2:1: seed-node:", ["it belongs in a seed node's file"] },
         { Seeds + "\ndata.source = declared", "node.conf:2:15: data.source:", ["for seed nodes without data"] },
         { Seeds + "\nnode.proxy = \"https://anna:secret@proxy\"", "node.conf:2:14: node.proxy: expected environment, none, or an http address", ["http://proxy.example:3128"] },
         { Seeds + "\nmodel.kind = linear", "node.conf:2:14: model.kind:", ["gives classes"] },

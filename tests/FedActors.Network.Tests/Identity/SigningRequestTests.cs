@@ -97,7 +97,7 @@ public sealed class SigningRequestTests : IDisposable
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         string request = new CertificateRequest("CN=x", key, HashAlgorithmName.SHA256).CreateSigningRequestPem();
         _federation.Authority.Issue(Order(request));
-        Assert.Contains("that of 'hospital-a'", Assert.Throws<ArgumentException>(() => _federation.Authority.Issue(Order(request) with { Name = "hospital-b" })).Message, StringComparison.Ordinal);
+        Assert.Contains("belongs to 'hospital-a'", Assert.Throws<ArgumentException>(() => _federation.Authority.Issue(Order(request) with { Name = "hospital-b" })).Message, StringComparison.Ordinal);
         _federation.Authority.Revoke("hospital-a", "key seen");
         Assert.Contains("was revoked", Assert.Throws<ArgumentException>(() => _federation.Authority.Issue(Order(request))).Message, StringComparison.Ordinal);
     }

@@ -179,7 +179,7 @@ public sealed class SeedStateTests : IDisposable
         _state.Queue.Hear(new RunEvent.WaitingForMembers(0, 2));
         RunStatus Told() => _state.Queue.Status(
             [new(new ClientId(1), "anna", "before", "other"), new(new ClientId(2), "ben", "trial", "w[3] where the run has w[2]"), new(new ClientId(3), "carla", "trial", "other")], null)!;
-        Assert.Equal("it waits for nodes: 0 of 2 can take part. 2 nodes refuse the run's model; ben says: w[3] where the run has w[2]", Told().Detail);
+        Assert.Equal("it waits for nodes: 0 of 2 can take part. 2 nodes refuse the run's model; ben reports: w[3] where the run has w[2]", Told().Detail);
         Assert.StartsWith("stop this run", Told().Next, StringComparison.Ordinal);
         Assert.Equal("it waits until enough sites can take part", Told().DetailForSites);
         _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));

@@ -43,7 +43,7 @@ public sealed class SimulationReferenceTests
     public void Every_kind_of_fault_has_a_line_and_no_other()
     {
         string[] kinds = [.. Enum.GetValues<FaultKind>().Select(SettingType.Kebab)];
-        string written = Text[Text.IndexOf("# Kinds that strike centres", StringComparison.Ordinal)..Text.IndexOf("# Each entry has", StringComparison.Ordinal)];
+        string written = Text[Text.IndexOf("# Kinds that affect sites", StringComparison.Ordinal)..Text.IndexOf("# Each entry has", StringComparison.Ordinal)];
 
         Assert.Equal(kinds, Regex.Matches(written, "(?m)^  #   ([a-z-]+) +").Select(match => match.Groups[1].Value));
         Assert.All(kinds, kind => Assert.Single(Read($"faults.script = [{{ kind = {kind}{(kind.StartsWith("centre-", StringComparison.Ordinal) ? ", centre = 2" : "")} }}]").Faults));
