@@ -59,7 +59,7 @@ public sealed class SweepTests
         string page = new SweepReport("rates", "", 2, settings, results, "fedactors sweep").Page();
 
         Assert.Equal(11, Regex.Count(page, "<circle"));
-        Assert.Contains("after 18 rounds, trial 9", Assert.Single(page.Split('\n'), line => line.Contains("<circle", StringComparison.Ordinal) && line.Contains("dropped-out", StringComparison.Ordinal)), StringComparison.Ordinal);
+        Assert.Contains("after 18 rounds, trial 9", Assert.Single(page.Split('\n'), line => line.Contains("<circle", StringComparison.Ordinal) && line.Contains("class=\"best\"", StringComparison.Ordinal)), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class SweepTests
     public void Trials_that_were_judged_on_other_examples_are_doubted()
     {
         SweepReport report = Report(["a=1,2"], trial => TrialResult.Of(trial, 5, null, trial.Number, new ModelMetrics { Examples = 50 * trial.Number, Auc = 0.7 }, ModelMeasure.Auc, 0, "rounds-done"));
-        Assert.Contains("on 50 to 100 of them", Assert.Single(report.Doubts()), StringComparison.Ordinal);
+        Assert.Contains("from 50 to 100", Assert.Single(report.Doubts()), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -63,13 +63,11 @@ const scenes = {
     await look();
     equal(true, find('#report').hidden);
   },
-  async 'a run of trees shows how many are done, also between rounds'() {
+  async 'a run of trees shows how many are done and how good they are'() {
     Object.assign(seed, { measures: [], measure: null, judged: [] });
-    Object.assign(seed.run, { isStudy: true, roundsMax: 0, purpose: 'trees: tree 5 of 20' });
+    Object.assign(seed.run, { isStudy: true, roundsMax: 0, trees: 4, treesMax: 20, accuracy: 0.8, loss: null });
     await look();
-    seed.run.purpose = null;
-    await look();
-    says('#facts', 'Trees 4 of 20 about 96 s left');
+    says('#facts', 'Accuracy 80.0 % 4 trees, on the sites\' test rows Trees 4 of 20 about 96 s left');
     equal(0.2, find('#progress').value);
   },
   async 'the page asks again when the seed says'() {

@@ -9,8 +9,6 @@ let chosen = new URLSearchParams(location.search).get('run');
 let wantedMeasure = decodeURIComponent(location.hash.slice(1));
 // The client numbers of the highlighted sites, and the index of the round under the pointer.
 let picked = [], mark = null;
-// The progress of a run without a fixed number of rounds, from a purpose such as "tree 12 of 100". It is kept between rounds.
-let stage = null;
 
 // The third element of a task.
 const outcome = { counted: 0, late: 1, lost: 2, declined: 3, refused: 4 };
@@ -36,7 +34,7 @@ function merged(known, fresh) {
 
 function merge(response) {
   if (response.run?.runId !== run || response.isWhole) {
-    if (response.run?.runId !== run) [picked, mark, stage] = [[], null, null];
+    if (response.run?.runId !== run) [picked, mark] = [[], null];
     [run, measure, judged] = [response.run?.runId ?? null, response.measure ?? null, []];
     for (const list of Object.values(rounds)) list.length = 0;
     sites.clear();
@@ -50,10 +48,6 @@ function merge(response) {
     const known = before.get(site.client) ?? { tasks: [], judged: [] };
     const tasks = [...known.tasks, ...site.tasks].slice(-tasksMax);
     sites.set(site.client, { ...site, tasks, judged: merged(known.judged, site.judged) });
-  }
-  if (response.run?.purpose) {
-    const [, noun, current, total] = response.run.purpose.match(/(\w+) (\d+) of (\d+)/) ?? [];
-    stage = noun ? { noun, done: current - 1, total: +total } : null;
   }
   data = response;
 }

@@ -77,8 +77,8 @@ function drawHead() {
   $('title').textContent = run ?? data.federation;
   filled($('state'), label, { class: `state ${colour}` }).hidden = false;
   $('as-of').textContent = `Updated ${new Date().toLocaleTimeString()}`;
-  $('progress').hidden = !shown || data.isInactive || hasEnded() || (!shown.roundsMax && !stage && label !== 'Running');
-  const share = shown?.roundsMax ? shown.committed / shown.roundsMax : stage && stage.done / stage.total;
+  $('progress').hidden = !shown || data.isInactive || hasEnded() || (!shown.roundsMax && !shown.treesMax && label !== 'Running');
+  const share = shown?.roundsMax ? shown.committed / shown.roundsMax : shown?.treesMax ? shown.trees / shown.treesMax : null;
   if (share === null) $('progress').removeAttribute('value'); else $('progress').value = share;
   $('detail').replaceChildren(...(data.leaderAddress
     ? ['This seed node is a standby. The leader is at ', element('a', data.leaderAddress, { href: data.leaderAddress }), '.']
@@ -101,13 +101,13 @@ function drawAlarms() {
 function* roundFacts() {
   const seconds = rounds.seconds.filter((_, i) => !rounds.skipped[i]).slice(-100), recent = seconds.slice(-20);
   const mean = seconds.reduce((sum, each) => sum + each, 0) / seconds.length, left = data.run.roundsMax - data.run.committed;
-  const hasEstimate = recent.length && left > 0 && statusOf(data.run)[0] === 'Running';
-  if (stage && !hasEnded()) {
-    const roundsLeft = data.run.committed / stage.done * (stage.total - stage.done);
-    const estimate = stage.done > 2 && recent.length ? `about ${duration(mean * roundsLeft)} left` : '';
-    yield [`${capitalised(stage.noun)}s`, `${grouped(stage.done)} of ${grouped(stage.total)}`, estimate];
+  const isRunning = recent.length && statusOf(data.run)[0] === 'Running';
+  const { trees, treesMax, committed } = data.run;
+  if (treesMax) {
+    const estimate = trees > 2 && isRunning ? `about ${duration(mean * committed / trees * (treesMax - trees))} left` : '';
+    yield ['Trees', `${grouped(trees)} of ${grouped(treesMax)}`, estimate];
   }
-  yield ['Rounds', roundsOf(data.run), hasEstimate ? `about ${duration(mean * left)} left` : ''];
+  yield ['Rounds', roundsOf(data.run), isRunning && left > 0 ? `about ${duration(mean * left)} left` : ''];
   if (!recent.length) return;
   yield ['Time per round', duration(median(recent)), `longest of the last ${recent.length}: ${duration(Math.max(...recent))}`];
 }
@@ -123,6 +123,10 @@ function* modelFacts(lines) {
     const isMixed = line.on === 'sites' && !data.isPooled;
     const note = `${isMixed ? 'up to ' : ''}round ${grouped(round)}, ${sourceOf(line)}`;
     yield [titleOf(measure), (isMixed ? about : '') + metricText(value), note];
+  }
+  // A run of trees has no series by round, only the metrics of its latest tree.
+  for (const metric of data.run.treesMax ? ['accuracy', 'loss'].filter(name => isNumber(data.run[name])) : []) {
+    yield [titleOf(metric), metricText(data.run[metric], metric), `${counted(data.run.trees, 'tree')}, ${sources.sites}`];
   }
   const own = data.reader && allSites()[0]?.judged.at(-1);
   if (own) yield [`${titleOf(measure)} at this site`, about + metricText(own[1]), `round ${grouped(own[0])}, on its test rows`];
