@@ -106,7 +106,7 @@ public sealed class OneSeedTests
         next.Until("joined");
         node.Terminate();
         Assert.Equal((0, ""), node.End());
-        next.Until("left", line => line.GetProperty("reason").GetString()!.Contains("goodbye", StringComparison.Ordinal));
+        next.Until("left", line => line.GetProperty("reason").GetString()!.Contains("left the run", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -61,7 +61,7 @@ public sealed class FederationReaderTests
         { "run.fedbuff.exponent = 0", "run.conf:1:24: run.fedbuff.exponent:", ["above 0"] },
         { "run.fedbuff.hinge.slope = -1", "run.conf:1:27: run.fedbuff.hinge.slope:", ["above 0"] },
         { "run { mode = fedbuff, fedbuff.buffer = 31 }", "run.conf:1:40: run.fedbuff.buffer:", ["found 31", "there are 30 sites (data.centres)", "expected at most 30"] },
-        { "run { mode = fedbuff, fedbuff.buffer = 3, uploads-min = 4 }", "run.conf:1:57: run.uploads-min:", ["found 4", "made of 3"] },
+        { "run { mode = fedbuff, fedbuff.buffer = 3, uploads-min = 4 }", "run.conf:1:57: run.uploads-min:", ["found 4", "updates per version is 3"] },
         { "partition.kind = dirichlet", "run.conf:1:18: partition.kind:", ["already partitioned by site"] },
         { "data.source = idx\npartition.kind = natural", "run.conf:2:18: partition.kind:", ["data.csv.key"] },
         { "data.source = idx\npartition.kind = continuous", "run.conf:2:18: partition.kind:", ["continuous", "data.csv.key"] },

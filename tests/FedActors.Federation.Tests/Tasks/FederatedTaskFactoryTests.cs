@@ -107,7 +107,7 @@ public sealed class FederatedTaskFactoryTests
 
         Assert.Equal(30, Enumerable.Range(0, 4).Sum(id => task.ExamplesOf(new ClientId(id))));
         Assert.Equal(10, task.Evaluator!.Evaluate(task.InitialModel.Memory).Examples);
-        Assert.Contains("4 centres, 30 examples", task.Picture!.ToText());
+        Assert.Contains("4 sites, 30 examples", task.Picture!.ToText());
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class SimulatedClusterTests
     {
         (SimulatedCluster cluster, List<RunEvent> events) = TestWorld.Play(
             3, TestWorld.Options(2, 2, 40, TestWorld.At(2, FaultKind.CentreLeave, centre: 0, duration: 20)));
-        Assert.Contains(events.OfType<RunEvent.MemberLeft>(), left => left.Client.Value == 0 && left.Reason.Contains("goodbye"));
+        Assert.Contains(events.OfType<RunEvent.MemberLeft>(), left => left.Client.Value == 0 && left.Reason.Contains("left the run"));
         using var again = new SimulatedCluster(TestWorld.Task(3), cluster.Options);
         again.Start();
         again.Run(TimeSpan.FromSeconds(21.9));
