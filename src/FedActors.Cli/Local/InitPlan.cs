@@ -9,6 +9,9 @@ internal sealed class InitPlan
     private static readonly string[] NodePrefixes = ["node.", "data.csv.", "trainer."];
     private static readonly string[] Quorum = ["run.cohort", "run.members-min", "run.uploads-min"];
 
+    private static readonly string[] Generated =
+        ["data.source=synthetic", "data.synthetic.examples-max=2000", "training.epochs=5", "training.learning-rate=0.01"];
+
     private readonly string? _runFile;
     private readonly string[] _defaults, _runSettings;
 
@@ -105,9 +108,9 @@ internal sealed class InitPlan
         }
 
         yield return $"data.centres={Sites.Count}";
-        if (UsesTables || _runFile is null)
+        foreach (string setting in UsesTables ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? Generated : [])
         {
-            yield return UsesTables ? "data.source=declared" : "data.source=synthetic";
+            yield return setting;
         }
     }
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Local;
 
-/// <summary>Polls a local federation: reports why a run waits, saves the results of ended runs, and detects a process's exit.</summary>
+/// <summary>Polls a local federation: reports why a run waits, saves the results of ended runs, and detects failures.</summary>
 internal sealed class UpMonitor(
     LocalFederation federation, ClusterConnection connection, LocalProcesses processes, CancellationToken stop)
 {
@@ -19,7 +19,7 @@ internal sealed class UpMonitor(
     private readonly HashSet<string> _seen = [], _finished = [];
     private bool _hasFailedRun;
 
-    /// <summary>Polls until a stop is requested, a process exits or, if <paramref name="exits"/>, all runs have ended.</summary>
+    /// <summary>Polls until a stop is requested, a process fails or, if <paramref name="exits"/>, all runs have ended.</summary>
     /// <param name="onServing">Called when the seed node first answers.</param>
     /// <returns>The exit code.</returns>
     public int Run(bool exits, Action onServing)
@@ -28,9 +28,9 @@ internal sealed class UpMonitor(
         while (!stop.WaitHandle.WaitOne(Interval))
         {
             // After Ctrl-C, a child may exit before this process has handled the same signal.
-            if (processes.FindExit() is { } exit && !stop.WaitHandle.WaitOne(Interval))
+            if (processes.FindFailure() is { } failure && !stop.WaitHandle.WaitOne(Interval))
             {
-                ErrorLine.Print($"{exit}\nThe other processes are being stopped. Committed rounds are kept; to resume: "
+                ErrorLine.Print($"{failure}\nStopping the federation. Committed rounds are kept; to resume: "
                     + CommandText.Of("up", federation.Root));
                 return ExitCode.Failed;
             }

@@ -11,6 +11,9 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
     private readonly Dictionary<string, long> _roundShownAt = [];
     private bool _isClosed;
 
+    /// <summary>The reason why the seed node has given up leadership after a failure, or null if it has not.</summary>
+    public string? Resignation { get; private set; }
+
     /// <summary>Formats an entry for a log file.</summary>
     public static string LogLine(JsonElement entry) =>
         (entry.TryGetProperty("time", out JsonElement at) && at.TryGetDateTimeOffset(out DateTimeOffset when)
@@ -21,6 +24,11 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
         bool isOfSeed = process == LocalFederation.SeedName;
         lock (_gate)
         {
+            if (isOfSeed && Field(entry, "event") == "waits")
+            {
+                Resignation ??= Field(entry, "reason");
+            }
+
             // Ctrl-C also reaches the child processes, which then log the loss of each other.
             if (!_isClosed && !stop.IsCancellationRequested && IsShown(entry, isOfSeed))
             {
@@ -54,6 +62,9 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
     {
         // A node that starts before the seed node retries by itself.
         "not-connected" => false,
+
+        // UpMonitor reports these, and a run's waits only if they last.
+        "waiting" or "waits" or "stepped-down" when isOfSeed => false,
 
         // The operator's own commands already report the requests that the seed node refuses.
         "network" when Field(entry, "text").Contains($" {LocalFederation.OperatorName} ", StringComparison.Ordinal) => false,
