@@ -38,6 +38,7 @@ public sealed class InitCommandTests : IDisposable
     [InlineData("a=a.csv --model mlp", "--model applies only with --label")]
     [InlineData("a=a.csv --analysis glm --formula weight~age", "needs --family")]
     [InlineData("a=a.csv --analysis glm --family gaussian --formula weight~height", "height")]
+    [InlineData("a=a.csv b=b.csv --label age --regression --model trees", "node.policy.permissions=[unmasked-histograms]")]
     [InlineData("a b --set data.centres=5", "--set data.centres=2")]
     [InlineData("a b --set node.no-such-setting=1", "no-such-setting")]
     public void A_mistake_is_named_and_nothing_is_written(string arguments, string expected)

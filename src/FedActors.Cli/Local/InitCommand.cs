@@ -63,7 +63,8 @@ internal static class InitCommand
             yield return $"  {site.Name.PadRight(width)}  {data}";
         }
 
-        string task = plan.Run.Study is { } study ? $"computes {string.Join(", ", study.Analyses.Select(analysis => analysis.Kind))}"
+        string task = plan.Run.Study is { TrainsTrees: false } study
+            ? $"computes {string.Join(", ", study.Analyses.Select(analysis => analysis.Kind))}"
             : $"trains a model of kind {SettingType.Kebab(plan.Run.Model.Kind)}"
                 + (plan.Run.Data.Request.Label is { } label ? $" that predicts {label}" : "");
         yield return $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}.";

@@ -74,7 +74,7 @@ internal sealed class InitPlan
     private bool NeedsTables(ConfigSection stated)
     {
         string? source = stated.HasValue("data.source") ? stated.Section("data").String("source", "") : null;
-        bool hasFiles = Sites.Any(site => site.File is not null), isStudy = StudySettings.AreIn(stated);
+        bool hasFiles = Sites.Any(site => site.File is not null), isStudy = StudyRun.IsIn(stated);
         bool hasOwnData = source is not (null or "declared") || stated.HasValue("data.csv.file") || stated.HasValue("data.csv.files");
         if (hasOwnData && (hasFiles || isStudy))
         {
@@ -96,8 +96,9 @@ internal sealed class InitPlan
     private IEnumerable<string> Defaults(ConfigSection stated, string name)
     {
         yield return $"name={HoconText.Quoted(name)}";
-        if (StudySettings.AreIn(stated))
+        if (StudyRun.IsIn(stated))
         {
+            yield return "data.source=declared";
             yield return $"run.sites=[{string.Join(", ", Sites.Select(site => HoconText.Quoted(site.Name)))}]";
             yield break;
         }

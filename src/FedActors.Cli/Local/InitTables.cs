@@ -1,44 +1,64 @@
 namespace FedActors.Cli.Local;
 
-/// <summary>Reads the sites' settings and tables as their nodes would, so that <c>fedactors init</c> reports errors early.</summary>
+/// <summary>Reads the sites' settings and tables as their nodes would, so that <c>init</c> reports errors early.</summary>
 internal static class InitTables
 {
     /// <summary>Returns the number of rows that the run will use at a site, or null if the site has no table yet.</summary>
     /// <exception cref="MalformedInputException">The table is damaged, or lacks a column that the run needs.</exception>
     public static long? Check(InitPlan plan, InitSite site)
     {
-        if (site.File is not { } file)
+        if (!plan.UsesTables)
         {
             return null;
         }
 
-        string text = $"node.seeds = [\"{LocalFederation.AddressOf(LocalFederation.DefaultPort)}\"]\n{plan.TableText(HoconText.Quoted(file))}";
-        DataOptions data = NodeReader.Read(HoconText.Parse(text, "node.conf", plan.NodeSettings)).Federation.Data;
-        DataRequest request = plan.Run.Data.RequestForSites;
-        if (plan.Run.Study is { } study)
+        string text = $"node.seeds = [\"{LocalFederation.AddressOf(LocalFederation.DefaultPort)}\"]\n"
+            + plan.TableText(HoconText.Quoted(site.File ?? InitPlan.DefaultTable));
+        NodeOptions node = NodeReader.Read(HoconText.Parse(text, "node.conf", plan.NodeSettings));
+        AnalysisNeeds? needs = plan.Run.Study is { } study ? StudyNeeds.Of(study, plan.Run.Methods) : null;
+        if (needs is not null)
         {
-            AnalysisNeeds needs = StudyNeeds.Of(study, plan.Run.Methods);
-            using SiteRows analysed = SiteRows.OpenForStudy(data, request, needs.Columns);
-            return StudyTable.Read(analysed, study, needs).AllRows;
+            RequirePermissions(plan, needs, node.Rules);
         }
 
-        using SiteRows rows = Open(data, request);
-        TableOptions options = rows.Table.Options;
-        return request.Regression is null && !options.IsRegression && DataShowCommand.IsMeasured(rows.Table.Profile.Find(options.Label!))
-            ? throw new UsageException($"{file}: the label {options.Label} has a different number in many rows. Add --regression to "
-                + "predict a number, or --set data.regression=false to treat each value as a class.")
-            : rows.Table.Lines.Length;
-    }
-
-    private static SiteRows Open(DataOptions data, DataRequest request)
-    {
         try
         {
-            return SiteRows.Open(data, request);
+            return site.File is null ? null : CountRows(plan.Run, needs, node.Federation.Data);
         }
         catch (DataRequestException error) when (error.Message.Contains("data.regression = true", StringComparison.Ordinal))
         {
             throw new UsageException($"{error.Message} The option --regression does that.");
         }
+    }
+
+    /// <summary>Rejects a run that every site would decline. Only the user may grant a permission.</summary>
+    private static void RequirePermissions(InitPlan plan, AnalysisNeeds needs, DataSetRules rules)
+    {
+        int count = plan.Sites.Count;
+        bool isMasked = plan.Run.ForStudyOf(count).Run.Encryption is not null;
+        SitePermissions required = StudyPolicy.Required(needs, isMasked), lacking = required & ~rules.Permissions;
+        if (PermissionNames.Of(lacking) is [_, ..])
+        {
+            string names = string.Join(',', PermissionNames.Of(required | rules.Permissions));
+            string instead = lacking.HasFlag(SitePermissions.UnmaskedHistograms) && count < SecAggSetting.CohortMin
+                ? $", or name at least {SecAggSetting.CohortMin} sites for secure aggregation" : "";
+            throw new UsageException($"the sites would decline this run without the permission {PermissionNames.Explain(lacking)}. "
+                + $"Grant it with --set 'node.policy.permissions=[{names}]'{instead}.");
+        }
+    }
+
+    private static long CountRows(FederationOptions run, AnalysisNeeds? needs, DataOptions data)
+    {
+        DataRequest request = run.Data.RequestForSites;
+        using SiteRows rows = needs is null ? SiteRows.Open(data, request)
+            : SiteRows.OpenForStudy(data, request, needs.Columns, needs.UsesFeatures);
+        if (request.Regression is null && rows.Table.Options is { IsRegression: false, Label: { } label }
+            && DataShowCommand.IsMeasured(rows.Table.Profile.Find(label)))
+        {
+            throw new UsageException($"{data.Csv.File}: the label {label} has a different number in many rows. Add --regression "
+                + "to predict a number, or --set data.regression=false to treat each value as a class.");
+        }
+
+        return needs is null ? rows.Table.Lines.Length : StudyTable.Read(rows, run.Study!, needs).AllRows;
     }
 }
