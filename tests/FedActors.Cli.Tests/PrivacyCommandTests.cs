@@ -28,7 +28,7 @@ public sealed class PrivacyCommandTests : IDisposable
         Assert.Contains("do not cover a run that selects exactly 100 sites", outcome.Output, StringComparison.Ordinal);
 
         // With z sqrt(d) = 2,498 sites, the noise would equal the clipping bound.
-        Assert.Matches("a cohort of 249[78] of 249[78][0-9] centres", outcome.Output);
+        Assert.Matches("a cohort of 249[78] of 249[78][0-9] sites", outcome.Output);
     }
 
     [Fact]

@@ -311,7 +311,7 @@ public sealed class RunCommandTests : IDisposable
     {
         CliOutcome shown = CliProcess.Run(_directory.Path, "partition", _directory.Configuration(2), "--svg", "who.svg");
         Assert.Equal(0, shown.Code);
-        Assert.Contains("30 centres", shown.Output, StringComparison.Ordinal);
+        Assert.Contains("30 sites", shown.Output, StringComparison.Ordinal);
         Assert.StartsWith("<svg", File.ReadAllText(_directory["who.svg"]), StringComparison.Ordinal);
     }
 
