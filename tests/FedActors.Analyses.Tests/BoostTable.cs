@@ -37,7 +37,6 @@ internal sealed record BoostTable(StudyColumn[] Columns, double[][] Values)
     {
         int[] own = [.. rows];
         var columns = Columns.Zip(Values).ToDictionary(each => each.First.Name, each => Array.ConvertAll(own, row => each.Second[row]));
-        columns[Study.GroupColumn] = [.. own.Select((_, index) => (double)index)];
         return new SiteData(own.Length, columns)
         {
             IsMasked = true, Permissions = SitePermissions.TestScores, Threads = new PoolRangeRunner(threads),

@@ -77,13 +77,9 @@ internal sealed class SeedBooster(
     private int HistogramsMax(HistogramLayout layout) =>
         Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / 2) / layout.Length);
 
-    /// <summary>Rounds a number of large histograms up to 2^k or 3 * 2^k, so that answers have few lengths and reuse buffers.</summary>
-    private int Padded(int histograms, HistogramLayout layout)
-    {
-        int power = (int)BitOperations.RoundUpToPowerOf2((uint)histograms), threeQuarters = power / 4 * 3;
-        return layout.Length < PaddedLengthMin ? histograms
-            : Math.Min(HistogramsMax(layout), histograms <= threeQuarters ? threeQuarters : power);
-    }
+    /// <summary>Rounds a number of large histograms up to a power of two, so that answers have few lengths and reuse buffers.</summary>
+    private int Padded(int histograms, HistogramLayout layout) => layout.Length < PaddedLengthMin ? histograms
+        : Math.Min(HistogramsMax(layout), (int)BitOperations.RoundUpToPowerOf2((uint)histograms));
 
     private TrainingState Evaluate(TrainingState state, double[] values)
     {

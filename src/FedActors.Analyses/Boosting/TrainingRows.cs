@@ -11,7 +11,7 @@ internal sealed class TrainingRows
     private TrainingRows(TreeProblem problem, ISiteData data)
     {
         TreeOptions options = problem.Options;
-        Training = [.. Enumerable.Range(0, data.Rows)];
+        Training = Enumerable.Range(0, data.Rows).ToArray();
         if (options is { TestShare: 0, RowShare: 1 })
         {
             return;

@@ -32,7 +32,11 @@ internal sealed class CodedRows
         Dictionary<string, double[]> columns = study.Columns.Index().ToDictionary(
             each => each.Item.Name, each =>
                 rows.Length == table.AllRows ? coded[each.Index] : Array.ConvertAll(rows, row => coded[each.Index][row]));
-        columns[Study.GroupColumn] = GroupsOf(table.Groups, rows);
+        if (table.Groups is { } groups)
+        {
+            columns[Study.GroupColumn] = GroupsOf(groups, rows);
+        }
+
         (Incomplete, HoldsBack) = (table.AllRows - rows.Length, table.HoldsBack);
         Data = new SiteData(rows.Length, columns)
         {
@@ -84,7 +88,8 @@ internal sealed class CodedRows
         double[] levels = agreed.Levels is null
             ? [.. own.Words!.Select(word => Cells.Usual.IsMissingNumber(word) ? double.NaN : -1)]
             : LevelsOf(own, agreed.Levels);
-        double[] values = Array.ConvertAll(own.Values, word => double.IsNaN(word) ? word : levels[(int)word]);
+        double[] values = levels.Index().All(each => each.Item == each.Index) ? own.Values
+            : Array.ConvertAll(own.Values, word => double.IsNaN(word) ? word : levels[(int)word]);
         isUnlisted = levels.Contains(-1) && complete.Any(row => values[row] == -1);
         return values;
     }
@@ -101,10 +106,9 @@ internal sealed class CodedRows
         return [.. own.Words!.Select(word => index.Of(word) is >= 0 and var level && IsSame(word, level) ? level : -1)];
     }
 
-    private static double[] GroupsOf(int[]? groups, int[] rows)
+    private static double[] GroupsOf(int[] groups, int[] rows)
     {
         var numbers = new Dictionary<int, int>();
-        return [.. rows.Select((row, i) => groups is null ? i : numbers.TryAdd(groups[row], numbers.Count) ? numbers.Count - 1
-            : numbers[groups[row]])];
+        return [.. rows.Select(row => numbers.TryAdd(groups[row], numbers.Count) ? numbers.Count - 1 : numbers[groups[row]])];
     }
 }

@@ -92,7 +92,7 @@ internal sealed class StudyTable
             }
         }
 
-        return [.. Enumerable.Range(0, rows).Where(row => !lacks[row])];
+        return lacks.Contains(true) ? [.. Enumerable.Range(0, rows).Where(row => !lacks[row])] : Enumerable.Range(0, rows).ToArray();
     }
 
     /// <summary>Returns the table without the complete rows whose fingerprints are not in the set.</summary>
