@@ -31,13 +31,13 @@ internal abstract record RunNotice
     public string? CauseForSites => this switch
     {
         NodesMissing or QuorumMissing or MasksNeedMore or ModelRefused or NodesUnfit or TablesMissing or DecisionsPending
-            or SitesMissing or TooFewSites or SitesNotCounted or SitesPrepare => "it waits until enough sites can take part",
+            or SitesMissing or TooFewSites or SitesNotCounted or SitesPrepare => "waiting until enough sites can take part",
         TablesDiffer or ColumnsNotAdded => "the sites have not agreed on their columns; the operators can see the reason",
-        WaitsForTurn => "it waits for another run that spends the same privacy budget",
-        Validating => "it cross-validates its model first",
-        AggregatorRestarts => "its aggregator is restarting",
-        NothingAbove => "it waits for the parent run",
-        AttemptFailed failed => $"round {failed.Round} is tried again",
+        WaitsForTurn => "waiting for another run that spends the same privacy budget",
+        Validating => "cross-validating the model before training",
+        AggregatorRestarts => "the run's aggregator is restarting",
+        NothingAbove => "waiting for the parent run",
+        AttemptFailed failed => $"retrying round {failed.Round}",
         Ended { IsFailure: true } => Ended.FailureForSites,
         ColumnsAreAdded or AboveIsBusy or NotCommitted or Paused => Cause,
         _ => null,
@@ -61,21 +61,23 @@ internal abstract record RunNotice
 
     public sealed record NodesMissing(int Able, int Needed) : RunNotice
     {
-        public override string Cause => $"it waits for nodes: {Able} of {Needed} can take part";
+        public override string Cause => $"waiting for nodes: {Able} of {Needed} can take part";
 
         public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
     public sealed record QuorumMissing(int Able, int Needed) : RunNotice
     {
-        public override string Cause => $"it waits for nodes: a round needs the updates of {Needed} (run.uploads-min), and {Able} can deliver";
+        public override string Cause => $"waiting for nodes: a round needs the updates of {Needed} (run.uploads-min), and "
+            + $"{Able} can deliver";
 
         public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
     public sealed record MasksNeedMore(int Able, int Needed) : RunNotice
     {
-        public override string Cause => $"it waits for nodes: masked updates need {Needed} sites (aggregation.encryption), and {Able} can take part";
+        public override string Cause => $"waiting for nodes: masked updates need {Needed} sites (aggregation.encryption), and "
+            + $"{Able} can take part";
 
         public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
@@ -83,9 +85,11 @@ internal abstract record RunNotice
     /// <param name="Holder">The run that is currently using the privacy budget.</param>
     public sealed record WaitsForTurn(string Holder, string Population) : RunNotice
     {
-        public override string Cause => $"it waits for run {Holder}, which spends the same privacy budget (population \"{Population}\")";
+        public override string Cause => $"waiting for run {Holder}, which spends the same privacy budget (population "
+            + $"\"{Population}\")";
 
-        public override string Next => $"nothing: it begins when {Holder} has ended. `fedactors stop --run {Holder}` ends that run now";
+        public override string Next => $"nothing: this run begins when {Holder} has ended. `fedactors stop --run {Holder}` ends "
+            + "that run now";
     }
 
     /// <summary>Too few nodes can take part, and some connected nodes are configured for another model.</summary>
@@ -107,8 +111,8 @@ internal abstract record RunNotice
         public override string Cause => $"{Missing}. {Site}{(Count > 1 ? $" and {Count - 1} more are" : " is")} connected but "
             + $"cannot be selected: {Reason}";
 
-        public override string Next => $"fix that at {Site}, or start further nodes with `fedactors node --kit DIR`; `fedactors "
-            + "members` lists all that are not selected";
+        public override string Next => $"fix the problem at {Site}, or start further nodes with `fedactors node --kit DIR`; "
+            + "`fedactors members` lists all sites that are not selected";
     }
 
     /// <param name="Here">The number of sites that have described their tables.</param>
@@ -116,7 +120,7 @@ internal abstract record RunNotice
     /// <param name="Misfits">One sentence for each site whose table does not match the run.</param>
     public sealed record TablesMissing(int Here, int Needed, bool IsQuorum, IReadOnlyList<string> Misfits) : RunNotice
     {
-        public override string Cause => $"it waits for nodes to describe their tables: {Here} of {Needed} have done so"
+        public override string Cause => $"waiting for nodes to describe their tables: {Here} of {Needed} have done so"
             + (IsQuorum ? $", and a round needs the updates of {Needed} (run.uploads-min)" : "") + string.Concat(Misfits.Select(each => $". {each}"));
 
         public override string Next => Misfits.Count > 0 ? "fix those tables and restart their "
@@ -126,7 +130,7 @@ internal abstract record RunNotice
     /// <summary>The run has enough sites to begin, but further sites have not yet decided on it.</summary>
     public sealed record DecisionsPending(int Here) : RunNotice
     {
-        public override string Cause => "it waits for sites to decide on it";
+        public override string Cause => "waiting for sites to approve or reject the run";
 
         public override string Next => $"ask them to decide with `fedactors site pending`; `fedactors resume --members-min {Here}` begins without them";
     }
@@ -136,11 +140,13 @@ internal abstract record RunNotice
     /// <param name="IsFixed">Whether the cohort is already fixed, so that the other sites may have answered queries.</param>
     public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed) : RunNotice
     {
-        public override string Cause => $"it waits for {string.Join(", ", Sites)}, because each of its sites must answer every query";
+        public override string Cause => $"waiting for {string.Join(", ", Sites)}, because each of the run's sites must answer "
+            + "every query";
 
         public override string Next =>
             (IsFixed ? "start the missing nodes, and the run continues where it is"
-                : "ask each of these sites to accept the run, or to start its node if that is down; `fedactors stop --yes` ends the run")
+                : "ask each of these sites to accept the run, or to start its node if the node is down; `fedactors stop --yes` "
+                    + "ends the run")
             + (Sites.Count == All ? "" : $". `fedactors resume {string.Join(' ', Sites.Select(site => $"--without {site}"))}` starts it again "
                 + $"with the others{(IsFixed ? $"; {DifferencingRule}" : "")}");
     }
@@ -148,16 +154,16 @@ internal abstract record RunNotice
     /// <summary>A run of analyses has fewer sites than its required number.</summary>
     public sealed record TooFewSites(IReadOnlyList<string> Here, int Needed) : RunNotice
     {
-        public override string Cause => $"it waits for {Needed} sites; {Ready(Here)}";
+        public override string Cause => $"waiting for {Needed} sites; {Ready(Here)}";
 
         public override string Next => "start further nodes with `fedactors node --kit DIR`, or ask their sites to accept the run"
-            + (Here.Count > 0 ? $". `fedactors resume --members-min {Here.Count}` begins with fewer" : "");
+            + (Here.Count > 0 ? $". `fedactors resume --members-min {Here.Count}` begins with fewer sites" : "");
     }
 
     /// <summary>A run of analyses specifies neither which sites it needs nor how many.</summary>
     public sealed record SitesNotCounted(IReadOnlyList<string> Here) : RunNotice
     {
-        public override string Cause => "its run file does not specify which sites take part (run.sites) or how many "
+        public override string Cause => "the run file does not specify which sites take part (run.sites) or how many "
             + $"(run.members-min); {Ready(Here)}";
 
         public override string Next => "`fedactors resume --members-min N` begins as soon as N sites are ready";
@@ -167,7 +173,7 @@ internal abstract record RunNotice
     {
         public override string Cause => "further sites are reading their data";
 
-        public override string Next => "nothing: the first round follows when they have decided";
+        public override string Next => "nothing: the first round begins when those sites have accepted or declined the run";
     }
 
     public sealed record TablesDiffer(string Reason) : RunNotice
@@ -187,9 +193,10 @@ internal abstract record RunNotice
 
     public sealed record Validating(string Step) : RunNotice
     {
-        public override string Cause => $"it cross-validates its model first: {Step}";
+        public override string Cause => $"cross-validating the model before training: {Step}";
 
-        public override string Next => $"nothing, unless it waits for a node; {WhoIsAway}. `fedactors results --wait` shows the scores";
+        public override string Next => $"nothing, unless the run is waiting for a node; {WhoIsAway}. `fedactors results --wait` "
+            + "shows the scores";
     }
 
     public sealed record ColumnsNotAdded(string Reason) : RunNotice
@@ -203,16 +210,16 @@ internal abstract record RunNotice
 
     public sealed record AggregatorRestarts(string Reason) : RunNotice
     {
-        public override string Cause => $"its aggregator has crashed: {Reason.TrimEnd('.')}";
+        public override string Cause => $"the run's aggregator has crashed: {Reason.TrimEnd('.')}";
 
-        public override string Next => "it restarts within 30 s and resumes after the last committed round; `fedactors stop "
-            + "--run NAME` ends the run";
+        public override string Next => "the aggregator restarts within 30 s and resumes after the last committed round; "
+            + "`fedactors stop --run NAME` ends the run";
     }
 
     /// <summary>A region whose parent run has no leader or is unreachable.</summary>
     public sealed record NothingAbove(string Reason) : RunNotice
     {
-        public override string Cause => $"it waits for the parent run: {Reason}";
+        public override string Cause => $"waiting for the parent run: {Reason}";
 
         public override string Next => "nothing, if the parent run has not begun; otherwise contact its operators. The region "
             + "joins automatically";
@@ -221,9 +228,9 @@ internal abstract record RunNotice
     /// <summary>A region between two rounds of its parent run.</summary>
     public sealed record AboveIsBusy(int? HandedUp) : RunNotice
     {
-        public override string Cause => HandedUp is { } round ? $"it has sent the sum of round {round} to the parent run and "
-            + "waits for the next model" :
-            "it waits for the parent run to request a round";
+        public override string Cause => HandedUp is { } round ? $"the region has sent the sum of round {round} to the parent "
+            + "run and is waiting for the next model" :
+            "waiting for the parent run to request a round";
 
         public override string Next => "nothing here: the region continues when the parent run does. Its operators can see "
             + "whether it is paused or waiting";
@@ -233,7 +240,7 @@ internal abstract record RunNotice
     {
         public override string Cause => $"round {Round}, attempt {Attempt} failed: {DeclineAdvice.Explain(Reason).TrimEnd('.')}";
 
-        public override string Next => "it is tried again, up to run.attempts-max attempts. "
+        public override string Next => "the round is retried, up to run.attempts-max attempts. "
             + $"{char.ToUpperInvariant(WhoIsAway[0])}{WhoIsAway[1..]}";
     }
 
@@ -246,9 +253,9 @@ internal abstract record RunNotice
 
     public sealed record Paused : RunNotice
     {
-        public override string Cause => "an operator has paused it";
+        public override string Cause => "an operator has paused the run";
 
-        public override string Next => "`fedactors resume` continues it";
+        public override string Next => "`fedactors resume` continues the run";
     }
 
     /// <param name="IsStarted">
@@ -286,7 +293,7 @@ internal abstract record RunNotice
             _ => null,
         };
 
-        private static string Raise(string how) => $"To continue it, {how} in every seed node's configuration and restart the "
-            + "leader.";
+        private static string Raise(string how) => $"To continue the run, {how} in every seed node's configuration and restart "
+            + "the leader.";
     }
 }

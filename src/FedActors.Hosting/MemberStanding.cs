@@ -6,8 +6,8 @@ namespace FedActors.Hosting;
 /// <summary>The health check <c>fedactors</c>, which reports the member's state. Thread-safe.</summary>
 internal sealed class MemberStanding : IHealthCheck
 {
-    private volatile Work _work = new("it has not taken part in a round yet");
-    private volatile string? _seedTrouble = "it is neither leader nor standby yet", _end;
+    private volatile Work _work = new("this member has not taken part in a round yet");
+    private volatile string? _seedTrouble = "this seed node is neither leader nor standby yet", _end;
 
     /// <summary>The seed node's address. Null for a node, and before the seed node is serving.</summary>
     public string? Address { get; private set; }

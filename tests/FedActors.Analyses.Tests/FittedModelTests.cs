@@ -80,7 +80,7 @@ public sealed class FittedModelTests : IDisposable
         var notes = new Dictionary<string, string> { [FittedModelFile.Note] = note };
         File.WriteAllBytes(
             $"{_folder}/damaged", SafetensorsWriter.ToArray(FittedModelFile.TensorOf(Fit("gaussian", "y ~ x")), notes));
-        Assert.Contains("damaged or of a newer",
+        Assert.Contains("damaged or was written by a newer",
             Assert.Throws<MalformedInputException>(() => FittedModelFile.Open($"{_folder}/damaged")).Message);
     }
 

@@ -37,7 +37,7 @@ public sealed class FormulaTests
     [InlineData("~ x", 1, "outcome before ~")]
     [InlineData("y ~ x +", 8, "found the end")]
     [InlineData("y ~ x z", 7, "backquotes")]
-    [InlineData("y ~ (x + z", 11, "character 5 is still open")]
+    [InlineData("y ~ (x + z", 11, "character 5 is not closed")]
     [InlineData("y ~ x + yaer", 9, "Did you mean \"year\"?")]
     [InlineData("y ~ x^2", 6, "I(x^2)")]
     [InlineData("y ~ a/b", 6, "a + a:b")]

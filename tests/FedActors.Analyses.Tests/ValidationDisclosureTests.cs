@@ -58,7 +58,7 @@ public sealed class ValidationDisclosureTests
         AnalysisResult result = (Masked with { Table = table }).Run();
 
         Assert.Null(result.Validation);
-        Assert.Contains(result.Warnings!, warning => warning.Contains("despite the masks", StringComparison.Ordinal));
+        Assert.Contains(result.Warnings!, warning => warning.Contains("despite secure aggregation", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class InitCommandTests : IDisposable
     [InlineData("a a", "named twice")]
     [InlineData("operator", "reserved")]
     [InlineData("a.csv", "write NAME=a.csv")]
-    [InlineData("a=nowhere.csv --label age", "no such file")]
+    [InlineData("a=nowhere.csv --label age", "does not exist")]
     [InlineData("a=a.csv b=./a.csv --label age", "counted twice")]
     [InlineData("a=a.csv", "--label COLUMN trains a model")]
     [InlineData("a=a.csv --lable age", "unknown option '--lable'")]

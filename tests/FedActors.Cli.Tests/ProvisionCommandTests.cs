@@ -139,7 +139,7 @@ public sealed class ProvisionCommandTests : IDisposable
         Mistake("issue --ca ca --role node --name a --csr nothing.csr --to kits/a", ExitCode.Usage, "provision request");
         Mistake("issue --ca ca --role node --name a --to mine", ExitCode.Usage, "notes.txt");
         Mistake("issue --ca ca --role node --name a --days 0 --to kits/a", ExitCode.Usage, "1 or more");
-        Mistake("issue --ca ca --role node --name a --run nothing.conf --to kits/a", ExitCode.Usage, "there is no file");
+        Mistake("issue --ca ca --role node --name a --run nothing.conf --to kits/a", ExitCode.Usage, "nothing.conf does not exist");
         Mistake("issue --ca ca --name a --to kits/a", ExitCode.Usage, "--role");
         Mistake("issue --ca ca --role node --name a --store sqlite:x --to kits/a", ExitCode.Usage, "applies only to seed nodes");
         Mistake("issue --ca ca --role seed --name a --host x --store mysql:x --to kits/a", ExitCode.Usage, "not a store address");

@@ -12,14 +12,14 @@ public sealed class StatusCommandTests
 
     private static readonly SeedStatus Leading = new(
         "seed-1", "fedactors 1", Now.AddSeconds(-5), "leading", 3, "seed-1", "https://seed-1:7443", 1, 2, new StoreStatus("postgresql", true, null, null),
-        new RunStatus("trial", "run", "waiting", 7, 10, null, null, null, Detail: "it waits for nodes: 1 of 2 can take part"), [], ["seed-2", "seed-3"]);
+        new RunStatus("trial", "run", "waiting", 7, 10, null, null, null, Detail: "waiting for nodes: 1 of 2 can take part"), [], ["seed-2", "seed-3"]);
 
     [Fact]
     public void A_leader_tells_what_its_run_waits_for_and_who_stands_by() => Assert.Equal(
         [
             "seed node seed-1 leads at https://seed-1:7443, epoch 3; up 5.0 s, fedactors 1",
             "run trial: waiting, 7 of 10 rounds committed",
-            "it waits for nodes: 1 of 2 can take part",
+            "waiting for nodes: 1 of 2 can take part",
             "1 node connected; the run has 2 members",
             "standing by: seed-2, seed-3",
             "store: postgresql, answers",
@@ -30,10 +30,10 @@ public sealed class StatusCommandTests
     public void Concurrent_runs_follow_the_queue_each_with_what_it_waits_for() => Assert.Equal(
         [
             "run trial: waiting, 7 of 10 rounds committed",
-            "it waits for nodes: 1 of 2 can take part",
+            "waiting for nodes: 1 of 2 can take part",
             "run done: ended, 3 of 3 rounds committed; concurrent",
             "run quick: paused, 1 of 3 rounds committed; concurrent",
-            "  an operator has paused it",
+            "  an operator has paused the run",
             "1 node connected; run trial has 2 members",
         ],
         StatusCommand.Lines(WithConcurrent(Leading.Run!), Now)[1..7]);
@@ -43,7 +43,7 @@ public sealed class StatusCommandTests
     {
         Assert.Null(RunText.OthersUnderWay(WithConcurrent(Leading.Run!)));
         Assert.Equal(
-            "without --run this applies to run trial, which has ended. Still active: quick; select one with --run.",
+            "without --run, this command applies to run trial, which has ended. Still active: quick; select one with --run.",
             RunText.OthersUnderWay(WithConcurrent(Leading.Run! with { Phase = "ended" })));
     }
 
@@ -105,7 +105,7 @@ public sealed class StatusCommandTests
         [
             queue,
             new RunStatus("done", "run", "ended", 3, 3, null, null, null, Detail: "it has ended") { IsConcurrent = true },
-            new RunStatus("quick", "pause", "paused", 1, 3, null, null, null, Detail: "an operator has paused it") { IsConcurrent = true },
+            new RunStatus("quick", "pause", "paused", 1, 3, null, null, null, Detail: "an operator has paused the run") { IsConcurrent = true },
         ],
     };
 }

@@ -124,7 +124,7 @@ public sealed class ConcurrentRunsTests
         Start(cluster, kit, "cancelled");
         Start(cluster, kit, "second");
         seed.Until("waiting", line => RunOf(line) == "second");
-        Assert.Contains("it waits for run trial, which spends the same privacy budget",
+        Assert.Contains("waiting for run trial, which spends the same privacy budget",
             OperatorCommand.Run("status", "--kit", kit), StringComparison.Ordinal);
         OperatorCommand.Ask("stop", "--run", "cancelled", "--kit", kit, "--yes");
         End(seed, "cancelled");

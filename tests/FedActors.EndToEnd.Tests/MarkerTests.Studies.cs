@@ -101,7 +101,7 @@ public sealed partial class MarkerTests
         SaidLine last = study.Cluster.Log.Until($"the end of {study.Run}", line =>
             line.Text("run") == study.Run && (line.Who == study.Seed
             ? line.Event == "run-ended"
-            || (line.Event == "waiting" && !line.Sentence.Contains("waits for", StringComparison.Ordinal))
+            || (line.Event == "waiting" && !line.Sentence.Contains("waiting for", StringComparison.Ordinal))
             : line.Event == "decision" && line.Text("decision") == "declined"));
         if (last.Event != "run-ended")
         {

@@ -55,7 +55,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
     {
         if (!data.IsMasked && !data.Permits(SitePermissions.UnmaskedHistograms))
         {
-            throw new DisclosureException("the site's policy does not allow histograms without masks");
+            throw new DisclosureException("the site's policy does not allow histograms without secure aggregation");
         }
 
         if (query.Level is { } level)

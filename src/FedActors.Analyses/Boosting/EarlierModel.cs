@@ -40,7 +40,7 @@ internal static class EarlierModel
         StudyColumn now = features[feature];
         if ((old.Levels is null) != (now.Levels is null) || old.IsDate != now.IsDate || old.Unit != now.Unit)
         {
-            throw Mismatch($"\"{old.Name}\" has another type or unit in this run's tables.");
+            throw Mismatch($"\"{old.Name}\" has a different type or unit in this run's tables.");
         }
 
         if (old.Levels is null)

@@ -28,8 +28,8 @@ internal sealed class DescribeTable
             .. _plan.Columns.Zip(_summaries, RowsOf).SelectMany(own => own)];
         bool withholds = rows.Any(row => row.Skip(1).Any(cell => cell.Contains(Withheld, StringComparison.Ordinal)));
         string note = "Percentages are of all rows of the group." + (withholds
-            ? $" {Withheld} Withheld by a site's policy or the disclosure threshold of {_plan.Study.CellMin}, "
-                + "or to protect such a figure." : "");
+            ? $" {Withheld} Withheld by a site's policy or the disclosure threshold of {_plan.Study.CellMin}, or to protect "
+                + "another withheld value." : "");
         return new AnalysisResult(title)
         {
             Method =
@@ -38,8 +38,8 @@ internal sealed class DescribeTable
             Tables = [new ResultTable(title, ["", .. _groups.Select(Heading)], rows) { Note = note }],
             Summaries = [.. _summaries.SelectMany(own => own)],
             Warnings = withholds && !_plan.Study.IsMasked && _plan.Study.Sites.Count > 1 && _plan.Study.CellMin > 1
-                ? ["Without masks, a figure is withheld if one site's part of it is small, "
-                    + "and quartiles over several sites are withheld."]
+                ? ["Without secure aggregation, a statistic is withheld if one site contributes few rows to it, and quartiles "
+                    + "over several sites are withheld."]
                 : null,
         };
     }

@@ -53,7 +53,7 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
                 var sum = new SumWriter(Layout(frame));
                 Answer(frame, data, sum);
                 return sum.Integers("unusable").ContainsAnyExcept(0)
-                    ? throw new DisclosureException("its rows have values that the formula does not allow") : sum;
+                    ? throw new DisclosureException("the site's rows have values that the formula does not allow") : sum;
             });
         }
     }

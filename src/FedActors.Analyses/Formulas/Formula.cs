@@ -62,7 +62,8 @@ internal sealed class Formula
     {
         if (eventLevel is not null && Event is not null)
         {
-            throw new AnalysisException("the formula states the event already. Remove one of the two.") { Setting = "event" };
+            throw new AnalysisException("the formula already specifies the event. Specify it either in the formula or in this "
+                + "setting.") { Setting = "event" };
         }
 
         IEnumerable<FormulaNode> factors = Right.Descendants.Concat(Outcome.Descendants).Where(Variable.IsFactor).Concat(Strata);

@@ -88,9 +88,10 @@ internal sealed class FormulaParser
     {
         int start = _at, end = _text.IndexOf(Next, _at + 1);
         string inner = end > start + 1 ? _text[(start + 1)..end]
-            : throw FormulaNode.ErrorAt(start + 1, $"the quotation {Next} is empty or not closed.");
+            : throw FormulaNode.ErrorAt(start + 1, $"the string that starts with {Next} is empty or has no closing quote.");
         _at = end + 1;
-        return inner.Contains('\\') ? throw FormulaNode.ErrorAt(start + 1, "escapes with \\ are not supported in quotations.")
+        return inner.Contains('\\') ? throw FormulaNode.ErrorAt(start + 1, "escapes with \\ are not supported in quoted "
+            + "strings.")
             : new(_text[start] == '`' ? NodeKind.Column : NodeKind.Text, inner, start + 1);
     }
 
@@ -151,7 +152,7 @@ internal sealed class FormulaParser
     }
 
     private FormulaNode Close(FormulaNode node) =>
-        Take(')') ? node : throw Unexpected(")", $" The parenthesis of character {node.Position} is still open.");
+        Take(')') ? node : throw Unexpected(")", $" The parenthesis at character {node.Position} is not closed.");
 
     private bool Take(char expected)
     {

@@ -132,7 +132,7 @@ internal sealed class TermList
         {
             _strata.AddRange(!_isSurvival ? throw node.Error("strata() needs kind = cox. Add the column as a term instead.")
                 : node.Parts.All(part => part is { Kind: NodeKind.Column, ArgumentName: null }) ? node.Parts
-                : throw node.Error("strata() takes columns and nothing else."));
+                : throw node.Error("strata() accepts only column names."));
         }
 
         return [];

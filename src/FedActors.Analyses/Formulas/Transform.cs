@@ -70,7 +70,7 @@ internal static class Transform
         "log" or "log2" or "log10" => "a logarithm needs values above 0",
         "log1p" => "log1p needs values above -1",
         "sqrt" => "a square root needs values of 0 or more",
-        _ => "its values must be finite and below 1e30 in size",
+        _ => "its values must be finite and below 1e30 in magnitude",
     };
 
     /// <summary>log(1 + x) with full precision near 0, which <see cref="double.LogP1"/> lacks.</summary>
@@ -92,7 +92,7 @@ internal static class Transform
     private static string? ProblemOf(FormulaNode node) => node.Kind switch
     {
         NodeKind.Call when node.IsCall("factor", "as.factor", "relevel", "offset", "strata", "Surv") =>
-            $"{node.Text}() is not supported at this place.",
+            $"{node.Text}() is not supported in this position.",
         NodeKind.Call when !node.IsCall(Functions) && !node.IsCall("I") =>
             $"the function {node.Text}() is not supported. {AlternativeTo(node.Text)}",
         NodeKind.Call when node.Parts is not [{ ArgumentName: null }] => $"{node.Text}() takes one argument, without a name.",
@@ -100,7 +100,7 @@ internal static class Transform
             part.Kind is NodeKind.Text or NodeKind.Dot) || !(Math.Abs(Compile(node.Parts[1])(0)) <= ExponentMax)) =>
             $"an exponent must be a number from -{ExponentMax} to {ExponentMax}.",
         NodeKind.Operator when !node.IsOperator("+", "-", "*", "/", "^") =>
-            $"the operator {node.Text} is not supported at this place. Add a computed column to the tables.",
+            $"the operator {node.Text} is not supported in this position. Add a computed column to the tables.",
         NodeKind.Text => $"expected a column, found the text \"{node.Text}\". Write a column's name bare or in `backquotes`.",
         NodeKind.Dot => "the dot stands for all other columns, and only among the terms after ~.",
         _ => null,

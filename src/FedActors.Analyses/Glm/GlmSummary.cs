@@ -145,8 +145,8 @@ internal sealed class GlmSummary
 
         if (IsLinear && Fit.Deviance <= 1e-20 * _state.Null!.Deviance)
         {
-            yield return "The model fits every row exactly, so its errors and p-values mean nothing. "
-                + "Check that no term is made from the outcome.";
+            yield return "The model fits every row exactly, so its standard errors and p-values are meaningless. Check that no "
+                + "term is derived from the outcome.";
         }
 
         if (_options.Ridge > 0)

@@ -121,7 +121,7 @@ internal sealed class CurveResult
     }
 
     private ResultTable Noted(ResultTable table) => !table.Rows.Any(row => row.Skip(1).Contains(Withheld)) ? table
-        : table with { Note = $"{Withheld} Withheld by the threshold of {_plan.CellMin}, or to protect such a figure." };
+        : table with { Note = $"{Withheld} Withheld by the threshold of {_plan.CellMin}, or to protect another withheld value." };
 
     private IEnumerable<string> Warnings()
     {
@@ -138,8 +138,8 @@ internal sealed class CurveResult
 
         if (_plan.Times.Where(time => _grid.TimeOf((long)_grid.IntervalOf(time)) != time).ToList() is { Count: > 0 } between)
         {
-            yield return "These times are not on the grid, "
-                + $"so their survival is that of the grid time before: {string.Join(", ", between)}.";
+            yield return "These times are not on the grid, so survival is reported at the preceding grid time: "
+                + $"{string.Join(", ", between)}.";
         }
 
         if (_groups.Where(group => group.Estimate is null).Select(group => group.Label).ToList() is { Count: > 0 } omitted)

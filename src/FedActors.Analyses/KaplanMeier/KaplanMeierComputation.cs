@@ -93,7 +93,7 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
     {
         if (plan.IsBySite && !data.Permits(SitePermissions.FiguresBySite))
         {
-            throw new DisclosureException("the curves are by site, and the site's policy allows no figures of its own");
+            throw new DisclosureException("the curves are by site, and the site's policy does not allow per-site results");
         }
 
         bool isAlone = plan.Groups.Count > 1 && groups.Distinct().Count() == 1;
@@ -102,7 +102,8 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
             ? $"the grid has more than {IntervalsWithoutPermission} intervals"
             : (data.IsMasked && !isAlone) || !counts.Any(count => CellSuppression.IsFew(count, data.CellMin)) ? null
             : $"an interval has fewer events or censorings than node.policy.cell-min = {data.CellMin}, and "
-                + (data.IsMasked ? "all the site's rows are in one group, which masks may not hide" : "the sum is not masked");
+                + (data.IsMasked ? "all the site's rows are in one group, which secure aggregation may not "
+                    + "hide" : "the sum is not masked");
         if (reason is not null)
         {
             throw new DisclosureException($"{reason}. Use a wider grid, or ask the site to add event-times to its permissions");

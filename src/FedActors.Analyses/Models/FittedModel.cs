@@ -15,7 +15,7 @@ internal sealed class FittedModel
         if (Coefficients.Length != Design.Columns.Count || fitted.Coding.Centres.Length != Coefficients.Length)
         {
             throw new AnalysisException(
-                $"the formula has {Design.Columns.Count} coefficients, and the model {Coefficients.Length}.");
+                $"the formula has {Design.Columns.Count} coefficients, but the model has {Coefficients.Length}.");
         }
 
         Family = Frame.Time is null ? GlmOptions.Read(new AnalysisSettings(note.Analysis.Settings)).Family : null;
@@ -54,7 +54,8 @@ internal sealed class FittedModel
     public Schema Schema => Card.Schema!;
 
     /// <summary>A phrase that describes the predicted value.</summary>
-    public string Meaning => Family is null ? "the log hazard ratio against a row with mean numbers and reference levels"
+    public string Meaning => Family is null ? "the log hazard ratio relative to a row with mean numeric values and reference "
+        + "levels"
         : Family == Family.Binomial ? $"the probability of {Frame.OutcomeLabel}{(Frame.Response.Event is null ? " = 1" : "")}"
         : $"the mean of {Frame.OutcomeLabel}";
 

@@ -64,8 +64,8 @@ internal static class FittedModelFile
             or IndexOutOfRangeException or NullReferenceException)
         {
             throw new MalformedInputException(
-                path, $"its note {Note} is damaged or of a newer release: "
-                    + $"{error.Message} Write the file again from the run's result.");
+                path, $"its metadata entry {Note} is damaged or was written by a newer release: {error.Message} Write the file "
+                    + "again from the run's result.");
         }
     }
 

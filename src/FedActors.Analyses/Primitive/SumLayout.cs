@@ -52,7 +52,7 @@ public sealed class SumLayout
         var field = new AnswerField(name, kind, Length, length);
         if (!_byName.TryAdd(name, field))
         {
-            throw new ArgumentException($"The layout has the field \"{name}\" already.", nameof(name));
+            throw new ArgumentException($"The layout already has the field \"{name}\".", nameof(name));
         }
 
         _fields.Add(field);

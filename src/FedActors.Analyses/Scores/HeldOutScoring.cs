@@ -103,7 +103,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         if (result.AucErrorMax is { } error && (isCoarse || error > ErrorWorthANote))
         {
             notes.Add(isCoarse
-                ? "The AUC and the curves are approximate: without masks, a site reports the mean of each cell-min predictions."
+                ? "The AUC and the curves are approximate: without secure aggregation, a site averages its predictions in "
+                    + "groups of node.policy.cell-min."
                 : $"The AUC is computed from bins, and is within {ScoreIntervals.Text(error)} of its exact value.");
         }
 

@@ -27,7 +27,7 @@ internal static class OwnModelComparison
                 [.. Enumerable.Range(0, federated.Rows).Where(row => federated.HasPrediction(row) && alone.HasPrediction(row))];
             if (rows.Length < federated.Rows)
             {
-                warnings.Add("Rows that one of the models cannot predict, such as those of a level new to it, are left out.");
+                warnings.Add("Rows that one of the models cannot predict, such as rows with an unseen level, are excluded.");
             }
 
             result = rows.Length < 2 ? Without("This site has too few held-out rows for a comparison.")

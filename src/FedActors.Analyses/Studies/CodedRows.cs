@@ -71,7 +71,7 @@ internal sealed class CodedRows
         StudyNeeds.IsSite(column.Name) && column.Levels?.ToList().IndexOf(site) is >= 0 and var level
             ? [.. Enumerable.Repeat((double)level, rows)]
             : throw new DisclosureException(
-                $"the query names the column \"{column.Name}\", which the run's description does not");
+                $"the query uses the column \"{column.Name}\", which is not in the run's description");
 
     private static double[] Code(ValueColumn own, StudyColumn agreed, int[] complete, out bool isUnlisted)
     {

@@ -77,7 +77,8 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
             : study.IsMasked != site.IsMasked
             ? $"the query's study is {(study.IsMasked ? "" : "not ")}masked, unlike the run that the site accepted"
             : study.CellMin < site.CellMin ? $"the query's threshold for totals is below node.policy.cell-min = {site.CellMin}"
-            : Wording.Key(study.Label ?? "") != Wording.Key(table.Options.Label ?? "") ? "the query's study has another label than the site"
+            : Wording.Key(study.Label ?? "") != Wording.Key(table.Options.Label ?? "") ? "the query's study and the site use "
+                + "different label columns"
             : null;
         var rows = new CodedRows(table, flaw is null ? study : throw new QueryRefusedException(flaw), site);
         if (rows.Data.Rows > 0 && rows.Data.Rows < site.CellMin)

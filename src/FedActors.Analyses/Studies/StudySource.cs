@@ -74,7 +74,7 @@ internal sealed class StudySource : IQuerySource
             AnalysisResult result =
                 _computations[i].Finish(last.Analyses[i]) with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
             return IsWritable(result) ? result
-                : throw new AnalysisException("its result has a figure that is infinite or not a number.");
+                : throw new AnalysisException("its result contains a value that is infinite or not a number.");
         });
         return JsonSerializer.SerializeToUtf8Bytes(
             new StudyResult(_study, last.Participants!, results), ResultJson.Default.StudyResult);
@@ -141,7 +141,8 @@ internal sealed class StudySource : IQuerySource
         // A region answers for several sites.
         long sites = sums.Integers(StudyComputations.SitesField)[0];
         return sites >= _study.Sites.Count && sites <= int.MaxValue ? sums : throw new MalformedInputException(
-            "study", $"the total is not that of the study's {_study.Sites.Count} sites: an answer is damaged. Start the run again.");
+            "study", $"the total does not match the study's {_study.Sites.Count} sites: an answer is damaged. Start the run "
+                + "again.");
     }
 
     private SumLayout LayoutOf(JsonElement?[] queries)

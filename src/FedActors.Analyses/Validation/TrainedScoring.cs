@@ -53,8 +53,8 @@ internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldM
         var model = new AnalysisResult("The trained model")
         {
             Name = "model", Kind = "model", Validation = [result],
-            Method = "The model was trained in rounds on the sites' rows, once without each fold. "
-                + "What is said here of sums and masks concerns the scores; model updates follow the run's own settings.",
+            Method = "The model was trained in rounds on the sites' rows, once without each fold. This report's statements "
+                + "about sums and secure aggregation apply to the scores; model updates follow the run's own settings.",
         };
         return JsonSerializer.SerializeToUtf8Bytes(
             new StudyResult(study, new Participants(result.All.Rows ?? 0, null), [model]) { IsOfTraining = true },

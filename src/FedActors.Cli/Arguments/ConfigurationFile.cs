@@ -35,11 +35,11 @@ internal static class ConfigurationFile
         string directory = Path.GetDirectoryName(path) is { Length: > 0 } given ? given : ".";
         if (!Directory.Exists(directory))
         {
-            throw new UsageException($"there is no file {path}: there is no directory {directory}{Scenarios(path)}");
+            throw new UsageException($"{path} does not exist: there is no directory {directory}{Scenarios(path)}");
         }
 
         string? nearest = Names.Nearest(Path.GetFileName(path), FilesIn(directory));
-        throw new UsageException($"there is no file {path}{(nearest is not null ? Suggest(Path.GetDirectoryName(path) ?? "", nearest) : List(directory) + Scenarios(path))}");
+        throw new UsageException($"{path} does not exist{(nearest is not null ? Suggest(Path.GetDirectoryName(path) ?? "", nearest) : List(directory) + Scenarios(path))}");
     }
 
     private static string? Locate(string relative, Predicate<string> isThere)
@@ -80,5 +80,5 @@ internal static class ConfigurationFile
         Directory.EnumerateFiles(directory, "*.conf").Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal);
 
     private static string List(string directory) =>
-        FilesIn(directory).Take(12).ToArray() is { Length: > 0 } names ? $"; there are {string.Join(", ", names)}" : "";
+        FilesIn(directory).Take(12).ToArray() is { Length: > 0 } names ? $"; available files: {string.Join(", ", names)}" : "";
 }

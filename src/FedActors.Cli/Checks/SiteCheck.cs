@@ -144,7 +144,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
     {
         if (trainer.Norm == 0)
         {
-            _problems.Add("training has changed no tensor. Check that the optimizer has this model's parameters and takes a step.");
+            _problems.Add("training has changed no tensor. Check that the optimizer was given this model's parameters and that "
+                + "its step is called.");
         }
         else if (trainer.Unchanged is [_, ..] unchanged)
         {

@@ -22,7 +22,7 @@ internal static class AttackCommands
         Option<ulong?> seed = Options.Seed("The random seed for images, models and noise. Default: 1.");
         Option<string?> data = Options.Text("--data", "DIR", "The directory of Fashion-MNIST. Default: search for it, and "
             + "generate images if it is not found.");
-        Option<string?> report = Options.Text("--report", "DIR", "Write an HTML page with figures and images to this "
+        Option<string?> report = Options.Text("--report", "DIR", "Write an HTML page with results and images to this "
             + "directory.");
         return new DocumentedCommand(name, description, $"fedactors attack {name} --report runs/attack-{name}") { seed, data, Options.Json, report }.Does(parsed =>
         {

@@ -11,16 +11,16 @@ internal static class ChaosCommand
 
     public static Command Build()
     {
-        Option<int?> seeds = Options.Count("--seeds", $"The number of simulated worlds. Default: {SeedsDefault}, or 1 with "
-            + "--seed.");
-        Option<ulong?> seed = Options.Seed("The random seed of the first world. Without --seeds, replays that world and prints "
-            + "its options and faults.");
+        Option<int?> seeds = Options.Count("--seeds", "The number of simulations, each with a different random seed. Default: "
+            + $"{SeedsDefault}, or 1 with --seed.");
+        Option<ulong?> seed = Options.Seed("The random seed of the first simulation. Without --seeds, replays that simulation "
+            + "and prints its options and faults.");
         Option<int?> runs = Options.Count(
-            "--runs", $"The number of concurrent runs in each world, 1 to {ConcurrentWorlds.RunsMax}. Default: half of the "
-                + "worlds have more than one.");
+            "--runs", $"The number of concurrent runs in each simulation, 1 to {ConcurrentWorlds.RunsMax}. Default: half of the "
+                + "simulations have more than one run.");
         Option<bool> analyses = Options.Flag(
-            "--analyses", "Run an analysis instead of training in every world. Without this and --runs, one world in eight "
-                + "runs an analysis.");
+            "--analyses", "Run an analysis instead of training in every simulation. Without this option and --runs, one "
+                + "simulation in eight runs an analysis.");
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
             "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
@@ -42,7 +42,8 @@ internal static class ChaosCommand
 
             if (parsed.GetValue(analyses) && parsed.GetValue(runs) is not null)
             {
-                throw new UsageException("--runs counts training runs, and a world of --analyses has none; remove one of the two.");
+                throw new UsageException("--runs counts training runs, and simulations with --analyses have none; remove one "
+                    + "of the two options.");
             }
 
             return Run(first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.WantsJson);

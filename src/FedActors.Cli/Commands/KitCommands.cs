@@ -24,9 +24,10 @@ internal static class KitCommands
             + "number.", HelpName = "N" };
         Option<string?> csr = Options.Text("--csr", "FILE", "The site's signing request, so that its key never leaves the "
             + "site. Default: generate a key here.");
-        Option<string?> run = Options.Text("--run", "FILE", "A run file for the kit's settings to include. For trials on one "
+        Option<string?> run = Options.Text("--run", "FILE", "A run file to include in the kit's settings, for testing on one "
             + "machine.");
-        Option<string?> partition = Options.Text("--partition", "I/N", "For trials: the node trains on part I of N of the run's data, for example 2/5.");
+        Option<string?> partition = Options.Text("--partition", "I/N", "For testing: the node trains on part I of N of the "
+            + "run's data, for example 2/5.");
         Option<string?> store = Options.Text("--store", "STORE", "The seed node's store: sqlite:DIRECTORY, or "
             + "postgres://USER@HOST:PORT/DATABASE for several seed nodes. Default: a SQLite store in the kit.");
         Option<string?> listen = Options.Text("--listen", "ADDRESS", "The address and port that the seed node listens on. "
@@ -154,7 +155,7 @@ internal static class KitCommands
         Print(parsed, to, kit,
         [
             $"{Who(kit.Entry)} of '{kit.Federation}': kit in {to}, valid until {kit.Entry.NotAfter:u}.",
-            kit.Key is null ? $"The key stays where the request was created: copy the files of {to} next to it." :
+            kit.Key is null ? $"The key stays where the request was created: copy the files in {to} to the key's directory." :
                 $"{SiteKit.KeyFile} in the kit is secret: move the directory to its machine, and keep no copy.",
             .. order.Role == PeerRole.Operator ? Array.Empty<string>()
                 : [$"Start there{(needs.Length == 0 ? "" : $", once {string.Join(" and ", needs)}")}: {CommandText.Of(JsonAnswer.Word(kit.Entry.Role), "--kit", to)}"],
@@ -210,8 +211,8 @@ internal static class KitCommands
         $"{JsonAnswer.Word(certificate.Role)} {certificate.Name}{(certificate.Number is { } number ? $" (number {number})" : "")}";
 
     private static string? Request(string? path) => path is null ? null
-        : !File.Exists(path) ? throw new UsageException($"--csr is {path}, and there is no such file. The site creates it with "
-            + "`fedactors provision request`.")
+        : !File.Exists(path) ? throw new UsageException($"--csr is {path}, which does not exist. The site creates this file "
+            + "with `fedactors provision request`.")
         : new FileInfo(path).Length is > RequestBytesMax and var length ? throw new UsageException(
             $"--csr is {path}, which has {length} bytes and is too large to be a signing request.")
         : File.ReadAllText(path);

@@ -149,8 +149,8 @@ internal static class ModelFirstCommand
             Console.Out.WriteLine($"{file}: {shape.Dimension} parameters, {Screen.Printable(ShownText.Shorten($"{shape}", 2000, " ..."))}");
             if (whole.Tensors.Count > shape.Tensors.Count)
             {
-                Console.Out.WriteLine($"It also holds {Figures.Count(whole.Tensors.Count - shape.Tensors.Count, "tensor")} that "
-                    + "will not be sent.");
+                Console.Out.WriteLine("The file also contains "
+                    + $"{Figures.Count(whole.Tensors.Count - shape.Tensors.Count, "tensor")} that will not be sent.");
             }
 
             if (TensorRoles.Read(whole.Notes, file) is { OmitsBase: true })

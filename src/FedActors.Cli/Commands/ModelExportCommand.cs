@@ -32,7 +32,8 @@ internal static class ModelExportCommand
             string file = parsed.GetValue(to)!;
             if (ModelSource.IsNamed(parsed) && parsed.GetValue(round) is not null && parsed.GetValue(format) == Peft)
             {
-                throw new UsageException("--round chooses a round of a cluster's run, and --model names one model. Remove one of the two.");
+                throw new UsageException("--round chooses a round of a cluster's run, and --model names one model. Remove one "
+                    + "of the two options.");
             }
 
             if (parsed.GetValue(format) == Peft)

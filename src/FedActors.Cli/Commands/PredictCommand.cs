@@ -91,7 +91,7 @@ internal static class PredictCommand
         answers.RequirePlace();
         if (!File.Exists(answers.Data) && !Directory.Exists(answers.Data))
         {
-            throw new UsageException($"--data is {answers.Data}, and there is no such file or folder.");
+            throw new UsageException($"--data is {answers.Data}, which does not exist.");
         }
 
         using Scorer? own = run is null && card.Architecture?.IsDense == true ? new Scorer(open()) : null;

@@ -6,8 +6,8 @@ internal static class PrivacyCommand
     private const string PlanExample = "fedactors privacy plan --rounds 200 --cohort 100 --population 1000 --epsilon 8 --delta 1e-5 --dimension 199210";
     private const string SpentExample = "fedactors privacy spent --noise 1.1 --rounds 200 --cohort 100 --population 1000 --delta 1e-5";
 
-    public static Command Build() => new DocumentedCommand("privacy", "Plan differential privacy: the noise for a budget, or "
-        + "the budget that a noise level spends.", PlanExample)
+    public static Command Build() => new DocumentedCommand("privacy", "Plan differential privacy: compute the noise for a "
+        + "privacy budget, or the privacy cost of a noise level.", PlanExample)
     {
         BuildPlan(), BuildSpent(),
     };
@@ -33,8 +33,8 @@ internal static class PrivacyCommand
         Option<double?> noise = Options.Positive("--noise", "The noise multiplier: the standard deviation of the noise on the "
             + "sum, divided by the clipping bound.");
         noise.Required = true;
-        return Finish(new DocumentedCommand("spent", "Compute the epsilon that a noise multiplier "
-            + "spends.", SpentExample) { noise }, parsed => PlannedCircumstances.Of(parsed, parsed.GetValue(noise)!.Value));
+        return Finish(new DocumentedCommand("spent", "Compute the privacy cost (epsilon) of a noise "
+            + "multiplier.", SpentExample) { noise }, parsed => PlannedCircumstances.Of(parsed, parsed.GetValue(noise)!.Value));
     }
 
     private static DocumentedCommand Finish(DocumentedCommand command, Func<ParseResult, PlanText> plan)

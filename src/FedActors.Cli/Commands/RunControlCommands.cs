@@ -21,7 +21,8 @@ internal static class RunControlCommands
 
     public static Command BuildResume()
     {
-        DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused run or a concurrent one that has failed, or let a run continue with fewer sites.",
+        DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused run or a failed concurrent run, or let a run "
+            + "continue with fewer sites.",
             "is resumed");
         command.Add(MembersMin);
         command.Add(UploadsMin);

@@ -57,9 +57,9 @@ internal static class StatisticsCommand
             + "label, and quantiles are estimated from a histogram"));
         if (found.CellMin > 1)
         {
-            Console.Out.WriteLine($"No figure is based on fewer than {found.CellMin} rows (node.policy.cell-min): withheld rows "
-                + "count as missing, sparse tails are moved inwards, each site omits extreme values that would dominate a "
-                + "deviation, and counts that differ by fewer rows from an earlier run's are withheld.");
+            Console.Out.WriteLine($"No statistic is based on fewer than {found.CellMin} rows (node.policy.cell-min): withheld "
+                + "rows count as missing, sparse tails are moved inwards, each site omits extreme values that would dominate a "
+                + "standard deviation, and counts that differ by fewer rows from an earlier run's are withheld.");
         }
     }
 

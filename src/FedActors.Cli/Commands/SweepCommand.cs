@@ -11,11 +11,11 @@ internal static class SweepCommand
             + "logarithmically.");
         (tries.Required, tries.DefaultValueFactory) = (true, null);
         Option<string?> search = Options.Text("--search", "HOW", "grid tries every combination; random samples combinations; "
-            + "halving trains many trials briefly and the best third for longer. Default: grid, or random with a range or "
-            + "--trials.");
+            + "halving trains many trials briefly, then continues with the best third. Default: grid, or random with a range "
+            + "or --trials.");
         search.AcceptOnlyFromAmong(SweepPlan.Grid, SweepPlan.Drawn, SweepPlan.Halving);
-        Option<int?> trials = Options.Count("--trials", "The number of combinations that random and halving sample. Default: "
-            + $"{SweepPlan.TrialsUsual}.");
+        Option<int?> trials = Options.Count("--trials", "The number of combinations to sample with --search random or halving. "
+            + $"Default: {SweepPlan.TrialsUsual}.");
         Option<string?> by = Options.Text("--by", "MEASURE", "The metric that ranks the trials: "
             + $"{string.Join(", ", ModelMeasures.Names)}. Default: run.best-by, otherwise accuracy, or loss for regression.");
         by.AcceptOnlyFromAmong([.. ModelMeasures.Names]);

@@ -76,7 +76,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         Until(() => board.Studies.All(study => study.Ended.IsCompleted), StartMax, stop);
         if (board.Studies.FirstOrDefault(study => !study.Ended.IsCompleted || study.HasFailed) is { } unended)
         {
-            throw new DemoFailedException($"run {unended.Name} has not stopped as asked. The logs are in {output}.");
+            throw new DemoFailedException($"run {unended.Name} did not stop when requested. The logs are in {output}.");
         }
 
         ModelPlace place = Ask(() => seeds.ModelAsync(board.First.Name, cancellation: stop), stop);

@@ -11,9 +11,10 @@ internal static class InitCommand
                 + "a label or an analysis, the sites use generated data.",
             Arity = ArgumentArity.OneOrMore,
         };
-        Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. Its name names the run.");
-        Option<string[]> set = Options.SettingChanges("Add a setting: node.*, trainer.* and data.csv.* to every site's node.conf, "
-            + "and any other to run.conf. Relative paths start at that file.");
+        Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. The run is named "
+            + "after the directory.");
+        Option<string[]> set = Options.SettingChanges("Add a setting: node.*, trainer.* and data.csv.* to every site's "
+            + "node.conf, and any other to run.conf. Paths are relative to that file.");
         Option<int?> port = Options.Port("--port", $"The seed node's port on 127.0.0.1. Default: {LocalFederation.DefaultPort}.");
         return new DocumentedCommand(
             "init",

@@ -57,9 +57,9 @@ internal sealed class InitPlan
     public string NodeText(InitSite site, string kit) =>
         (!UsesTables ? "" : "\n# This site's table. `fedactors data show FILE` shows how it is read.\n"
             + TableText(site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable))
-        + "\n# By default this site takes part in every run, and discloses no figure that is based on fewer than five rows.\n"
-        + "# To approve each run by hand, remove the # from the next line. `fedactors settings node.policy` lists all rules.\n"
-        + "# node.policy.approval = manual\n"
+        + "\n# By default this site takes part in every run, and discloses no statistic that is based on fewer than five "
+        + "rows.\n# To approve each run by hand, remove the # from the next line. `fedactors settings node.policy` lists all "
+        + "rules.\n# node.policy.approval = manual\n"
         + HoconText.Lines(NodeSettings);
 
     /// <summary>Returns a node's data settings for the table with that quoted path.</summary>

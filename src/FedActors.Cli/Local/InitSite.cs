@@ -41,6 +41,6 @@ internal sealed record InitSite(string Name, string? File)
         }
 
         return site.File is null || Path.Exists(site.File) ? site
-            : throw new UsageException($"the table of site {site.Name} is '{site.File}', and there is no such file.");
+            : throw new UsageException($"the table of site {site.Name} is '{site.File}', which does not exist.");
     }
 }

@@ -52,7 +52,7 @@ internal sealed class UpMonitor(
             catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
             {
                 // The seed node is starting, or has exited, which the next poll reports.
-                ShowWait(Seed, $"the seed node does not answer yet: {error.Message}");
+                ShowWait(Seed, $"the seed node is not responding yet: {error.Message}");
             }
         }
 

@@ -53,8 +53,8 @@ internal sealed class PageRelay : IDisposable
         }
         catch (IOException error)
         {
-            throw new MalformedInputException($"port {port}", $"the dashboard cannot listen on this port: {error.Message} Name "
-                + "another port, or none to use a free one.");
+            throw new MalformedInputException($"port {port}", $"the dashboard cannot listen on this port: {error.Message} "
+                + "Specify another port, or omit the option to use a free port.");
         }
 
         relay.Link = $"http://localhost:{new Uri(relay._app.Urls.Single()).Port}{OneTimeLink.Path}{relay._link.Key}";

@@ -32,12 +32,14 @@ internal static class ModelSource
     /// <summary>Opens the fitted model of an analysis, or returns null if the file holds a trained model.</summary>
     public static FittedModel? OpenFitted(ParseResult parsed) => FittedModelFile.Open(PathOf(parsed)) is not { } fitted ? null
         : parsed.GetValue(Given) is null ? fitted
-        : throw new UsageException("--schema does not apply to the model of an analysis, whose file has its formula. Remove it.");
+        : throw new UsageException("--schema does not apply to the model of an analysis, because the model file contains the "
+            + "formula. Remove the option.");
 
     /// <summary>Opens boosted trees, or returns null if the file holds another kind of model.</summary>
     public static TreeModelFile? OpenTrees(ParseResult parsed) => TreeModelFile.Open(PathOf(parsed)) is not { } trees ? null
         : parsed.GetValue(Given) is null ? trees
-        : throw new UsageException("--schema does not apply to boosted trees, whose file has their columns. Remove it.");
+        : throw new UsageException("--schema does not apply to boosted trees, because the model file lists the columns. Remove "
+            + "the option.");
 
     private static string PathOf(ParseResult parsed)
     {

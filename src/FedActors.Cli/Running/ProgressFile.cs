@@ -57,7 +57,7 @@ internal sealed class ProgressFile : IDisposable
         catch (IOException error)
         {
             _hasFailed = true;
-            ErrorLine.Warn([$"--progress is no longer written: {error.Message}"]);
+            ErrorLine.Warn([$"the --progress file can no longer be written: {error.Message}"]);
         }
     }
 }

@@ -58,8 +58,8 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            trouble = $"the report could not be written to {ReportDirectory} (--report): {error.Message.TrimEnd('.')}. " +
-                "The result above is complete; run again with another directory, or with more space, for the report.";
+            trouble = $"the report could not be written to {ReportDirectory} (--report): {error.Message.TrimEnd('.')}. The "
+                + "result above is complete; to get the report, free disk space or choose another directory, and run again.";
             return null;
         }
     }

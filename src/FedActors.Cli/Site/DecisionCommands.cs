@@ -41,7 +41,7 @@ internal static class DecisionCommands
             [{ } one] when ofRun.Length > 0 && one.Run != name =>
                 throw Refusal($"'{name}' is both a run and the start of a digest; give more of the digest.", [.. ofRun, one]),
             [{ } one] => one.Allows(verdict) ? one
-                : throw Refusal("only an approved request can be withdrawn; reject refuses any other.", meant),
+                : throw Refusal("only an approved request can be withdrawn; use reject for any other request.", meant),
             [_, ..] => throw Refusal($"'{name}' matches {meant.Length} requests; name one by its digest.", meant),
             _ when ofRun.Length == 0 => throw Refusal(
                 $"no run is named '{name}', and no digest starts with it ({PrefixDigitsMin} or more digits are needed).", all),
@@ -57,9 +57,10 @@ internal static class DecisionCommands
             Description = "A run's name, or the start of a request's digest as site pending shows it.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        Option<string?> reason = Options.Text("--reason", "TEXT", "The reason. It is recorded in the site's log and does not "
-            + "leave the site.");
-        Option<string?> by = Options.Text("--by", "NAME", "The person who decides. Default: the current user.");
+        Option<string?> reason = Options.Text("--reason", "TEXT", "The reason for the decision. It is recorded in the site's "
+            + "log and does not leave the site.");
+        Option<string?> by = Options.Text("--by", "NAME", "The name of the person who makes the decision. Default: the current "
+            + "user.");
         return new DocumentedCommand(verb, description,
             $"fedactors site {verb} heart-study --kit kits/anna",
             $"fedactors site {verb} 3f9a1c07be52 --kit kits/anna --by Weber --reason vote-17")

@@ -29,7 +29,7 @@ internal static class SiteResultsCommand
     /// <summary>Omits the scalar statistics if there are tables, because they repeat the tables' values.</summary>
     private static IEnumerable<string> Lines(SiteResult kept) =>
     [
-        "", $"Run {kept.Run}, {SiteText.Time(kept.Time!.Value)}. This has not left the site.", "",
+        "", $"Run {kept.Run}, {SiteText.Time(kept.Time!.Value)}. This result has not left the site.", "",
         .. StudyText.Lines(kept.Result.Tables is [_, ..] ? kept.Result with { Statistics = null } : kept.Result),
     ];
 

@@ -52,8 +52,8 @@ internal sealed class StudyFile
         Options = Options.ForStudyOf(asked);
         if (Options.Run.Encryption is not null && regions == 0 && count < SecAggSetting.CohortMin)
         {
-            throw Root.Error("aggregation.encryption", $"masks need {SecAggSetting.CohortMin} or more sites, and the data have {count}: "
-                + "a site's answer would follow from the sum. Remove the setting, or add a site.");
+            throw Root.Error("aggregation.encryption", $"secure aggregation needs {SecAggSetting.CohortMin} or more sites, and "
+                + $"the data have {count}: a site's answer could be derived from the sum. Remove the setting, or add a site.");
         }
 
         string RegionOf(int site) => $"region-{$"{RegionSplit.RegionOf(site, count, regions) + 1}".PadLeft($"{regions}".Length, '0')}";
@@ -95,7 +95,8 @@ internal sealed class StudyFile
         string? dividing = csv.Table.Key is not null ? "data.csv.key" : kind != PartitionKind.Iid ? "partition.kind"
             : isStated && options.Data.Centres != csv.Files.Count ? "data.centres" : null;
         return csv.Files.Count > 0 && dividing is not null
-                ? throw Root.Error(dividing, $"it divides one table, and data.csv.files gives {csv.Files.Count} sites a file each. Remove one of the two.")
+                ? throw Root.Error(dividing, "this setting divides one table among the sites, but data.csv.files gives "
+                    + $"{csv.Files.Count} sites a file each. Remove one of the two settings.")
             : csv.Table.Key is null && kind is PartitionKind.Natural or PartitionKind.Continuous
                 ? throw Root.Error("partition.kind", $"found {SettingType.Kebab(kind)}, which divides by a column; name it in data.csv.key.")
             : isStated ? options.Data.Centres

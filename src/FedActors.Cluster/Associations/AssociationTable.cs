@@ -215,7 +215,7 @@ internal sealed class AssociationTable : IDisposable
             hasMore |= association.Tick(out bool isLost);
             if (isLost)
             {
-                Lose(association, $"it has not responded for {Options.Hold.TotalSeconds:0} s");
+                Lose(association, $"the peer has not responded for {Options.Hold.TotalSeconds:0} s");
             }
         }
 

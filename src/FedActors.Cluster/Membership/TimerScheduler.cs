@@ -101,7 +101,7 @@ internal sealed class TimerScheduler(Config config, ILoggingAdapter log) : Sched
             catch (Exception error)
             {
                 // As in Akka's scheduler, an exception in one action must not affect other timers.
-                _scheduler.Log.Error(error, "A scheduled action has failed.");
+                _scheduler.Log.Error(error, "A scheduled action failed.");
             }
 
             if (_interval == Timeout.InfiniteTimeSpan)

@@ -64,7 +64,7 @@ internal sealed class MemberTransport : Akka.Remote.Transport.Transport
     public override Task<bool> Shutdown()
     {
         (_port.Opened, _port.IsEnding) = (null, true);
-        _port.CloseAll($"the actor system of {_port.Self} has ended");
+        _port.CloseAll($"the actor system of {_port.Self} has terminated");
         return Task.FromResult(true);
     }
 

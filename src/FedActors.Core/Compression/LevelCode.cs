@@ -13,7 +13,8 @@ internal abstract class LevelCode
         ValueCode.Int4 when compression.Rotation => NormalLevels.Instance,
         ValueCode.Int4 => Int4Levels.Instance,
         ValueCode.Sign => SignLevels.Instance,
-        _ => throw new ArgumentOutOfRangeException(nameof(compression), compression.Values, "Floating-point values have no levels."),
+        _ => throw new ArgumentOutOfRangeException(nameof(compression), compression.Values,
+            "Floating-point values have no quantisation levels."),
     };
 
     /// <summary>A block with a smaller step is treated as all zeros, because the step's reciprocal could overflow.</summary>

@@ -101,7 +101,7 @@ internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) 
         if (asked.Task is { } next && Run.Round is { Phase: RoundPhase.Collecting } open
             && (next.End is not null || next.Model != open.Plan.Model))
         {
-            Run.StepRound(now, new RoundInput.Abandon("the parent run has continued without it"));
+            Run.StepRound(now, new RoundInput.Abandon("the parent run has continued without this region"));
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
         else if (Run.Round is { } open && RegionRound.Of(open.Plan).NextModel is null)
         {
-            Run.StepRound(now, new RoundInput.Abandon("the parent run no longer waits for it"));
+            Run.StepRound(now, new RoundInput.Abandon("the parent run is no longer waiting for this region"));
         }
     }
 
@@ -84,7 +84,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
             bool hasCounted = isHandedUp && task.Round != before.Round && task.LastCounted == before.Round;
             Run.StepRound(now, hasCounted
                 ? new RoundInput.NextGiven(task.Model)
-                : new RoundInput.Abandon("the parent run has continued without it"));
+                : new RoundInput.Abandon("the parent run has continued without this region"));
         }
         else if (isHandedUp)
         {

@@ -31,7 +31,8 @@ internal sealed class SafetensorsHeader
     public static int ReadLength(ReadOnlySpan<byte> prefix, long fileLength)
     {
         SafetensorsFault.HeaderTooSmall.Require(
-            prefix.Length >= PrefixLength, $"the file has {prefix.Length} bytes; the header's length alone takes {PrefixLength}.");
+            prefix.Length >= PrefixLength, $"the file has {prefix.Length} bytes; the header's length field alone needs "
+                + $"{PrefixLength} bytes.");
         ulong stated = System.Buffers.Binary.BinaryPrimitives.ReadUInt64LittleEndian(prefix);
         SafetensorsFault.HeaderTooLarge.Require(stated <= LengthMax, $"at byte 0: the header claims {stated} bytes; at most {LengthMax} are allowed.");
         SafetensorsFault.InvalidHeaderLength.Require(

@@ -19,7 +19,7 @@ internal static class SafetensorsHeaderJson
             using JsonDocument header = JsonDocument.ParseValue(ref reader);
 
             // Nothing but white space follows the object.
-            RequireForm(!reader.Read(), $"something follows the object of tensors.");
+            RequireForm(!reader.Read(), $"unexpected data follows the JSON object.");
             ReadAll(header.RootElement, entries, metadata);
         }
         catch (JsonException exception)
@@ -29,7 +29,7 @@ internal static class SafetensorsHeaderJson
         catch (InvalidOperationException)
         {
             // The JSON reader throws this if an escape sequence is an unpaired surrogate.
-            RequireForm(false, $"a text is not valid Unicode.");
+            RequireForm(false, $"a string is not valid Unicode.");
         }
     }
 
@@ -64,7 +64,7 @@ internal static class SafetensorsHeaderJson
     {
         RequireForm(
             notes.ValueKind == JsonValueKind.Object && notes.EnumerateObject().All(note => note.Value.ValueKind == JsonValueKind.String),
-            $"{MetadataKey} must be an object of texts.");
+            $"{MetadataKey} must be an object with string values.");
         foreach (JsonProperty note in notes.EnumerateObject())
         {
             SafetensorsFault.DuplicateName.Require(metadata.TryAdd(note.Name, note.Value.GetString()!), $"in the header, metadata '{note.Name}' appears twice.");

@@ -127,5 +127,6 @@ internal static class SafetensorsReader
     }
 
     private static void ReadExactly(Stream file, Span<byte> destination) => SafetensorsFault.MetadataIncompleteBuffer.Require(
-        file.ReadAtLeast(destination, destination.Length, throwOnEndOfStream: false) == destination.Length, $"the file became shorter while it was read.");
+        file.ReadAtLeast(destination, destination.Length, throwOnEndOfStream: false) == destination.Length,
+            $"the file was truncated while it was being read.");
 }

@@ -19,7 +19,7 @@ internal abstract class PartlyLocalStrategy : AveragingStrategy
     {
         int local = LocalTensors(model).Count();
         return local == 0 ? $"the model has no tensors that would stay at the sites unless strategy.{Name}.parameters names them"
-            : local == model.Tensors.Count ? "nothing of the model would be shared"
+            : local == model.Tensors.Count ? "no tensor of the model would be shared"
             : null;
     }
 

@@ -36,7 +36,8 @@ internal static class RoundClose
         Invariant.Require(sum.Count > 0 || denominator is not null);
         if (current.Length != sum.Dimension || next.Length != sum.Dimension)
         {
-            throw new ArgumentException($"The sum has {sum.Dimension} elements; current has {current.Length}, next {next.Length}.");
+            throw new ArgumentException($"The sum has {sum.Dimension} elements, but the current model has {current.Length} and "
+                + $"the next model has {next.Length}.");
         }
 
         double divisor = denominator ?? strategy.DivisorOf(sum.TotalWeight);

@@ -44,7 +44,7 @@ internal sealed class StrategyCatalogue
         }
 
         return Names.Contains(name)
-            ? throw new ArgumentException($"There is a strategy \"{name}\" already; give yours another name.", nameof(name))
+            ? throw new ArgumentException($"A strategy named \"{name}\" already exists; choose another name.", nameof(name))
             : new StrategyCatalogue([.. _makers, (name, make)]);
     }
 

@@ -16,8 +16,8 @@ internal static class ModelLimits
         {
             throw new MalformedInputException(
                 $"run {run.RunId}",
-                $"the model has {dimension} values, and a region can sum {RegionValuesMax}. Connect its sites to the parent "
-                + $"run's seed nodes.");
+                $"the model has {dimension} values, and a region can sum at most {RegionValuesMax}. Connect the region's sites "
+                + $"directly to the parent run's seed nodes.");
         }
 
         double share = run.Local.Compression.TopShare;

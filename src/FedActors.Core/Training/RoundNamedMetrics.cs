@@ -21,7 +21,7 @@ internal static class RoundNamedMetrics
 
         if (notes.Any(note => note.HasMetricProblem))
         {
-            problem = "A site could not compute all of its metrics; that node's own log says why.";
+            problem = "A site could not compute all of its metrics; that node's own log has the reason.";
         }
 
         problem = NamedMetrics.Join(problem, NamedMetrics.Partial(notes.Select(note => note.Metrics)));

@@ -284,8 +284,8 @@ internal sealed class ModelSum : IClosedSum
         long sizeMax = numbers.Length == 0 ? 0 : Scale.OfNumbers().SizeMax(share.Centres, share.Weight);
         return RegionBody.CountOutside(numbers, sizeMax, out int first) == 0 ? null : new FoldOutcome(
             FoldResult.NumberOutOfRange,
-            $"The region's sum of strategy scalar {first + 1} of {numbers.Length} is {numbers[first]}; its sites can reach at "
-            + $"most {sizeMax}.");
+            $"The region's sum of strategy scalar {first + 1} of {numbers.Length} is {numbers[first]}; the maximum possible for "
+            + $"this region is {sizeMax}.");
     }
 
     private FoldOutcome Account(FoldOutcome outcome, int count, long weight)

@@ -107,7 +107,7 @@ public sealed class LeadershipMachine
 
         _falselyGone.Declare(holder, epoch);
         _over = epoch;
-        Lose("its process is gone", effects);
+        Lose("the leader's process has exited", effects);
         ClaimWithin(Jitter(), effects);
     }
 

@@ -38,7 +38,7 @@ internal sealed class QuerySum(bool isMasked) : ISumWork, IClosedSum
         ReadOnlySpan<long> values = MemoryMarshal.Cast<float, long>(body is UpdateVector vector ? vector.Values : Read(body));
         if (isMasked && (order.Keys is not { } keys || values[^1] != QueryTask.TagOf(keys)))
         {
-            return "the answer is masked with other keys than this round's";
+            return "the answer is masked with keys that do not belong to this round";
         }
 
         TensorPrimitives.Add(Values.Span, values[..Dimension], _total);

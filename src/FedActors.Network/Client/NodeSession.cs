@@ -67,9 +67,9 @@ internal sealed class NodeSession : IDisposable
                 case WireMessage.Refused refused:
                     return (null, refused.Refusal);
                 case null:
-                    throw new IOException($"the connection was {socket.CloseReason} before the welcome");
+                    throw new IOException($"the connection was {socket.CloseReason} before the welcome message arrived");
                 default:
-                    throw new WireException(Reasons.Malformed, "the first frame is neither a welcome nor a refusal.");
+                    throw new WireException(Reasons.Malformed, "the first frame is neither a welcome message nor a refusal.");
             }
         }
         finally
@@ -259,7 +259,7 @@ internal sealed class NodeSession : IDisposable
                     case null:
                         return ($"the session was {_socket.CloseReason}", null);
                     default:
-                        throw new WireException(Reasons.Malformed, "the seed node sent a second welcome.");
+                        throw new WireException(Reasons.Malformed, "the seed node sent a second welcome message.");
                 }
             }
         }

@@ -103,7 +103,7 @@ internal sealed class CertificateAuthority
         {
             throw new ArgumentException($"'{meant[^1].Name}' was revoked already, at {meant[^1].RevokedAt:u} "
                 + $"({meant[^1].RevocationReason}). Copy {TrustAnchors.RevocationsFile} to the seed nodes if they still accept "
-                + "it.");
+                + "the certificate.");
         }
 
         DateTimeOffset now = Now;
@@ -126,7 +126,7 @@ internal sealed class CertificateAuthority
         AuthorityIndex index = ReadWhole();
         if (index.Trusted.Count() >= TrustedRootsMax)
         {
-            throw new ArgumentException("a roll-over is in progress: roots "
+            throw new ArgumentException("a root rotation is in progress: roots "
                 + $"{string.Join(" and ", index.Trusted.Select(root => root.Number))} are trusted. Finish it first with "
                 + "`fedactors provision retire-root`.");
         }
@@ -150,8 +150,8 @@ internal sealed class CertificateAuthority
         IssuedRoot old = index.Trusted.Last();
         if (old.Number == index.Current.Number)
         {
-            throw new ArgumentException("there is only one root, so it cannot be retired. Begin a roll-over with `fedactors "
-                + "provision rotate`.");
+            throw new ArgumentException("there is only one root, so it cannot be retired. Begin a root rotation with "
+                + "`fedactors provision rotate`.");
         }
 
         string[] dependent = [.. index.Certificates.GroupBy(certificate => certificate.Name).Select(group => group.Last())
@@ -176,7 +176,9 @@ internal sealed class CertificateAuthority
         var warnings = index.Trusted.Select(root => SecretFile.Exposure(Path.Combine(Directory, root.KeyFile))).OfType<string>().ToList();
         if (index.Current.NotAfter - Now < TimeSpan.FromDays(DaysToAct))
         {
-            warnings.Add($"Root {index.Current.Number} {(index.Current.NotAfter < Now ? "expired" : "expires")} at {index.Current.NotAfter:u}, and no certificate outlives it. Begin a roll-over with `fedactors provision rotate`.");
+            warnings.Add($"Root {index.Current.Number} {(index.Current.NotAfter < Now ? "expired" : "expires")} at "
+                + $"{index.Current.NotAfter:u}, and no certificate is valid after that time. Begin a root rotation with "
+                + "`fedactors provision rotate`.");
         }
 
         return warnings;

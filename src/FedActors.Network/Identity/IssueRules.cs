@@ -95,7 +95,7 @@ internal static class IssueRules
         {
             return order.Number is null || order.Number == own ? own
                 : throw new ArgumentException($"--number is {order.Number}; '{order.Name}' has had the number {own} since its "
-                    + "first certificate and keeps it.");
+                    + "first certificate, and the number cannot be changed.");
         }
 
         var taken = index.Certificates.Where(certificate => certificate.Number is not null).GroupBy(certificate => certificate.Number!.Value).ToDictionary(group => group.Key, group => group.First().Name);

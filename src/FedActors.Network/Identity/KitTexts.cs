@@ -11,7 +11,8 @@ internal static class KitTexts
         string seeds = $"[{string.Join(", ", settings.Seeds.Select(Quoted))}]";
         string include = run is null ? "" : $"include required({Quoted(run)})\n\n";
         string advertise = settings.Advertise is { } address ? $"  advertise = {Quoted(address)}\n" : "";
-        string head = $"# {PeerUrn.Word(kit.Entry.Role)} {kit.Entry.Name} of the federation {kit.Federation}; relative paths start at this file.\n";
+        string head = $"# {PeerUrn.Word(kit.Entry.Role)} {kit.Entry.Name} of the federation {kit.Federation}; paths are "
+            + "relative to this file.\n";
         return kit.Entry.Role switch
         {
             PeerRole.Seed => $$"""

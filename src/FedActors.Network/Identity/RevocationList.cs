@@ -87,7 +87,8 @@ internal sealed class RevocationList
         IReadOnlyDictionary<string, DateTimeOffset> revoked = body.HasData && body.PeekTag() == Asn1Tag.Sequence ? Entries(body.ReadSequence()) : new Dictionary<string, DateTimeOffset>();
         BigInteger? number = body.HasData ? NumberIn(body.ReadSequence(new Asn1Tag(TagClass.ContextSpecific, 0)).ReadSequence()) : null;
         body.ThrowIfNotEmpty();
-        return new RevocationList(signed, signature, algorithm, issuer, number ?? throw new FormatException("it has no number"), revoked);
+        return new RevocationList(signed, signature, algorithm, issuer, number ?? throw new FormatException(
+            "it has no CRL number"), revoked);
     }
 
     private static Dictionary<string, DateTimeOffset> Entries(AsnReader entries)

@@ -62,7 +62,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
 
         if (Peer.Of(context).Identity.Role == PeerRole.Node && IsWithheldFromNodes?.Invoke(digest) == true)
         {
-            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} describes the rows of all sites, so only operators get it.", Retryable: false);
+            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} describes the rows of all sites, so only operators "
+                + "may download it.", Retryable: false);
         }
 
         if (_small.TryGetValue(digest, out byte[]? bytes))

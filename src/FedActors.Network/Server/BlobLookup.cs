@@ -100,7 +100,7 @@ internal sealed class BlobLookup(IBlobStore blobs)
 
         var bytes = new byte[length];
         int count = RandomAccess.Read(file, bytes, 0);
-        return count == length ? bytes : throw new EndOfStreamException("A blob's file became shorter while it was read.");
+        return count == length ? bytes : throw new EndOfStreamException("A blob's file was truncated while it was being read.");
     }
 }
 

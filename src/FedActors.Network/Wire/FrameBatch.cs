@@ -50,7 +50,8 @@ internal class FrameBatch(Stream inner) : Stream
 
     public override int Read(byte[] buffer, int offset, int count) => inner.Read(buffer, offset, count);
 
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException("Frames are written asynchronously.");
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException(
+        "Frames can only be written asynchronously.");
 
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 

@@ -100,8 +100,8 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
         (LogLevel level, string text) = decision.Decision switch
         {
             Acceptance.Accepted => (part.Approval is null ? LogLevel.Debug : LogLevel.Information, $"run {part.Run} is accepted"),
-            Acceptance.Waiting => (LogLevel.Warning, $"run {part.Run} waits for approval at this site: "
-                + $"`fedactors site pending --kit {site.Options.Kit}` shows the request"),
+            Acceptance.Waiting => (LogLevel.Warning, $"run {part.Run} is waiting for approval at this site: `fedactors site "
+                + $"pending --kit {site.Options.Kit}` shows the request"),
             _ => (LogLevel.Warning, $"run {part.Run} is declined: "
                 + $"{part.Refusal?.ForSite ?? decision.Flaw!.Replace("there", "here", StringComparison.Ordinal)}"),
         };

@@ -34,7 +34,7 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     {
         if (!study.Sites.SequenceEqual(Region?.Sites ?? sites) || !part.Description!.Admits(sites))
         {
-            throw new QueryRefusedException("the query names other sites than the run's description");
+            throw new QueryRefusedException("the query's sites differ from the sites in the run's description");
         }
 
         using Lock.Scope turn = _gate.EnterScope();

@@ -38,7 +38,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         for (Refresh(); Ends() is [_, ..] ends; Refresh())
         {
             queue.Log.Event(LogLevel.Information, "runs-left",
-                $"the node ends after {Figures.Count(ends.Length, "concurrent run")}");
+                $"the node exits after finishing {Figures.Count(ends.Length, "concurrent run")}");
             if (Task.WaitAny(queue.Process.Requested, Task.WhenAll(ends)) == 0)
             {
                 return;

@@ -98,7 +98,7 @@ internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
             Analyse(table, part.Description!.Study! with { Validation = null });
         }
 
-        node.Log.Event(LogLevel.Debug, "rehearsed", "the code of the first round is compiled");
+        node.Log.Event(LogLevel.Debug, "rehearsed", "the warm-up for the first round has finished");
     }
 
     /// <summary>Answers the first queries of the accepted study for this site alone, and discards the answers.</summary>

@@ -45,8 +45,7 @@ internal sealed class RunFollower(
             when (error.Problem.Reason == Reasons.NotFound && node is { Lane.IsQueue: true, Options.HasDefaultDataSet: true })
         {
             _log.Event(LogLevel.Warning, "columns",
-                "the seed nodes are of an earlier release: this node's columns are matched by position and scaled by its own "
-                + "rows");
+                "the seed nodes run an earlier release: this node's columns are matched by position and scaled by its own rows");
             return SessionFollower.Run(node, admission, node.TaskFor(node.Options));
         }
         finally

@@ -79,8 +79,8 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
         {
             _hasLoggedCap = true;
             log.Event(LogLevel.Warning, "trouble",
-                $"with masking, this site's {trainer.Last.Examples} examples get a weight of only {_weightMax}. To weight the "
-                + "site by its size, raise aggregation.weight-max in the run file");
+                $"with secure aggregation, this site's {trainer.Last.Examples} examples get a weight of only {_weightMax}. To "
+                + "weight the site by its size, raise aggregation.weight-max in the run file");
         }
 
         bool isTrouble = ended.Answer is UpdateAnswer.RefusedInvalid;

@@ -83,8 +83,8 @@ internal static class OutcomeChart
     {
         if (failed.Count > 0)
         {
-            svg.Dot(middle, 9, 3.5, "failed", $"{failed.Count} failed; the first was round {failed[0].Round}, attempt "
-                + $"{failed[0].Attempt}: {failed[0].Reason}");
+            svg.Dot(middle, 9, 3.5, "failed", $"{failed.Count} failed attempt(s); the first was round {failed[0].Round}, "
+                + $"attempt {failed[0].Attempt}: {failed[0].Reason}");
         }
     }
 }

@@ -193,7 +193,7 @@ internal sealed class ReportPage(ReportContents contents)
             return;
         }
 
-        var chart = new LineChart { Title = "Connected sites by time", AlongLabel = TimeName, IsAlongWhole = false, Format = value => $"{value:0}" };
+        var chart = new LineChart { Title = "Connected sites over time", AlongLabel = TimeName, IsAlongWhole = false, Format = value => $"{value:0}" };
         Section(chart.Title, chart.Draw([.. contents.Rows.Select(row => (row.ClosedSeconds / TimeUnit.Seconds, (double)row.Members))]) ?? "");
     }
 

@@ -32,12 +32,12 @@ internal static class StudyProse
             : $"This run was {(facts.Host == StudyHost.Process ? "executed" : "simulated")} in one process, which read the rows "
                 + "of all sites. Only a cluster keeps the sites' rows apart.");
         yield return ("Masks", !study.IsMasked ? $"None.{(isCluster ? " The seed node saw each site's sums." : "")}"
-            : !isCluster ? "The sums were masked as on a cluster. Within one process this protects nothing."
+            : !isCluster ? "The sums were masked as on a cluster. Within one process, masking provides no protection."
             : "Each site masked its sums (secure aggregation), so the seed node saw only totals over all sites. Masks do not "
                 + "hide values that are computed for a single site, such as results by site.");
         yield return ("Disclosure threshold", study.CellMin <= 1 ? "None. Small counts are not withheld."
             : $"{study.CellMin} rows, the highest of the sites' thresholds. Smaller counts other than zero are withheld."
-                + (study.IsMasked ? " The seed node sees the totals before it applies the threshold to them." : ""));
+                + (study.IsMasked ? " The seed node sees the totals before the threshold is applied." : ""));
         if (isCluster)
         {
             yield return ("Approval", "Each site accepted the run's description under its own policy before it sent anything "
@@ -59,7 +59,7 @@ internal static class StudyProse
         if (isCluster && study.Label is not null)
         {
             yield return ("Histograms", (study.IsMasked ? "The seed node saw the histograms of all sites together"
-                : "The sites permitted histograms without masks, so the seed node saw each site's")
+                : "The sites permitted histograms without secure aggregation, so the seed node saw each site's histograms")
                 + ". A bin can hold a single row. The sites received only splits and leaf values.");
         }
 

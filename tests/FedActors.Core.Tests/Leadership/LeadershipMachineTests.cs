@@ -128,7 +128,7 @@ public sealed class LeadershipMachineTests
 
     [Fact]
     public void Lease_of_a_leader_that_is_gone_is_taken_before_it_expires() => Follower()
-        .At(1).Gone(4).Expect("no leader", "[lost 4: its process is gone]", "timer Claim 0")
+        .At(1).Gone(4).Expect("no leader", "[lost 4: the leader's process has exited]", "timer Claim 0")
         .ClaimDue().Expect("claim over 4")
         .Held(5).Expect("lead 5", "[led 5]", "timer Demote 2.25", "timer Claim 0.75");
 
@@ -139,7 +139,7 @@ public sealed class LeadershipMachineTests
     [Fact]
     public void News_of_a_gone_leader_waits_for_the_claim_under_way() => Follower()
         .At(0.75).ClaimDue()
-        .Gone(4).Expect("no leader", "[lost 4: its process is gone]")
+        .Gone(4).Expect("no leader", "[lost 4: the leader's process has exited]")
         .HeldBy(Other, 4).Expect("timer Claim 0")
         .ClaimDue().Expect("claim over 4");
 
@@ -155,7 +155,7 @@ public sealed class LeadershipMachineTests
     {
         LeadershipDriver seed = Follower().Gone(4).ClaimDue().Held(5).At(0.75).ClaimDue().HeldBy(Other, 6);
         seed.Gone(6).Expect().ExpectState(LeadershipState.Follower);
-        seed.At(1.5).ClaimDue().HeldBy(LeadershipDriver.Third, 7).Gone(7).Expect("no leader", "[lost 7: its process is gone]", "timer Claim 0");
+        seed.At(1.5).ClaimDue().HeldBy(LeadershipDriver.Third, 7).Gone(7).Expect("no leader", "[lost 7: the leader's process has exited]", "timer Claim 0");
     }
 
     [Fact]
@@ -176,7 +176,7 @@ public sealed class LeadershipMachineTests
     public void Leader_that_says_that_it_gives_up_is_replaced_at_once_and_may_lead_again() => Follower()
         .Step(new LeadershipInput.LeaderResigned(new Epoch(4))).Expect("no leader", "[lost 4: the leader released the lease]", "timer Claim 0")
         .ClaimDue().Expect("claim")
-        .HeldBy(Other, 5).Gone(5).Expect("no leader", "[lost 5: its process is gone]", "timer Claim 0");
+        .HeldBy(Other, 5).Gone(5).Expect("no leader", "[lost 5: the leader's process has exited]", "timer Claim 0");
 
     [Fact]
     public void Lease_of_an_earlier_life_is_taken_at_once() => new LeadershipDriver()

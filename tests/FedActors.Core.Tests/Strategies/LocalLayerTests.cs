@@ -34,7 +34,7 @@ public sealed class LocalLayerTests
     [InlineData("fedper", null, "cannot be identified from the layer names (bn1, conv1, fc, layer1): list the local tensors in strategy.fedper.parameters")]
     [InlineData("fedper", "head.*", "\"head.*\" matches no tensor of the model, which has bn1.weight, conv1.weight, fc.weight, layer1.weight")]
     [InlineData("fedbn", "fc.* norm", "\"norm\" matches no tensor of the model")]
-    [InlineData("fedbn", "*", "nothing of the model would be shared")]
+    [InlineData("fedbn", "*", "no tensor of the model would be shared")]
     public void A_model_that_does_not_tell_them_is_refused(string strategy, string? patterns, string reason) =>
         Assert.Contains(reason, StrategyCatalogue.BuiltIn.Create(Terms(strategy, patterns)).Flaw(Shape("bn1.weight:2 conv1.weight:2,2 fc.weight:2,2 layer1.weight:2,2")));
 

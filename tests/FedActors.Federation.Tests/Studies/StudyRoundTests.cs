@@ -89,7 +89,7 @@ public sealed class StudyRoundTests
     [InlineData("site", "the method \"faulty\" failed at the site: InvalidOperationException")]
     [InlineData("stuck", "its state is unchanged")]
     [InlineData("endless", "it has not finished after 10000 rounds")]
-    [InlineData("result", "its result has a figure that is infinite")]
+    [InlineData("result", "its result contains a value that is infinite")]
     public void A_faulty_method_fails_the_run_under_the_name_of_its_analysis(string fault, string message)
     {
         var trial = new StudyTrial("analyses.mine.kind = faulty", [Lacking(0)], own: new Faulty(fault));

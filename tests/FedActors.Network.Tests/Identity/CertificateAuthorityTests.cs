@@ -180,7 +180,7 @@ public sealed class CertificateAuthorityTests : IDisposable
         Issue("hospital-a");
         Refused(() => Authority.RetireRoot(false), "only one root", "provision rotate");
         Assert.Equal(2, Authority.Rotate(TimeSpan.FromDays(99)).Number);
-        Refused(() => Authority.Rotate(TimeSpan.FromDays(99)), "a roll-over is in progress: roots 2 and 1");
+        Refused(() => Authority.Rotate(TimeSpan.FromDays(99)), "a root rotation is in progress: roots 2 and 1");
         Refused(() => Authority.RetireRoot(false), "hospital-a", "--force");
         Authority.Renew(new RenewOrder { Name = "hospital-a" });
         Assert.Equal(1, Authority.RetireRoot(false).Number);

@@ -124,7 +124,7 @@ public sealed class SeedHostTests : IDisposable
         Task<HostExit> running = Start(store, crashing);
         using HttpClient http = Http();
 
-        SeedStatus status = await Status(http, seed => seed.Run?.Detail?.StartsWith("it waits for nodes", StringComparison.Ordinal) == true);
+        SeedStatus status = await Status(http, seed => seed.Run?.Detail?.StartsWith("waiting for nodes", StringComparison.Ordinal) == true);
         Assert.Equal((2, 1), (draws, status.Epoch));
         _stop.Ask("the test is over", HostExit.Done);
         Assert.Equal(HostExit.Done, await running.WaitAsync(Patience, TestContext.Current.CancellationToken));

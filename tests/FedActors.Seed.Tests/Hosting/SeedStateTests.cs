@@ -69,7 +69,7 @@ public sealed class SeedStateTests : IDisposable
         _state.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
         _state.Queue.Resume(new Epoch(3), null, RunWish.Run);
         _state.Queue.Hear(new RunEvent.WaitingForMembers(1, 2));
-        Assert.Equal("it waits for nodes: 1 of 2 can take part", Status().Run!.Detail);
+        Assert.Equal("waiting for nodes: 1 of 2 can take part", Status().Run!.Detail);
         _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
         Assert.Null(Status().Run!.Detail);
         _state.Queue.Hear(new RunEvent.RoundFailed(new RoundNumber(1), 1, "0 of 2 updates came."));
@@ -93,7 +93,7 @@ public sealed class SeedStateTests : IDisposable
         _state.Queue.Hear(new RunEvent.WaitingForMembers(0, 5));
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
-        Assert.Equal("it waits for nodes: a round needs the updates of 5 (run.uploads-min), and 2 can deliver", Status().Run!.Detail);
+        Assert.Equal("waiting for nodes: a round needs the updates of 5 (run.uploads-min), and 2 can deliver", Status().Run!.Detail);
         _state.Queue.Hear(new RunEvent.MemberUnfit(new ClientId(1), default, "too little memory"));
         Assert.EndsWith("and 1 can deliver. client-1 is connected but cannot be selected: too little memory", Status().Run!.Detail, StringComparison.Ordinal);
         _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
@@ -179,9 +179,9 @@ public sealed class SeedStateTests : IDisposable
         _state.Queue.Hear(new RunEvent.WaitingForMembers(0, 2));
         RunStatus Told() => _state.Queue.Status(
             [new(new ClientId(1), "anna", "before", "other"), new(new ClientId(2), "ben", "trial", "w[3] where the run has w[2]"), new(new ClientId(3), "carla", "trial", "other")], null)!;
-        Assert.Equal("it waits for nodes: 0 of 2 can take part. 2 nodes refuse the run's model; ben reports: w[3] where the run has w[2]", Told().Detail);
+        Assert.Equal("waiting for nodes: 0 of 2 can take part. 2 nodes refuse the run's model; ben reports: w[3] where the run has w[2]", Told().Detail);
         Assert.StartsWith("stop this run", Told().Next, StringComparison.Ordinal);
-        Assert.Equal("it waits until enough sites can take part", Told().DetailForSites);
+        Assert.Equal("waiting until enough sites can take part", Told().DetailForSites);
         _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
         Assert.Null(Told().Detail);
     }
@@ -204,7 +204,7 @@ public sealed class SeedStateTests : IDisposable
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
         _state.Queue.Hear(new RunEvent.MemberEmpty(new ClientId(1), "it has no examples"));
-        Assert.Equal("it waits for nodes: 1 of 2 can take part. client-1 is connected but cannot be selected: it has no examples", Status().Run!.Detail);
+        Assert.Equal("waiting for nodes: 1 of 2 can take part. client-1 is connected but cannot be selected: it has no examples", Status().Run!.Detail);
         Assert.DoesNotContain("client-1", Status().Run!.DetailForSites, StringComparison.Ordinal);
 
         _state.Queue.Hear(new RunEvent.MemberEmpty(new ClientId(1), null));

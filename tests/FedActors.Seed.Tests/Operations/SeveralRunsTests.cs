@@ -121,7 +121,7 @@ public sealed class SeveralRunsTests : IDisposable
         _state.Queue.Hear(new RunEvent.Paused());
 
         SeedStatus status = _view.Status();
-        Assert.Equal(("trial", "`fedactors resume` continues it"), (status.Run!.RunId, status.Run.Next));
+        Assert.Equal(("trial", "`fedactors resume` continues the run"), (status.Run!.RunId, status.Run.Next));
         Assert.Equal([("trial", "paused"), ("a", "paused"), ("b c", "waiting")], status.Runs!.Select(run => (run.RunId, run.Phase)));
         Assert.StartsWith("`fedactors resume --run a`", status.Runs![1].Next, StringComparison.Ordinal);
         Assert.Contains("`fedactors resume --run \"b c\" --members-min 1`", status.Runs[2].Next, StringComparison.Ordinal);
