@@ -14,7 +14,7 @@ public sealed class SlowListTests
     [Fact]
     public void Unknown_projects_classes_and_methods_are_found()
     {
-        const string List = "[Tidy.Tests]\nSlowListTests.Every_slow\nSlowListTests.Gone\nGoneTests\n[Gone.Tests]\nall";
+        const string List = "[Tidy.Tests]\nSlowListTests.Every_slow\nSlowListTests.Gone\nAbsentTests\n[Gone.Tests]\nall";
         Assert.Equal([3, 4, 6], Unknown(List).Select(finding => finding.Line));
     }
 
