@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using FedActors.Core.Rounds;
 
 namespace FedActors.Bench.Cluster;
 
@@ -41,7 +42,9 @@ internal sealed class StudyCluster : IDisposable
         double Used() => _nodes.Append(_seed).Sum(process => ProcessFacts.ProcessorSeconds(process.Id));
         (int from, double used, long began) = (_seed.LineCount, Used(), Stopwatch.GetTimestamp());
         _operator.StartNow($"run-{++_runs}", settings, "--wait");
-        return new StudyTiming(Stopwatch.GetElapsedTime(began).TotalSeconds, Used() - used, _seed.Lines("round", from));
+        double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
+        SeedLine end = _seed.Await("run-ended", Patience, line => line.Word("reason") == nameof(RunEndReason.TargetReached), from);
+        return new StudyTiming(seconds, Used() - used, _seed.Lines("round", from), end);
     }
 
     public void Dispose()
@@ -62,14 +65,15 @@ internal sealed class StudyCluster : IDisposable
 
 /// <param name="Seconds">The duration of the command.</param>
 /// <param name="ProcessorSeconds">The processor time of the seed node and all nodes.</param>
-/// <param name="Lines">The seed node's log lines for the committed rounds.</param>
-internal sealed record StudyTiming(double Seconds, double ProcessorSeconds, IReadOnlyList<SeedLine> Lines)
+/// <param name="Lines">The seed node's log lines for committed rounds. A run of trees logs its first round and only some others.</param>
+/// <param name="End">The log line for the end of the run.</param>
+internal sealed record StudyTiming(double Seconds, double ProcessorSeconds, IReadOnlyList<SeedLine> Lines, SeedLine End)
 {
     /// <summary>The duration of each logged round in seconds.</summary>
     public double[] Rounds => [.. Lines.Select(line => line.Fields.GetProperty("seconds").GetDouble())];
 
-    public int RoundCount => Lines[^1].Fields.GetProperty("round").GetInt32();
+    public int RoundCount => End.Fields.GetProperty("rounds").GetInt32();
 
-    /// <summary>The time from the start of the first round to the commit of the last.</summary>
-    public double RoundSeconds => Rounds[0] + Stopwatch.GetElapsedTime(Lines[0].At, Lines[^1].At).TotalSeconds;
+    /// <summary>The time from the start of the first round to the end of the run.</summary>
+    public double RoundSeconds => Rounds[0] + Stopwatch.GetElapsedTime(Lines[0].At, End.At).TotalSeconds;
 }

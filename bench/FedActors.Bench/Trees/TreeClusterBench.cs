@@ -13,7 +13,7 @@ internal static class TreeClusterBench
     private const string Header = "age,workclass,fnlwgt,education,education_years,marital_status,occupation,relationship,race,sex,"
         + "capital_gain,capital_loss,hours_per_week,country,income";
 
-    private const string Policy = "analyses = [trees], permissions = [unmasked-histograms]";
+    private const string Policy = "permissions = [unmasked-histograms]";
     private const int Depth = 6;
 
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(50);

@@ -4,7 +4,7 @@ using FedActors.Data.Published;
 
 namespace FedActors.Bench.Trees;
 
-/// <summary>The quality of federated trees beside that of XGBoost and LightGBM on the pooled rows.</summary>
+/// <summary>The quality of federated trees compared with that of XGBoost and LightGBM on the pooled rows.</summary>
 internal static class TreeScoreBench
 {
     private const int Trees = 100;
@@ -61,7 +61,8 @@ internal static class TreeScoreBench
 
     private static (TreeTable[] Sites, TreeTable Test) Read(string folder, JsonElement recipe)
     {
-        string[][] lines = [.. File.ReadLines(Path.Combine(folder, $"{recipe.GetProperty("file")}")).Select(line => line.Replace("\"", "").Split(','))];
+        string[][] lines =
+            [.. File.ReadLines(Path.Combine(folder, $"{recipe.GetProperty("file")}")).Select(line => line.Replace("\"", "").Split(','))];
         (string[] names, string[][] rows, string label) = (lines[0], lines[1..], $"{recipe.GetProperty("label")}");
         string[] others = [label, "site", "set", .. recipe.TryGetProperty("without", out JsonElement list) ? list.Deserialize<string[]>()! : []];
         var table = TreeTable.Parse(

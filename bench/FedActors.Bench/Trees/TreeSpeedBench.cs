@@ -6,7 +6,7 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Trees;
 
-/// <summary>Boosted trees on four sites in one process, beside XGBoost and LightGBM on the same float64 rows in one table.</summary>
+/// <summary>Boosted trees on four sites in one process, compared with XGBoost and LightGBM on the same float64 rows.</summary>
 internal static class TreeSpeedBench
 {
     public static void OneThread(BenchReport report) => Train(report, threads: 1);

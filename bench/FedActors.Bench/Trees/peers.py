@@ -48,8 +48,10 @@ def fit_xgboost(features: Any, labels: Any) -> tuple[Any, Any]:
 def fit_lightgbm(features: Any, labels: Any) -> tuple[Any, Any]:
     objective = {0: "l2", 2: "binary"}.get(CLASSES, "multiclass")
     options = dict(max_depth=6, num_leaves=64, learning_rate=0.1, lambda_l2=1, num_threads=REQUEST["threads"], verbose=-1)
-    data = library().Dataset(features, labels, categorical_feature=[i for i, is_category in enumerate(CATEGORICAL) if is_category])
-    return library().train(options | dict(objective=objective, num_class=CLASSES if CLASSES > 2 else 1), data, REQUEST["trees"]), data
+    options |= dict(objective=objective, num_class=CLASSES if CLASSES > 2 else 1)
+    categories = [i for i, is_category in enumerate(CATEGORICAL) if is_category]
+    data = library().Dataset(features, labels, categorical_feature=categories)
+    return library().train(options, data, REQUEST["trees"]), data
 
 
 def save(predictions: Any) -> None:
@@ -102,7 +104,7 @@ def work(arguments: Json) -> float:
         own = slice(collective.get_rank() * share, (collective.get_rank() + 1) * share)
         times = []
         for _ in range(3):
-            collective.broadcast(None, 0)
+            collective.broadcast("start together", 0)
             began = time.perf_counter()
             fit_xgboost(features[own], labels[own])
             times.append(time.perf_counter() - began)

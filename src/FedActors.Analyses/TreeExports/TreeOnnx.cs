@@ -90,13 +90,15 @@ internal sealed class TreeOnnx
             _graph.Node("RegexFullMatch", [text], ("pattern", WordPattern.Of(level, column.Kind == ColumnKind.YesNo))))]), OnnxType.Float);
 
         // The code is the level plus 1, or 0 for a missing or unknown value.
-        string code = Node("ReduceMax", Node("Mul", matches, _graph.Constant([.. Enumerable.Range(1, levels).Select(n => (float)n)], levels)), Axis());
+        string codes = _graph.Constant([.. Enumerable.Range(1, levels).Select(n => (float)n)], levels);
+        string code = Node("ReduceMax", Node("Mul", matches, codes), Axis());
         _present.Add(code);
         if (splits.Length > 0)
         {
             float[] sides = [.. Enumerable.Range(-1, levels + 1)
                 .SelectMany(level => splits.Select(split => split.GoesLeft(level < 0 ? float.NaN : level) ? 0f : 1f))];
-            _features.Add(Node("Gather", _graph.Constant(sides, levels + 1, splits.Length), Node("Squeeze", Cast(code, OnnxType.Int64), Axis())));
+            string index = Node("Squeeze", Cast(code, OnnxType.Int64), Axis());
+            _features.Add(Node("Gather", _graph.Constant(sides, levels + 1, splits.Length), index));
             Array.ForEach(splits, split => _positions.Add(KeyOf(split), _positions.Count + 1));
         }
     }

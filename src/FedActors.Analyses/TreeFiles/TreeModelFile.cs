@@ -15,7 +15,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
 
     private const string Version = "1";
 
-    public Schema Schema => field ??= new Schema
+    public Schema Schema => new()
     {
         Columns = [.. Model.Features.Select(column => FittedModel.ReadingOf(column, column.Levels))],
         Label = new SchemaLabel(Model.Label.Name)
@@ -32,7 +32,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
 
     /// <summary>Returns the ensemble in a run's result, or null if the run did not train trees.</summary>
     public static TreeModelFile? Of(StudyResult result, IReadOnlyList<string>? missingWords = null) =>
-        result.Analyses.FirstOrDefault(analysis => analysis.Kind == "trees")?.Model is { } json
+        result.Analyses.FirstOrDefault(analysis => analysis.Kind == StudyPlan.TreesKind)?.Model is { } json
             ? new TreeModelFile(TreeModel.Read(json), missingWords ?? result.Study.MissingWords ?? []) : null;
 
     /// <summary>Returns the ensemble in a file, or null if the file has another kind of model.</summary>

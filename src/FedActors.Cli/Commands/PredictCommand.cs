@@ -1,6 +1,6 @@
 using FedActors.Analyses.Models;
 using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreePredictions;
+using FedActors.Analyses.TreeInference;
 
 namespace FedActors.Cli.Commands;
 

@@ -1,6 +1,6 @@
 using FedActors.Analyses.TreeModels;
 
-namespace FedActors.Analyses.TreePredictions;
+namespace FedActors.Analyses.TreeInference;
 
 /// <summary>
 /// Exact path-dependent SHAP values, by Algorithm 2 of Lundberg, Erion and Lee, "Consistent Individualized Feature Attribution for

@@ -2,7 +2,7 @@ using FedActors.Analyses.Boosting;
 using FedActors.Analyses.TreeFiles;
 using FedActors.Analyses.TreeModels;
 
-namespace FedActors.Analyses.TreePredictions;
+namespace FedActors.Analyses.TreeInference;
 
 /// <summary>Applies boosted trees to the rows of a table, and scores the predictions if the table has the label.</summary>
 internal sealed class TreePredictor : IPredictor

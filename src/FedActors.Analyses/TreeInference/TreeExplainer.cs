@@ -1,6 +1,6 @@
 using FedActors.Analyses.TreeModels;
 
-namespace FedActors.Analyses.TreePredictions;
+namespace FedActors.Analyses.TreeInference;
 
 /// <summary>Explains a row's prediction by SHAP values, and lists the columns that contribute most to each outcome.</summary>
 internal sealed class TreeExplainer(TreeModel model)
