@@ -89,7 +89,7 @@ class NamedMetricsTests(InFolder):
         policy = 'node.policy { runs = ["*"], metrics = [examples, test-loss] }'
         nodes["broken"] = f"{self.shared}trainer.settings.fails = true\n{policy}"
         self.start_cluster("seed.conf", nodes)
-        self.wait_for("seed.log", "summed with masks")
+        self.wait_for("seed.log", "summed with secure aggregation")
 
         rounds = json.loads(command("rounds", "--kit", "olga", "--json"))["rounds"]
         for number, row in enumerate(rounds, 1):

@@ -34,7 +34,7 @@ internal static class PolicySettings
         .Set("total-epsilon-max", Bound, o => o.TotalEpsilonMax,
             "The maximum client-level epsilon that all runs together may spend on this site, at total-delta; null sets no "
             + "limit. The total is stored in node.state/memory.json. Each release that this node took part in counts in full, "
-            + "with no credit for sampling. With this limit, rounds without client-level privacy are refused; such rounds from "
+            + "with no credit for sampling. With this limit, rounds without client-level privacy are refused; any that ran "
             + "before the limit was set are not counted. Rule: total-epsilon-max.")
         .Set("total-delta", Number(above: 0, below: 1), o => o.TotalDelta,
             "The delta of total-epsilon-max: the probability that the guarantee fails.")
@@ -44,13 +44,14 @@ internal static class PolicySettings
 
     private static readonly SettingSection<MaskStrength> Masks = new SettingSection<MaskStrength>()
         .Set("collusion-min", Number(0, below: 1), o => o.CollusionMin,
-            "The fraction of a cohort that must be able to collude with the aggregator without seeing this node's update. "
-            + "Higher values require larger cohorts and more neighbours.")
+            "This node's update must stay hidden even if this fraction of a cohort colludes with the aggregator. Higher values "
+            + "require larger cohorts and more neighbours.")
         .Set("neighbours-min", Whole(), o => o.NeighboursMin,
             "The minimum number of nodes with which this node shares masks. In a smaller cohort, it must share them with all "
             + "other nodes.")
         .Set("threshold-min", Whole(), o => o.ThresholdMin,
-            "The minimum number of nodes that must be needed to reconstruct this node's secrets or to decrypt a sum.");
+            "The lowest acceptable secret-sharing threshold: the number of nodes needed to reconstruct this node's secrets or "
+            + "to decrypt a sum.");
 
     private static readonly SettingSection<MetricsPolicy> Released = new SettingSection<MetricsPolicy>()
         .Set("metrics", MetricList, o => [.. Metrics.Where(each => o.Allowed.HasFlag(each)).Select(Kebab)],
@@ -75,8 +76,9 @@ internal static class PolicySettings
             + "runs.")
         .Set("models", ModelList, o => [.. o.Models.Select(each => $"{each}"), .. o.Dimensions.Select(each => $"{each}")],
             (o, v) => o with { Models = [.. v.Where(IsDigest).Select(Sha256Digest.Parse)], Dimensions = [.. v.Select(DimensionOf).OfType<int>()] },
-            "The allowed models, by SHA-256 digest or by number of parameters. With digests, the node joins a run only at a "
-            + "listed model and then accepts its successors. An empty list allows any model. Rule: models.")
+            "The allowed models, by SHA-256 digest or by number of parameters. With digests, the node joins a run only if the "
+            + "run's current model is listed, and then accepts the models of later rounds. An empty list allows any model. "
+            + "Rule: models.")
         .Set("settings", Texts, o => o.ScriptSettings, (o, v) => o with { ScriptSettings = v },
             "The model.settings that a run may pass to this site's script. A name, such as loss.gamma, allows numbers, true "
             + "and false. A text value must be listed as name=value, such as \"optimizer=adam\". * matches any characters. "

@@ -16,7 +16,7 @@ internal static class SeedLimitSettings
             "The maximum number of concurrent runs: the current run of the queue plus those started with `fedactors start "
             + "--now`. Further runs are refused.")
         .Set("watchers", Whole(1, 1000), o => o.WatchersMax,
-            "The maximum number of standby seed nodes that watch this one while it leads.")
+            "The maximum number of standby seed nodes that monitor this seed node while it is the leader.")
         .Set("handshake-timeout", Duration(Seconds(0.1), Seconds(300)), o => o.HandshakeTimeout,
             "How long a TLS handshake may take before the connection is closed.")
         .Set("head-timeout", Duration(Seconds(0.1), Seconds(300)), o => o.HeadTimeout,
@@ -91,11 +91,11 @@ internal static class SeedLimitSettings
             "The maximum sustained message rate per session. A faster session is throttled.")
         .Set("messages-burst", Whole(1, 2_000_000), o => o.MessagesBurst, "The maximum burst of messages per session.")
         .Set("greetings-per-second", Whole(1, 1_000_000), o => o.GreetingsPerSecond,
-            "The approximate limit on heartbeats per second from all nodes together. With more nodes, each is given a longer "
-            + "heartbeat interval, so failures are detected later.")
+            "The approximate limit on heartbeats per second from all nodes together. If the limit would be exceeded, each node "
+            + "is given a longer heartbeat interval, so failures are detected later.")
         .Set("pings-per-second", Whole(1, 1_000_000), o => o.PingsPerSecond,
             "The approximate limit on pings per second from all nodes to this seed node. Up to this many nodes ping once per "
-            + "second. With more nodes, each pings less often, so a hung seed node is detected later.")
+            + "second. With more nodes than that, each pings less often, so a hung seed node is detected later.")
         .Set("mailbox-patience", Duration(Seconds(0.1), Seconds(3600)), o => o.MailboxPatience,
             "How long a message waits for an overloaded aggregator before its session is asked to reconnect later.")
         .Set("registrations", Whole(1, 1000), o => o.RegistrationsMax,

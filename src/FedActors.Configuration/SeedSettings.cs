@@ -106,9 +106,9 @@ internal static class SeedSettings
 
     private static readonly SettingSection<LeadershipOptions> Lease = new SettingSection<LeadershipOptions>()
         .Set("ttl", Duration(LeaseMin, LeaseMax), o => o.TimeToLive,
-            "How long the lease lasts without renewal, by the store's clock. Standbys wait this long for a leader that hangs "
-            + "or is cut off, but not for one that is known to have exited. null uses 3 s, or 2 min with sqlite, which has no "
-            + "standby.", usual: "null")
+            "How long the lease lasts without renewal, by the store's clock. Standbys wait this long before replacing a leader "
+            + "that hangs or is unreachable. They do not wait if the leader is known to have exited. null uses 3 s, or 2 min "
+            + "with sqlite, which has no standby.", usual: "null")
         .Then((_, o) => o with { DemoteAfter = o.TimeToLive * 0.75, RenewInterval = o.TimeToLive / 4 < RenewUsual ? o.TimeToLive / 4 : RenewUsual })
         .Set("demote", Pause, o => o.DemoteAfter,
             "How long after its last renewal the leader steps down. It must be less than ttl. null uses three quarters of "
@@ -148,7 +148,8 @@ internal static class SeedSettings
             + "?sslmode=disable|allow|prefer|require|verify-ca|verify-full to override this. With any mode below verify-full, "
             + "an attacker on the network path can read and modify all traffic.")
         .Set("state", HostSettings.Place, o => o.State,
-            "A local directory for incoming updates and cached models. Losing it costs time but no committed rounds.")
+            "A local directory for incoming updates and cached models. If the directory is lost, some work is repeated, but no "
+            + "committed round is lost.")
         .Set("seeds", HostSettings.Addresses, o => o.Seeds,
             "The https addresses of the other seed nodes, which are passed on to nodes. The leader is discovered even if it is "
             + "not listed.")
@@ -163,7 +164,8 @@ internal static class SeedSettings
             .In(Regions)
         .Set("ask-all-centres", Flag, o => o.AskAllCentres,
             "Whether a region selects all of its sites in every round, regardless of run.cohort. Use it if the region shares "
-            + "the parent's run file, whose cohort counts the parent's nodes. It can be changed during a run.")
+            + "the parent's run file, in which run.cohort refers to the parent's nodes. This setting can be changed during a "
+            + "run.")
             .In(Regions)
         .Then((_, o) => o with { Lease = o.Store.StartsWith("postgres", StringComparison.Ordinal) ? new LeadershipOptions() : Embedded })
         .Section("lease", Lease, o => o.Lease)

@@ -44,7 +44,7 @@ internal sealed partial class ConfigSection
     public string RequiredString(string name)
     {
         var text = ReadText(name) ?? throw MissingAt(name, "a text", "\"...\"");
-        return text.Length > 0 ? text : throw Error(name, "found an empty text; expected at least one character.");
+        return text.Length > 0 ? text : throw Error(name, "found an empty string; expected at least one character.");
     }
 
     private string? ReadText(string name) => Find(name, out var path) switch

@@ -143,7 +143,7 @@ public sealed class PredictCommandTests : IDisposable
         CliOutcome strange = Predict("--to", "p.csv"), mapped = Predict("--to", "p.csv", "--set", "data.csv.spellings={\"ward\"={\"north\"=\"a\", \"south\"=\"b\"}}");
 
         Assert.Equal((0, 0, ""), (strange.Code, mapped.Code, mapped.Errors));
-        Assert.StartsWith("warning: the model knows no value of ward in this file", strange.Errors, StringComparison.Ordinal);
+        Assert.StartsWith("warning: the model recognises no value of ward in this file", strange.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -182,7 +182,7 @@ public sealed class ConcurrentRunsTests
         Assert.Equal(runs.Length, seed.Said("columns").Count(line => line.Json.TryGetProperty("rows", out _)));
         Assert.All(runs, run => Assert.Contains(
             seed.Said("model"), line =>
-                line.Text("run") == run && line.Sentence.Contains("summed with masks", StringComparison.Ordinal)));
+                line.Text("run") == run && line.Sentence.Contains("summed with secure aggregation", StringComparison.Ordinal)));
     }
 
     private static void Start(Cluster cluster, string kit, string name, params string[] settings) => OperatorCommand.Ask(

@@ -49,7 +49,7 @@ public sealed class OneSeedTests
         (int code, string errors) = cluster.NodeProcess(0).End();
 
         Assert.Equal(3, code);
-        Assert.Contains("the node of this kit is running already", errors, StringComparison.Ordinal);
+        Assert.Contains("the node of this kit is already running", errors, StringComparison.Ordinal);
         seed.UntilRound(seed.LastRound() + 2);
         Assert.All(nodes, node => Assert.True(node.IsRunning));
         Assert.False(seed.HasSaid("left"));

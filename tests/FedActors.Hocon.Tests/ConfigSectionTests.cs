@@ -114,7 +114,7 @@ public sealed class ConfigSectionTests
         Assert.Contains("expected a list, each value a text", ErrorOf(() => section.Strings("neg")));
         Assert.Contains("expected a section in braces, for example neg { ... }", ErrorOf(() => section.Section("neg")));
         Assert.Contains("list[0]: found 1; expected a section in braces", ErrorOf(() => section.SectionList("list")));
-        Assert.Contains("found an empty text", ErrorOf(() => section.RequiredString("empty")));
+        Assert.Contains("found an empty string", ErrorOf(() => section.RequiredString("empty")));
     }
 
     [Fact]

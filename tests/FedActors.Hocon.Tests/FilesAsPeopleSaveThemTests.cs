@@ -98,7 +98,7 @@ public sealed class FilesAsPeopleSaveThemTests
     {
         var bytes = Encoding.UTF8.GetBytes("a=1\rfile=C:\\data\\x.csv\r");
         var error = Assert.Throws<HoconException>(() => HoconDocument.ParseFile("run.properties", new HoconParseOptions { ReadFile = _ => bytes }));
-        Assert.Equal("run.properties:2:1: found a path whose backslashes are escapes. Write it as C:/data/x.csv.", error.Message);
+        Assert.Equal("run.properties:2:1: found a path whose backslashes are read as escape sequences. Write it as C:/data/x.csv.", error.Message);
     }
 
     [Theory]

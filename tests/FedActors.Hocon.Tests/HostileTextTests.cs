@@ -142,7 +142,7 @@ public sealed class HostileTextTests
         foreach (var text in new[] { chain, objects, lists })
         {
             OnSmallStack(() =>
-                Assert.Contains("more than 400 deep", Assert.Throws<HoconException>(() => HoconDocument.ParseText(text.ToString())).Message));
+                Assert.Contains("more than 400 levels deep", Assert.Throws<HoconException>(() => HoconDocument.ParseText(text.ToString())).Message));
         }
     }
 

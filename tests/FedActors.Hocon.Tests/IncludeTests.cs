@@ -102,7 +102,7 @@ public sealed class IncludeTests
     public void Includes_deeper_than_allowed_are_refused()
     {
         (string, string)[] files = [.. Enumerable.Range(0, 40).Select(i => ($"f{i}.conf", $"include \"f{i + 1}.conf\""))];
-        Assert.Contains("more than 32 deep", Assert.Throws<HoconException>(() => Parse(files)).Message);
+        Assert.Contains("more than 32 levels deep", Assert.Throws<HoconException>(() => Parse(files)).Message);
     }
 
     [Fact]

@@ -92,7 +92,7 @@ public sealed class SyntaxTests
     [InlineData("[1]", "t:1:1: found a list; a configuration is an object")]
     [InlineData("a = [ { b += 1 } ]", "t:1:11: a.[0].b: found '+=' inside a list")]
     [InlineData("include = 1", "found the name 'include' without a file")]
-    [InlineData("include url(\"http://x\")", "allowed are include \"x\", include file(\"x\") and include required(\"x\")")]
+    [InlineData("include url(\"http://x\")", "the allowed forms are include \"x\", include file(\"x\") and include required(\"x\")")]
     [InlineData("include classpath(\"x\")", "t:1:19: found include classpath(")]
     [InlineData("include file(\"x\"", "where ')' closes the include; write include file(\"x\")")]
     [InlineData("a = [ { include \"x\" } ]", "found an include inside a list")]

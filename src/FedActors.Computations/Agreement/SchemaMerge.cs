@@ -158,8 +158,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         {
             _notes.Add(
                 $"not every site has all {classes.Count} classes of \"{name}\": "
-                + $"{Listed(fewer)}{(fewer.Length > 5 ? $"; and {fewer.Length - 5} more" : "")}. If a class there covers "
-                + $"several classes of other sites, align them with {_spellings}");
+                + $"{Listed(fewer)}{(fewer.Length > 5 ? $"; and {fewer.Length - 5} more" : "")}. If one site's class covers "
+                + $"several classes at other sites, align the classes with {_spellings}");
         }
     }
 
@@ -283,8 +283,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
         // Postal codes start with 0 in only some regions, so other sites may read the same column as numbers.
         (string Site, SiteColumn Column)[] codes = [.. group.Filled.Where(found => found.Column.Words is { } words && words.All(word => word.All(char.IsAsciiDigit)) && words.Any(word => word is ['0', _, ..]))];
-        return group.Filled.Length == 0 ? CellMin > 1 ? $"no site has {CellMin} values in it that it may disclose "
-            + "(node.policy.cell-min)" : "no site has a value in it"
+        return group.Filled.Length == 0 ? CellMin > 1 ? $"no site has the {CellMin} values in it that are required for "
+            + "disclosure (node.policy.cell-min)" : "no site has a value in it"
             : codes.Length > 0 && group.Filled.Any(found => found.Column.Words is null)
                 ? $"{Have(codes.Select(found => found.Site))} codes that begin with 0 in it, and other sites have numbers. To "
                     + "use it as a feature, list it in data.csv.categorical at all sites"

@@ -27,8 +27,8 @@ internal static class StudyLevels
         if (found.Where(each => each.Column.IsTicked).Select(each => each.Site).ToArray() is [_, ..] ticked)
         {
             notes.Add(
-                $"column \"{name}\": at {SchemaMerge.Names(ticked)} it has only ticks, so an empty cell counts as no. To treat "
-                + "it as missing, add \"\" to data.csv.missing there");
+                $"column \"{name}\": at {SchemaMerge.Names(ticked)} the column has only ticks, so an empty cell counts as no. "
+                + "To treat it as missing, add \"\" to data.csv.missing there");
         }
 
         if (!isYesNo && StudyNeeds.For(plan.Levels, name) is null && !StudyNeeds.IsSite(name)

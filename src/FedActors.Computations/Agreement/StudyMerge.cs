@@ -104,9 +104,9 @@ internal sealed class StudyMerge
             string[] without = [.. _sites.Select(each => each.Site).Except(Found(name).Select(found => found.Site))];
             if (without.Length > 0 && !(Found(name).Length == 0 && StudyNeeds.IsSite(name)))
             {
-                throw new AgreementException($"{SchemaMerge.Have(without)} no column \"{name}\". If it has another name there, map that with "
-                    + $"data.csv.spellings at the site. Otherwise add \"{name}\" to data.ignored"
-                    + $"{(DataRequest.Names(Named, name) && !StudyNeeds.IsSite(name) ? " and remove it from the analysis" : "")}.");
+                throw new AgreementException($"{SchemaMerge.Have(without)} no column \"{name}\". If the column has another name "
+                    + $"there, map that name with data.csv.spellings at the site. Otherwise add \"{name}\" to "
+                    + $"data.ignored{(DataRequest.Names(Named, name) && !StudyNeeds.IsSite(name) ? " and remove it from the analysis" : "")}.");
             }
         }
     }
@@ -147,8 +147,8 @@ internal sealed class StudyMerge
         {
             if (_sites.Where(each => each.Table.MissingWords?.Contains(word) != true).Select(each => each.Site).ToArray() is [_, ..] others)
             {
-                _notes.Add($"\"{word}\" is a missing value at some sites, but not at {SchemaMerge.Names(others)}. "
-                    + "If it is one there too, add it to data.csv.missing there");
+                _notes.Add($"\"{word}\" is a missing value at some sites, but not at {SchemaMerge.Names(others)}. If it means a "
+                    + "missing value there too, add it to data.csv.missing there");
             }
         }
     }

@@ -61,7 +61,7 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new MalformedInputException("model.from",
-                $"{Path} cannot be read{(File.Exists(Path) ? "" : ": there is no such file")}. Specify a safetensors file, "
+                $"{Path} cannot be read{(File.Exists(Path) ? "" : ": the file does not exist")}. Specify a safetensors file, "
                 + "relative to the configuration file.");
         }
     }

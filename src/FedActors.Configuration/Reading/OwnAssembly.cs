@@ -10,7 +10,7 @@ internal static class OwnAssembly
     {
         if (!File.Exists(path))
         {
-            throw new MalformedInputException(path, "there is no such file. Build your project and specify its .dll.");
+            throw new MalformedInputException(path, "the file does not exist. Build your project and specify its .dll.");
         }
 
         try

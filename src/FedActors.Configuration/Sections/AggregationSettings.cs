@@ -10,12 +10,13 @@ internal static class AggregationSettings
             "The fraction of a cohort that may drop out without causing the round to fail.")
             .CountsAlways()
         .Set("corruption-rate", Number(0, below: 1), o => o.CorruptionRate,
-            "The fraction of a cohort that may collude with the aggregator without seeing any other site's update.")
+            "The fraction of a cohort that may collude with the aggregator while the other sites' updates stay hidden.")
             .CountsAlways()
         .Set("stage-timeout", RunSettings.Wait, o => o.StageTimeout,
             "How long each short stage of secure aggregation (keys, shares, signatures, unmasking) waits for missing "
             + "responses. The last two stages wait longer if too few sites have responded: as long as the missing sites are "
-            + "still present, and at most for run.deadline. The reason is that a site unmasks a given round at most twice.")
+            + "still present, and at most for run.deadline. The extra wait avoids retries, because a site unmasks a given "
+            + "round at most twice.")
             .CountsAlways()
         .Set("weight-max", Long(1, 1 << 24), o => o.WeightMax,
             "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many. Larger "

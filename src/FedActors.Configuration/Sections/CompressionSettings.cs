@@ -24,8 +24,8 @@ internal static class CompressionSettings
         .Then((_, o) => o with { ErrorFeedback = o.TopShare < 1 || (o.Values == ValueCode.Sign && !o.Rotation) })
         .Set("error-feedback", Flag, o => o.ErrorFeedback,
             "Whether a site adds the compression error of each update to its next update. This needs memory and disk space for "
-            + "one more model. null enables it if convergence requires it: with top-k below 1, and with sign without "
-            + "rotation.", usual: "null")
+            + "one more model. null enables error feedback if it is needed for convergence: with top-k below 1, and with sign "
+            + "without rotation.", usual: "null")
             .CountsAlways()
             .In(When("compression.values other than float32, or top-k below 1", o => o.Run.Local.Compression is not { Values: ValueCode.Float32, TopShare: 1 }))
         .Set("block", Whole(UpdateCompression.BlockMin, UpdateCompression.BlockMax).Unless(v => int.IsPow2(v) ? null :

@@ -70,8 +70,8 @@ internal static class FederationSettings
             .In(RunOrRegion)
         .Section("selection", SelectionSettings.Section, o => o.Run.Selection, (o, v) => o with { Run = o.Run with { Selection = v } },
             "How sites are selected for each round. All methods except auto, uniform and poisson favour some sites and so bias "
-            + "the model towards their data; check the worst site in the report. The selection state is stored in the journal "
-            + "and survives a failover.")
+            + "the model towards their data; check the worst-performing site in the report. The selection state is stored in "
+            + "the journal and survives a failover.")
             .CountsWhen(o => o.Run.Selection != new Core.Selection.SelectionOptions())
             .In(TheRun)
         .Section("privacy", PrivacySettings.Section, o => o.Run.Privacy, (o, v) => o with { Run = o.Run with { Privacy = v } },
@@ -96,6 +96,6 @@ internal static class ExportSettings
 {
     public static SettingSection<ExportOptions> Section { get; } = new SettingSection<ExportOptions>()
         .Set("tensorboard", ModelSettings.OwnFile with { Words = "directory or null" }, o => o.TensorBoard,
-            "The directory for TensorBoard event files, with one folder per run and a subfolder per site. The leading seed "
-            + "node writes them. Runs that operators start use the value in the seed node's own file.");
+            "The directory for TensorBoard event files, with one folder per run and a subfolder per site. The leader writes "
+            + "the files. Runs that operators start use the value in the seed node's own file.");
 }

@@ -50,8 +50,9 @@ internal static class PartitionSettings
             .CountsWhen(o => o.Kind == PartitionKind.Continuous)
             .In(Kind(PartitionKind.Continuous))
         .Set("test-share", Number(0, below: 1), o => o.TestShare,
-            "The fraction of each site's examples held out to evaluate the model per site (worst, best and spread). These "
-            + "examples are not used for training. Sources that are already partitioned give each site its own test examples.");
+            "The fraction of each site's examples held out to evaluate the model per site (the worst and best results and "
+            + "their spread). These examples are not used for training. Sources that are already partitioned give each site "
+            + "its own test examples.");
 
     private static SettingScope Kind(params PartitionKind[] kinds) => When("partition.kind", o => o.Partition.Kind, kinds);
 

@@ -38,8 +38,8 @@ internal static class RequestSettings
             + "original split.")
             .CountsNever().In(Split)
         .Set("sent-defaults", Texts, o => o.SentDefaults,
-            "Written to the store: which of data.csv.regression and data.csv.test-share the run file explicitly sets to the "
-            + "default, so that the value is still requested from the sites.")
+            "Written to the store: lists data.csv.regression and data.csv.test-share if the run file explicitly sets them to "
+            + "their defaults, so that those values are still sent to the sites.")
             .CountsNever().In(Stored)
         .Then(Complete);
 

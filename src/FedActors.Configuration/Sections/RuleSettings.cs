@@ -32,8 +32,8 @@ internal static class RuleSettings
             "The number of attackers per round, f, that the rule tolerates, as for krum.", usual: "null")
             .CountsAlways()
         .Set("chosen", Attackers.OrNull(1), o => o.Chosen,
-            "The number of updates that are averaged, at most updates - f - 2; null uses that maximum. Fewer are more robust "
-            + "but slow down learning.")
+            "The number of updates that are averaged, at most updates - f - 2; null uses that maximum. Averaging fewer updates "
+            + "is more robust but slows down learning.")
             .CountsAlways();
 
     private static readonly SettingSection<Bulyan> OneBulyan = new SettingSection<Bulyan>()
@@ -56,7 +56,7 @@ internal static class RuleSettings
             + "median distance.")
             .CountsAlways()
         .Set("iterations", Whole(1, 1000), o => o.Iterations,
-            "The number of clipping iterations per round. More iterations follow the updates more quickly.")
+            "The number of clipping iterations per round. With more iterations, the result adapts to the updates more quickly.")
             .CountsAlways();
 
     private static readonly SettingSection<NormClipping> Clipped = new SettingSection<NormClipping>()

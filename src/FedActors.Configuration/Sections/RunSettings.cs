@@ -103,8 +103,8 @@ internal static class RunSettings
             + "result, so slow sites still contribute.")
             .In(RunOrRegion)
         .Set("late", OneOf<LateUpdatePolicy>(), o => o.Late,
-            "How to handle updates that arrive after their round has closed. refuse: the slow site is told to stop. carry: the "
-            + "update counts in the next round, with less weight.")
+            "How to handle updates that arrive after their round has closed. refuse: the slow site's task is cancelled. carry: "
+            + "the update counts in the next round, with less weight.")
             .CountsAlways().In(TheRun)
         .Set("staleness-max", Whole(1, 1000), o => o.StalenessMax,
             "With late = carry, the maximum number of rounds by which an update may be late.")
@@ -220,7 +220,8 @@ internal static class VersionSettings
 
     private static readonly SettingSection<StalenessDiscount> Hinge = new SettingSection<StalenessDiscount>()
         .Set("slope", Number(above: 0, max: 1e6), o => o.HingeSlope,
-            "With hinge, an update's weight is 1 / (slope x versions + 1), where versions is its staleness beyond delay.")
+            "With hinge, an update's weight is 1 / (slope x versions + 1), where versions is the amount by which its staleness "
+            + "exceeds the delay setting.")
             .CountsAlways()
         .Set("delay", Whole(0, 1000), o => o.HingeDelay,
             "With hinge, the staleness in versions up to which an update keeps its full weight.")

@@ -40,14 +40,14 @@ internal static class SelectionSettings
             .CountsAlways()
         .Set("pacer-step", Number(0, 1), o => o.PacerStep,
             "The amount by which in-time increases when a pacer window yields less utility, which admits slower sites once the "
-            + "fast ones add little. 0 disables the pacer.")
+            + "fast ones contribute little. 0 disables the pacer.")
             .CountsAlways()
         .Set("fairness", Number(0, 1), o => o.Fairness,
             "The weight, from 0 to 1, given to rarely selected sites relative to utility. 1 selects all sites equally often.")
             .CountsAlways()
         .Set("counted-max", Whole(0, 1_000_000), o => o.CountedMax,
-            "A site that has contributed more often than this is selected only if there are not enough other sites. 0 sets no "
-            + "limit.")
+            "A site that has contributed more than this number of times is selected only if there are not enough other sites. "
+            + "0 sets no limit.")
             .CountsAlways();
 
     public static SettingSection<SelectionOptions> Section { get; } = new SettingSection<SelectionOptions>()

@@ -38,8 +38,8 @@ internal static class TrainingSettings
 
     private static readonly SettingScope Loop = (TheRun & When("a model.kind other than flower and nvflare", o => !o.Model.IsAdapted)) with
     {
-        Advice = use => use.Options.Model.IsAdapted ? "The client has its own training loop: pass the value in model.settings "
-            + "or model.arguments." : null,
+        Advice = use => use.Options.Model.IsAdapted ? "The Flower or NVFlare client has its own training loop: pass the value "
+            + "in model.settings or model.arguments." : null,
     };
 
     private static readonly SettingScope Noisy = When("training.example-privacy.noise-multiplier", o => o.Run.Local.ExamplePrivacy is not null);
@@ -127,7 +127,7 @@ internal static class TrainingSettings
             + "one. All other models train on the CPU.")
             .CountsNever().In(Trainers & Model(ModelKind.Python))
         .Set("table-defaults", Texts, o => o.TableDefaults,
-            "Written to the store: the settings that use the defaults for tables, and revert to the general defaults if no "
+            "Written to the store: the settings that use the defaults for tables. They revert to the general defaults if no "
             + "site has a table.")
             .CountsNever().In(Stored)
         .Set("synthetic", Flag, o => o.SyntheticTraining,

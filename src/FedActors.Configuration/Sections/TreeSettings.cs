@@ -14,8 +14,8 @@ internal static class TreeSettings
 
     private static readonly SettingSection<TreeOptions> Growth = new SettingSection<TreeOptions>()
         .Set("count", Whole(1, TreeOptions.CountMax), o => o.Count,
-            "The number of trees to grow, or of trees per class if there are three or more classes. With model.from, they are "
-            + "added to the earlier model's. run.patience can stop training sooner.")
+            "The number of trees to grow, or of trees per class if there are three or more classes. With model.from, the new "
+            + "trees are added to the earlier model. run.patience can stop training sooner.")
         .Set("depth", Whole(1, TreeOptions.DepthMax), o => o.Depth,
             "The maximum number of splits between a tree's root and a leaf. Each level takes one round.")
         .Set("learning-rate", Number(1e-6, 1), o => o.LearningRate,
@@ -30,9 +30,9 @@ internal static class TreeSettings
         .Set("bins", Whole(2, TreeOptions.BinsMax), o => o.Bins,
             "The maximum number of bins of a numeric column. Fewer bins mean smaller messages and coarser splits.")
         .Set("row-share", Number(0.001, 1), o => o.RowShare,
-            "The fraction of the training rows that each tree uses, drawn from the random seed.")
+            "The fraction of the training rows that each tree uses, sampled using the random seed.")
         .Set("column-share", Number(0.001, 1), o => o.ColumnShare,
-            "The fraction of the features that each tree uses, drawn from the random seed.")
+            "The fraction of the features that each tree uses, sampled using the random seed.")
         .Set("increasing", Texts, o => o.Increasing,
             "Numeric columns in which a larger value must never lower the prediction. The label must be a number or have two "
             + "classes.")
@@ -44,8 +44,8 @@ internal static class TreeSettings
     private static readonly SettingSection<ModelOptions> Inner = new SettingSection<ModelOptions>()
         .With(Growth, o => o.Trees)
         .Set(Levels, ByColumn(StudyReader.ReadLevels, Texts.Json), o => o.TreeLevels,
-            "All levels of categories, or the label's classes in order, such as { region = [north, south, islands] }. A "
-            + "feature's level that is not listed here and is too rare for any site to name is treated as a missing value.");
+            "All levels of categories, or the label's classes in order, such as { region = [north, south, islands] }. An "
+            + "unlisted level of a feature is treated as a missing value if it is too rare for any site to disclose.");
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Several(

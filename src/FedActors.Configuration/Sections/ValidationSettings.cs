@@ -22,7 +22,7 @@ internal static class ValidationSettings
             "A column that assigns each row to a cross-validation fold, instead of random folds.")
         .Set("leave-one-site-out", Flag, o => o.LeaveOneSiteOut,
             "Whether to validate on each site with a model fitted to the other sites. This reveals each site's contribution "
-            + "despite masks, so every site must permit it.")
+            + "even with secure aggregation, so every site must permit it.")
         .Then((section, o) => o is { Folds: > 0, FoldColumn: not null }
             ? throw section.Error(
                 "folds", "fold-column is set too, and its values decide the number of folds; remove one of the two.") : o);

@@ -34,16 +34,16 @@ internal static partial class Contradictions
         bool isDeclared = options.Data.Source == DataSource.Declared;
         Refuse(root, options.DrawsUpdates, Name,
             $"{found} updates are synthetic (model.kind = none or training.synthetic = true), so nothing is measured; remove "
-            + "it.");
+            + "this setting.");
         string? otherKind = options.Model.IsOfScript && options.Data.Source == DataSource.None ? null : OfOtherKind(by, options.Data);
         Refuse(root, otherKind is not null, Name, $"{found} {otherKind}");
         Refuse(root, !options.Strategy.Create(options.Run.Local).HasGlobalModel, Name,
             $"{found} with strategy.name = {options.Strategy.Name} there is no global model to evaluate, because some layers "
-            + $"stay at the sites; remove it.");
+            + $"stay at the sites; remove this setting.");
         Refuse(root, options.Data is { IsTable: true, TestShare: 0 }, Name, $"{found} there are no test examples to measure it on; set data.csv.test-share, for example to 0.2.");
         Refuse(root, isDeclared && options.Run is { WithholdsLosses: true, Local.WantsMetrics: false }, Name,
             $"{found} the seed node has no test examples, and the run's privacy settings prevent sites from reporting metrics; "
-            + "give the seed node test examples or remove it.");
+            + "give the seed node test examples or remove this setting.");
     }
 
     private static void RefuseBestWithoutMetric(ConfigSection root, RunOptions run)
@@ -53,7 +53,7 @@ internal static partial class Contradictions
         Refuse(root, run is { Target: not null, BestBy: null }, "run.target",
             $"found {run.Target}, but no metric is selected; set run.best-by, for example best-by = loss.");
         Refuse(root, run is { BestDirection: not null, BestBy: null }, "run.best-direction",
-            "found a direction, but no metric; set run.best-by, or remove it.");
+            "found a direction, but no metric; set run.best-by, or remove this setting.");
     }
 
     private static void RefuseWeights(ConfigSection root, FederationOptions options)
@@ -67,10 +67,10 @@ internal static partial class Contradictions
         int classes = options.Data.Source == DataSource.Declared ? options.Data.Declared.Classes : 0;
         Refuse(root, weights.Flaw() is not null, Name, $"{weights.Flaw()}.");
         Refuse(root, PredictsNumbers(options.Data), Name,
-            "found weights, but the model predicts numbers, not classes; remove it.");
+            "found weights, but the model predicts numbers, not classes; remove this setting.");
         Refuse(root, weights.IsBalanced && options.Run.Local.ExamplePrivacy is not null, Name,
-            "found balanced, but that depends on each site's class counts, which training.example-privacy hides; give a weight "
-            + "for each class, for example class-weights = [1, 10].");
+            "found balanced, but balanced weights depend on each site's class counts, which training.example-privacy hides; "
+            + "give a weight for each class, for example class-weights = [1, 10].");
         Refuse(root, !weights.IsBalanced && classes > 0 && weights.Numbers.Count != classes, Name,
             $"found {weights.Numbers.Count} weights, but there are {classes} classes (data.declared.classes); give one weight "
             + "per class, in class order.");

@@ -14,11 +14,11 @@ internal static partial class Contradictions
         int centres = options.Data.Centres;
         string with = $"with run.mode = {(versions.Mixes ? "fedasync" : "fedbuff")}";
         Refuse(root, versions.BufferSize > centres, "run.fedbuff.buffer",
-            $"found {versions.BufferSize}, but there {Are(centres)} (data.centres) and each trains once per version, so the "
-            + $"buffer would never fill; expected at most {centres}.");
+            $"found {versions.BufferSize}, but there {Are(centres)} (data.centres) and each site trains once per version, so "
+            + $"the buffer would never fill; expected at most {centres}.");
         Refuse(root, run.UploadsMin > versions.BufferSize, "run.uploads-min",
             $"found {run.UploadsMin}, but {with} the number of updates per version is {versions.BufferSize}; expected at most "
-            + "that.");
+            + "that number.");
         Refuse(root, run.OverSelection != 1, "run.over-selection",
             $"found {run.OverSelection}, but {with} there is no over-selection: run.cohort is the number of sites that train at "
             + "a time; set over-selection = 1.");
@@ -35,9 +35,9 @@ internal static partial class Contradictions
         Strategy strategy = options.Strategy.Create(run.Local);
         string beside = string.Join(", ", [.. strategy.SharedVectors, .. strategy.SharedNumbers]);
         Refuse(root, beside.Length > 0, "strategy.name",
-            $"found {options.Strategy.Name}, but its updates include {beside} in addition to the model, which is valid only "
-            + $"within one round, and {with} updates from different versions are combined; use a strategy that sends only the "
-            + "model, such as fedavg, fedprox or fedadam.");
+            $"found {options.Strategy.Name}, but its updates include {beside} in addition to the model. That extra data is "
+            + $"valid only within one round, and {with} updates from different versions are combined; use a strategy that sends "
+            + "only the model, such as fedavg, fedprox or fedadam.");
         if (versions.Mixes)
         {
             RefuseMixing(root, options, strategy, with);
@@ -59,6 +59,7 @@ internal static partial class Contradictions
             $"found {options.Strategy.Name}, but {with} sites send models and the server only mixes them; use fedavg or "
             + "fedprox, or run.mode = fedbuff.");
         Refuse(root, options.Strategy.ServerLearningRate is not null, "strategy.server-learning-rate",
-            $"found {options.Strategy.ServerLearningRate}, but {with} the server's step size is run.fedasync.alpha; remove it.");
+            $"found {options.Strategy.ServerLearningRate}, but {with} the server's step size is run.fedasync.alpha; remove this "
+            + "setting.");
     }
 }

@@ -56,10 +56,12 @@ internal static partial class Contradictions
         TimeSpan heartbeat = options.Clients.HeartbeatInterval, silence = options.Run.SilenceMax;
         Refuse(root, silence > TimeSpan.Zero && (heartbeat == TimeSpan.Zero || heartbeat >= silence), "clients.heartbeat",
             $"found {heartbeat.TotalSeconds:0.###} s, but sites that are silent for {silence.TotalSeconds:0.###} s "
-            + "(run.silence-max) are considered lost; expected more than zero and less than that, or run.silence-max = 0.");
+            + "(run.silence-max) are considered lost; expected more than zero and less than that timeout, or run.silence-max = "
+            + "0.");
         Refuse(root, options.Run.AdaptiveDeadline.Enabled && options.Run.AdaptiveDeadline.AtLeast > options.Run.Deadline, "run.adaptive-deadline.at-least",
             $"found {options.Run.AdaptiveDeadline.AtLeast.TotalSeconds:0.###} s, more than run.deadline "
-            + $"({options.Run.Deadline.TotalSeconds:0.###} s), which is the longest that a round waits; expected at most that.");
+            + $"({options.Run.Deadline.TotalSeconds:0.###} s), which is the maximum time that a round waits; expected at most "
+            + "run.deadline.");
         Refuse(root, options.Run.TaskSizing.Enabled && options.Run.Local.GradientOnly, "run.task-sizing.enabled",
             "found true, but with strategy.name = fedsgd sites take no local steps, so tasks cannot be shortened; set enabled "
             + "= false or strategy.name = fedavg.");
@@ -85,13 +87,14 @@ internal static partial class Contradictions
         Refuse(root, run.Local.EvaluateFirst, "training.evaluate-first",
             $"found true, but {With} the sites' metrics would be disclosed without noise; set evaluate-first = false.");
         Refuse(root, run.TargetLoss is not null && options.Data.Source is DataSource.Declared, "run.target-loss",
-            $"found a target, but {With} sites do not report their losses; give the seed node test examples or remove it.");
+            $"found a target, but {With} sites do not report their losses; give the seed node test examples or remove this "
+            + "setting.");
         Refuse(root, options.Strategy.Reduction == FedSgdReduction.Sum, "strategy.reduction",
             $"found sum, but {With} sums are divided by the expected cohort size; set reduction = mean.");
         Refuse(root, run.Local.Compression.ErrorFeedback, "compression.error-feedback",
             $"error feedback is enabled, explicitly or by top-k or sign, but {With} an update must not carry information from "
-            + "earlier rounds, which are already accounted for; set error-feedback = false, with values = int8 or int4 and "
-            + "top-k = 1.");
+            + "earlier rounds, whose privacy cost has already been charged; set error-feedback = false, with values = int8 or "
+            + "int4 and top-k = 1.");
     }
 
     /// <summary>Rejects settings that need to see individual updates, or that would reveal them.</summary>
@@ -153,12 +156,13 @@ internal static partial class Contradictions
             $"found {Show(compression.Values)}, but {with} every value is sent as a four-byte ring element, regardless of its "
             + "precision; set values = float32.");
         Refuse(root, compression.ErrorFeedback, "compression.error-feedback",
-            $"found true, but {with} updates are not compressed, so there is no error to feed back; remove it.");
+            $"found true, but {with} updates are not compressed, so there is no error to feed back; remove this setting.");
     }
 
     private static void RefuseRetries(ConfigSection root, FederationOptions options) =>
         Refuse(root, options.Clients.RetryDelayMax < options.Clients.RetryDelay, "clients.retry-delay-max",
-            $"found less than clients.retry-delay ({options.Clients.RetryDelay.TotalSeconds:0.###} s); expected at least that.");
+            $"found less than clients.retry-delay ({options.Clients.RetryDelay.TotalSeconds:0.###} s); expected at least that "
+            + "delay.");
 
     private static string Are(int centres) => centres == 1 ? "is 1 site" : $"are {centres} sites";
 
@@ -230,13 +234,14 @@ internal static partial class Contradictions
             "found no hidden layer; an mlp needs at least one, for example hidden = [200, 200]. For a model without hidden "
             + "layers, use softmax, logistic or linear.");
         Refuse(root, options.Model.Normalisation != Normalisation.None && kind != ModelKind.Mlp, "model.normalisation",
-            $"found {Show(options.Model.Normalisation)}, but model.kind = {Show(kind)} has no hidden layer to normalise; use mlp or remove it.");
+            $"found {Show(options.Model.Normalisation)}, but model.kind = {Show(kind)} has no hidden layer to normalise; use "
+            + "mlp or remove this setting.");
         Refuse(root, options.Model.Normalisation != Normalisation.None && options.Run.Local.ExamplePrivacy is not null, "model.normalisation",
             $"found {Show(options.Model.Normalisation)}, but training.example-privacy clips per-example gradients, which is "
             + "supported only for dense layers; remove one of the two.");
         Refuse(root, options.Model.IsBuiltInNetwork && options.Model.Initialisation is not (InitialisationKind.Auto or InitialisationKind.Pytorch), "model.initialisation",
-            $"found {Show(options.Model.Initialisation)}, but a {Show(kind)} always uses PyTorch's initialisation; remove it, "
-            + "or use mlp.");
+            $"found {Show(options.Model.Initialisation)}, but a {Show(kind)} always uses PyTorch's initialisation; remove this "
+            + "setting, or use mlp.");
         Refuse(root, kind != ModelKind.Cnn && !options.Model.Layers.SequenceEqual(ConvolutionalNetwork.Usual), "model.layers",
             $"found layers, but model.kind = {Show(kind)} does not use them; set kind = cnn, or remove them.");
         RefuseBatches(root, options);
@@ -279,18 +284,19 @@ internal static partial class Contradictions
             $"{found} only that process knows the model's parameters, and training.synthetic does not start it. Remove one of "
             + "the two.");
         Refuse(root, options.Model.IsOfScript && options.Run.Local.ExamplePrivacy is not null, "model.kind",
-            $"{found} training.example-privacy needs per-example gradients, but a script computes them per batch. Use "
+            $"{found} training.example-privacy needs per-example gradients, but a script computes gradients per batch. Use "
             + "privacy.mechanism, or another model.kind.");
         ModelKind kind = options.Model.Kind;
         Refuse(root, options.Device == TrainingDevice.Cuda && kind != ModelKind.Python, "training.device",
             $"found cuda, but model.kind = {Show(kind)} trains on the CPU; use model.kind = python with a GPU build of PyTorch, "
-            + "or remove it.");
+            + "or remove this setting.");
         Refuse(root, !options.Model.IsOfScript && kind != ModelKind.Torchscript && options.Model.Script is not null, "model.script",
-            $"found a script, but model.kind = {Show(kind)} does not use one; set kind = python or torchscript, or remove it.");
+            $"found a script, but model.kind = {Show(kind)} does not use one; set kind = python or torchscript, or remove this "
+            + "setting.");
         Refuse(root, kind != ModelKind.Module && (options.Model.Assembly ?? (kind == ModelKind.Nvflare ? null : options.Model.Class)) is not null,
             options.Model.Assembly is null ? "model.class" : "model.assembly",
             $"found {options.Model.Assembly ?? options.Model.Class}, but model.kind = {Show(kind)} does not use it; set kind = "
-            + "module, or remove it.");
+            + "module, or remove this setting.");
     }
 
     /// <summary>Local layers are selected by name, so they can be validated before any data is read.</summary>
@@ -331,7 +337,7 @@ internal static partial class Contradictions
             "found a target, but a model that predicts numbers has no accuracy; use run.target-loss.");
         Refuse(root, (hasAccuracy || hasLoss) && options.DrawsUpdates, hasAccuracy ? "run.target-accuracy" : "run.target-loss",
             "found a target, but updates are synthetic (model.kind = none or training.synthetic = true), so nothing is "
-            + "measured; remove it.");
+            + "measured; remove this setting.");
     }
 
     /// <summary>If some layers stay at the sites, the global model keeps their initial values and is not evaluated.</summary>
@@ -363,7 +369,7 @@ internal static partial class Contradictions
         bool isPrivate = options.Run.Local.ExamplePrivacy is not null;
         Refuse(root, isPrivate && options.DrawsUpdates, "training.example-privacy.noise-multiplier",
             "found example privacy, but updates are synthetic (model.kind = none or training.synthetic = true), so there are "
-            + "no examples to protect; remove it.");
+            + "no examples to protect; remove this setting.");
         ConfigSection section = root.Section("training.example-privacy");
         bool isTree = section.Choice("mechanism", ExampleMechanism.Sgd) == ExampleMechanism.Ftrl;
         Refuse(root, isTree && !isPrivate, "training.example-privacy.mechanism",
@@ -374,7 +380,7 @@ internal static partial class Contradictions
             + "= ftrl, or remove it.");
         Refuse(root, isPrivate && options.Data.Source == DataSource.Declared && options.Run.TargetLoss is not null, "run.target-loss",
             "found a target that the sites would have to measure, but with training.example-privacy they do not report losses; "
-            + "remove it.");
+            + "remove this setting.");
     }
 
     private static void RefusePartition(ConfigSection root, FederationOptions options)
@@ -389,7 +395,7 @@ internal static partial class Contradictions
             + "use data.source = text, or choose another partition.");
         Refuse(root, options.Partition.TestShare > 0 && !options.Data.IsDivided, "partition.test-share",
             $"found {options.Partition.TestShare}, but data.source = {Show(source)} already gives each site its own test "
-            + "examples; remove it.");
+            + "examples; remove this setting.");
         Refuse(root, kind is PartitionKind.Dirichlet or PartitionKind.InnerDirichlet or PartitionKind.Pathological or PartitionKind.Shards && PredictsNumbers(options.Data), "partition.kind",
             $"found {Show(kind)}, which partitions by class, but the label is a number; use iid, quantity, natural or "
             + "continuous.");

@@ -115,7 +115,7 @@ internal static class StudyRun
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
         return StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) ? null : plan.TrainsTrees ? TreeRun.WhyIgnored(path)
             : "has no effect in a run of analyses, which " + (
-            path.EndsWith("test-share", StringComparison.Ordinal) ? "uses all rows. validation.folds holds rows out."
+            path.EndsWith("test-share", StringComparison.Ordinal) ? "uses all rows. To hold out rows, set validation.folds."
             : path.EndsWith("label", StringComparison.Ordinal) ? "takes its outcome from the formula."
             : path.EndsWith("missing-values", StringComparison.Ordinal) ? "excludes incomplete rows and counts them."
             : "trains nothing, queries every site in every round, and ends when the analyses have finished.");
@@ -125,8 +125,9 @@ internal static class StudyRun
     {
         bool isTrees = options.Study is null;
         string noise = "differential privacy needs a bound on the influence of one row or site, and " + (isTrees
-            ? "trees choose their bins and splits from exact sums, which have none. Remove it: trees"
-            : "no analysis method provides one. Remove it: analyses") + " are protected by masks and the sites' disclosure thresholds.";
+            ? "trees choose their bins and splits from exact sums, which have no such bound. Remove it: trees"
+            : "no analysis method provides one. Remove it: analyses") + " are protected by secure aggregation and the sites' "
+                + "disclosure thresholds.";
         string needs = isTrees ? "trees need" : "an analysis needs", exact = $"{needs} the exact sum of all sites' answers to each query";
         RunOptions run = options.Run;
         TimeSpan heartbeat = options.Clients.HeartbeatInterval;

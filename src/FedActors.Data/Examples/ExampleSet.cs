@@ -58,7 +58,8 @@ public sealed class ExampleSet
         {
             if ((uint)label >= (uint)classCount)
             {
-                throw new ArgumentException($"A label is {label}; with {classCount} classes labels run from 0 to {classCount - 1}.", nameof(labels));
+                throw new ArgumentException($"A label is {label}; with {classCount} classes, labels must be from 0 to "
+                    + $"{classCount - 1}.", nameof(labels));
             }
         }
 
@@ -130,7 +131,8 @@ public sealed class ExampleSet
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(featureCount);
         if (featureLength != (long)count * featureCount)
         {
-            throw new ArgumentException($"{count} examples of {featureCount} features need {(long)count * featureCount} values; {featureLength} were given.");
+            throw new ArgumentException($"{count} examples of {featureCount} features need {(long)count * featureCount} values; "
+                + $"{featureLength} values were given.");
         }
     }
 }

@@ -48,8 +48,9 @@ internal sealed class SiteSets
         {
             if ((set.FeatureCount, set.ClassCount, set.TargetCount) != (first.FeatureCount, first.ClassCount, first.TargetCount))
             {
-                throw new ArgumentException($"A set has {set.FeatureCount} features, {set.ClassCount} classes and {set.TargetCount} targets; " +
-                    $"the first has {first.FeatureCount}, {first.ClassCount} and {first.TargetCount}.", nameof(sets));
+                throw new ArgumentException($"A set has {set.FeatureCount} features, {set.ClassCount} classes and "
+                    + $"{set.TargetCount} targets; the first set has {first.FeatureCount}, {first.ClassCount} and "
+                    + $"{first.TargetCount}.", nameof(sets));
             }
 
             set.Features.CopyTo(features.AsSpan(row * first.FeatureCount));

@@ -53,8 +53,8 @@ internal sealed class ImageFolder
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new MalformedInputException(directory,
-                $"{(System.IO.Directory.Exists(directory) ? error.Message.TrimEnd('.') : "there is no such folder")}. Specify a "
-                + "folder of images with data.pictures.directory or --data.");
+                $"{(System.IO.Directory.Exists(directory) ? error.Message.TrimEnd('.') : "the folder does not exist")}. Specify "
+                + "a folder of images with data.pictures.directory or --data.");
         }
     }
 

@@ -85,7 +85,7 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
         {
             throw new MalformedInputException(folder.Directory,
                 $"{files.Count} images of {shape} need {(long)files.Count * shape.Length * sizeof(float) >> 30} GB as float32, "
-                + "more than one set can hold. Use a smaller data.pictures.size.");
+                + "which exceeds the capacity of one data set. Use a smaller data.pictures.size.");
         }
 
         var pixels = new float[files.Count * shape.Length];

@@ -37,7 +37,7 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
 
     private void Begin(int height, int shown)
     {
-        string thinned = shown < summary.Sizes.Count ? $" {shown} of them are drawn, evenly spaced." : "";
+        string thinned = shown < summary.Sizes.Count ? $" {shown} sites are shown, evenly spaced." : "";
         string skew = summary.MeanTotalVariation is { } d ? Number($", label skew {d:0.000} (mean total-variation distance)") : "";
         string sizes = Number($"smallest {summary.SizeMin}, median {summary.SizeMedian:0.#}, largest {summary.SizeMax}");
         _svg.Append($"<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" aria-labelledby=\"title desc\" ");

@@ -75,7 +75,7 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
         if (classesPerCentre > classes)
         {
             throw PartitionSteps.Refusal(
-                $"{classesPerCentre} classes per site were requested; the set has {classes}. Use {classes} or fewer.");
+                $"{classesPerCentre} classes per site were requested; the data set has {classes}. Use {classes} or fewer.");
         }
 
         long reached = assignment == ClassAssignment.Deterministic ? centres - 1L + classesPerCentre : (long)centres * classesPerCentre;

@@ -20,8 +20,8 @@ internal sealed class ShardPartitioner(int shardsPerCentre = 2) : IPartitioner
         if (shards > input.Examples)
         {
             throw PartitionSteps.Refusal(
-                $"{centres} sites x {shardsPerCentre} shards need at least {shards} examples; the set has {input.Examples}. Use "
-                + "fewer sites, fewer shards per site, or a larger set.");
+                $"{centres} sites x {shardsPerCentre} shards need at least {shards} examples; the data set has "
+                + $"{input.Examples}. Use fewer sites, fewer shards per site, or a larger set.");
         }
 
         // OrderBy is stable, so examples with the same label keep their order.

@@ -127,8 +127,9 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
                 attempt = part.Length - before >= ProgressBytesMin ? 1 : attempt;
                 if (attempt == TriesMax)
                 {
-                    throw new MalformedInputException($"{address}", $"not received in {TriesMax} tries; the last failed with: {e.Message} " +
-                        $"{part.Length} bytes are kept in {part.Path}; run the command again to continue.");
+                    throw new MalformedInputException($"{address}", $"the download failed after {TriesMax} attempts; the last "
+                        + $"error was: {e.Message} {part.Length} bytes are kept in {part.Path}; run the command again to "
+                        + "continue.");
                 }
 
                 report(DownloadStage.Retrying, part.Length, null);

@@ -90,7 +90,8 @@ internal sealed class IdxReader
         long expected = _offset + (count * width);
         if (expected > lengthMax)
         {
-            throw Damaged($"at offset 4: {string.Join(" x ", dimensions)} values of {width} bytes make {expected} bytes; the file can hold at most {lengthMax}");
+            throw Damaged($"at offset 4: {string.Join(" x ", dimensions)} values of {width} bytes need {expected} bytes; the "
+                + $"file can hold at most {lengthMax}");
         }
 
         var values = new float[count];

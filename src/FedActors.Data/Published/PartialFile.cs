@@ -70,8 +70,8 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
 
         if (isOtherPart || status is not (HttpStatusCode.OK or HttpStatusCode.PartialContent))
         {
-            throw new MalformedInputException($"{address}", $"the server answered {(int)status} ({response.ReasonPhrase}); 200 or 206 is expected. " +
-                "Check the address, or copy the file into place by hand.");
+            throw new MalformedInputException($"{address}", $"the server answered {(int)status} ({response.ReasonPhrase}); "
+                + "expected 200 or 206. Check the address, or copy the file into place by hand.");
         }
     }
 
@@ -90,7 +90,8 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
                 have += read;
                 if (have > LengthMax)
                 {
-                    throw new MalformedInputException($"{address}", $"the server sends more than {LengthMax} bytes; no file of the set is that long. Check the address.");
+                    throw new MalformedInputException($"{address}", $"the server sent more than {LengthMax} bytes, which is "
+                        + "larger than any file of the data set. Check the address.");
                 }
 
                 OnDisk(() => file.Write(buffer, 0, read));

@@ -129,6 +129,6 @@ internal sealed class FilterColumn
 
     private DataRequestException Misfit(string problem) => new(
         _table.Profile.Source, $"data.where has {_condition}, but column \"{_profile.Name}\" {problem}",
-        $"data.where has {_condition}, which does not fit the kind of that column at the site. Compare numbers with numbers, "
+        $"data.where has {_condition}, which does not match the type of that column at the site. Compare numbers with numbers, "
         + "dates with dates such as 2024-02-01, and text with =, != or in. The site's log has the details.");
 }

@@ -24,7 +24,8 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
 
             if (label is not null && DataRequest.Names([label], name))
             {
-                string problem = $"data.ignored names \"{name}\", which is the column to predict. Name another in data.label.";
+                string problem = $"data.ignored names \"{name}\", which is the column to predict. Specify another label in "
+                    + "data.label.";
                 throw new DataRequestException(table.Profile.Source, problem, problem);
             }
         }
@@ -65,7 +66,8 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         }
         catch (MalformedInputException)
         {
-            string problem = $"the run predicts classes, but {named} has too many values for that. Set data.regression = true if it is a number.";
+            string problem = $"the run predicts classes, but {named} has too many distinct values to be a class label. Set "
+                + "data.regression = true if it is a number.";
             throw new DataRequestException(table.Profile.Source, problem, problem);
         }
     }

@@ -81,11 +81,12 @@ internal sealed record Schema
             : column.Kind == ColumnKind.YesNo && column.Categories.Count != 2 ? $"column \"{column.Name}\" is yes-no but has "
                 + $"{column.Categories.Count} values."
             : Twice(column.Categories) is { } value ? $"column \"{column.Name}\" has the value \"{value}\" twice."
-            : column.FillCategory is { } fill && !column.Categories.Contains(fill) ? $"column \"{column.Name}\" is filled with "
-                + $"\"{fill}\", which is not one of its values."
+            : column.FillCategory is { } fill && !column.Categories.Contains(fill) ? $"column \"{column.Name}\" has the fill "
+                + $"value \"{fill}\", which is not one of its values."
             : column.OtherCategory is { } other && !column.Categories.Contains(other) ? $"column \"{column.Name}\" has other = "
                 + $"\"{other}\", which is not one of its values."
-            : column.FillNumber is { } number && !double.IsFinite(number) ? $"column \"{column.Name}\" is filled with {number}."
+            : column.FillNumber is { } number && !double.IsFinite(number) ? $"column \"{column.Name}\" has the fill value "
+                + $"{number}, which is not finite."
             : null;
     }
 

@@ -80,7 +80,7 @@ internal sealed class SourceRows : IDisposable
 
     private int RowOf(long line) => Array.BinarySearch(Table.Lines, line) is >= 0 and var row ? row
         : throw new MalformedInputException(Table.Profile.Source,
-            "the file changed while it was being read. Start again when it is complete.");
+            "the file changed while it was being read. Try again when the file is completely written.");
 
     /// <summary>A group takes the position of its first row.</summary>
     private bool[] ByPosition(double share, ulong seed)

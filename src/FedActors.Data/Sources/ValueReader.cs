@@ -61,7 +61,8 @@ internal sealed class ValueReader
         if (!holds)
         {
             throw new MalformedInputException(
-                _table.Profile.Source, "the file changed while it was being read. Start again when it is complete.");
+                _table.Profile.Source, "the file changed while it was being read. Try again when the file is completely "
+                    + "written.");
         }
     }
 

@@ -30,7 +30,7 @@ internal static class SqlSource
                 if (!(connection is NpgsqlConnection postgres ? PostgresCopy.Write(postgres, query, sql.Timeout, file) : Write(connection, query, sql.Timeout, file)))
                 {
                     throw new MalformedInputException(Name,
-                        "the query returns no row. Expected a SELECT statement that returns at least one row.");
+                        "the query returned no rows. Expected a SELECT statement that returns at least one row.");
                 }
             });
         }

@@ -35,7 +35,8 @@ internal static class TextEncoding
         catch (ArgumentException)
         {
             throw new MalformedInputException(source,
-                $"data.csv.encoding is \"{name}\", which is unknown. Expected a name such as utf-8, windows-1252 or iso-8859-2.");
+                $"data.csv.encoding is \"{name}\", which is not a known encoding. Expected a name such as utf-8, windows-1252 "
+                + "or iso-8859-2.");
         }
     }
 

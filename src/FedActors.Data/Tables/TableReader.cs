@@ -39,7 +39,8 @@ internal sealed class TableReader
         long rowsMax = _table.Profile.Rows - (dropsMissing ? _label!.Profile?.Missing ?? 0 : 0);
         if (rowsMax * width > Array.MaxLength)
         {
-            throw new MalformedInputException(_table.Profile.Source, $"{rowsMax} rows of {width} features do not fit into one set of {Array.MaxLength} numbers. Split the file, or ignore columns.");
+            throw new MalformedInputException(_table.Profile.Source, $"{rowsMax} rows of {width} features exceed the limit of "
+                + $"{Array.MaxLength} values per data set. Split the file, or ignore columns.");
         }
 
         float[] features = MatrixOf(rowsMax * width);
@@ -121,7 +122,7 @@ internal sealed class TableReader
                 else if (count == lines.Length)
                 {
                     throw new MalformedInputException(rows.Source,
-                        "the file grew while it was being read. Start again when it is complete.");
+                        "the file grew while it was being read. Try again when the file is completely written.");
                 }
                 else if (!_encoder.Encode(rows, features.AsSpan(count * width, width)))
                 {
@@ -192,8 +193,8 @@ internal sealed class TableReader
         SchemaColumn schema = encoder.Column;
         if (gap == CellGap.OutOfRange)
         {
-            throw rows.Refuse($"column \"{schema.Name}\": \"{rows[encoder.Place]}\", minus {schema.Mean} and divided by {schema.Deviation}, "
-                + "is outside float32. Correct the value, or the schema's deviation.");
+            throw rows.Refuse($"column \"{schema.Name}\": \"{rows[encoder.Place]}\", minus {schema.Mean} and divided by "
+                + $"{schema.Deviation}, is outside the float32 range. Correct the value, or the schema's deviation.");
         }
 
         if (gap == CellGap.Unknown)
@@ -241,7 +242,7 @@ internal sealed class TableReader
                 + "means a missing value.");
         }
 
-        string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" The nearest is \"{nearest}\"." : "";
+        string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" The closest match is \"{nearest}\"." : "";
         return rows.Refuse(
             $"column \"{column.Name}\": \"{Cells.Shorten(text)}\" is not one of its values "
             + $"{Cells.List(column.Categories)}.{near} Correct it, or map it to one of them with data.csv.spellings.");
@@ -254,7 +255,8 @@ internal sealed class TableReader
         {
             notes.Add(
                 $"{Count(_rare, "row")} skipped: the class in \"{_schema.Label.Name}\" is too rare at this site to be disclosed "
-                + "(node.policy.cell-min), and neither the run nor another site lists it. The run can list it in data.schema");
+                + "(node.policy.cell-min), and neither the run nor another site lists it. To keep these rows, list the class "
+                + "in the run's data.schema");
         }
 
         if (_unlabelled > _rare)

@@ -14,7 +14,8 @@ internal static class TableSummary
         var lines = new List<string> { $"{Path.GetFileName(profile.Source)}: {rows.Examples.Count} rows, {columns} to predict \"{schema.Label.Name}\" ({answer})" };
         HashSet<string> used = [.. schema.Columns.Select(column => Wording.Key(column.Name)).Append(Wording.Key(schema.Label.Name))];
         lines.AddRange(profile.Columns.Where(column => !used.Contains(Wording.Key(column.Name)))
-            .GroupBy(column => column.PassedOver ?? (column.Present == 0 ? "there is no value" : column.IsConstant ? "every value is the same" : "the run has no such column"), StringComparer.Ordinal)
+            .GroupBy(column => column.PassedOver ?? (column.Present == 0 ? "all values are "
+                + "missing" : column.IsConstant ? "every value is the same" : "the run has no such column"), StringComparer.Ordinal)
             .Select(same => $"not used as a feature: {Names([.. same.Select(column => column.Name)])} ({same.Key})"));
         return [.. lines, .. profile.Notes, .. rows.Notes];
     }

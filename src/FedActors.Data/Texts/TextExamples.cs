@@ -34,7 +34,7 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new MalformedInputException(path,
-                $"{(File.Exists(path) || Directory.Exists(path) ? error.Message.TrimEnd('.') : "there is no such file or folder")}. "
+                $"{(File.Exists(path) || Directory.Exists(path) ? error.Message.TrimEnd('.') : "the file or folder does not exist")}. "
                 + "Set data.text.file to a text file or a folder of text files.");
         }
 

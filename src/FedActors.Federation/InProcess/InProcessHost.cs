@@ -97,8 +97,8 @@ internal sealed class InProcessHost : IDisposable
         {
             throw new MalformedInputException(
                 $"run {_run.RunId}",
-                $"round {last.Round} was committed with the configuration {last.Configuration.Short}; this one is "
-                + $"{configuration.Short}. Resume with the configuration that the run started with (run.rounds, targets, "
+                $"round {last.Round} was committed with the configuration {last.Configuration.Short}; the current configuration "
+                + $"is {configuration.Short}. Resume with the configuration that the run started with (run.rounds, targets, "
                 + "time-budget, threads and description may differ), or start another run in another directory.");
         }
     }

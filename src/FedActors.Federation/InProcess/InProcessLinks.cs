@@ -34,7 +34,7 @@ internal sealed class InProcessPort(
     {
         ModelVector? found = models.Find(model);
         replyTo.Tell(found is null
-            ? new ClientInput.FetchFailed(key, $"model {model.Short} is not in the store any more", IsGone: true)
+            ? new ClientInput.FetchFailed(key, $"model {model.Short} is no longer in the store", IsGone: true)
             : new ClientInput.Fetched(key, model, found));
     }
 

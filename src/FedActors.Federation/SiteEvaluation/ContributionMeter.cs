@@ -44,7 +44,8 @@ internal sealed class ContributionMeter(
             : null;
         return obstacle is null
             ? new ContributionMeter(options.Run, task.Strategy, task.Evaluator!, models, new PoolRangeRunner(options.ThreadCount))
-            : throw new MalformedInputException("contributions", $"they cannot be measured: {obstacle}. Leave --contributions out.");
+            : throw new MalformedInputException("contributions", $"contributions cannot be measured: {obstacle}. Omit "
+                + "--contributions.");
     }
 
     /// <summary>Returns that site's total contribution so far.</summary>

@@ -57,8 +57,9 @@ internal static class ExampleLoader
 
         string directory = idx.Find(dataDirectory) ?? throw new MalformedInputException(
             FashionMnist,
-            $"the data set is not on this machine: it is in neither ${DatasetLocation.Variable} nor data/{FashionMnist} here or above. "
-            + $"Fetch it with \"fedactors data {FashionMnist} --to data/{FashionMnist}\", or set data.idx.directory.");
+            $"the data set is not on this machine: it is in neither ${DatasetLocation.Variable} nor data/{FashionMnist} under "
+            + $"the current directory or its parents. Fetch it with \"fedactors data {FashionMnist} --to data/{FashionMnist}\", "
+            + "or set data.idx.directory.");
         ImageSet images = ImageSet.Load(directory);
         IReadOnlyList<string>? names = Path.GetFileName(directory) != FashionMnist ? null
             : idx.Classes.Count == 0 ? ImageSet.FashionNames

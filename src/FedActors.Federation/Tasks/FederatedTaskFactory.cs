@@ -50,7 +50,8 @@ internal static class FederatedTaskFactory
     /// <exception cref="MalformedInputException">The strategy is incompatible with the model.</exception>
     public static FederatedTask FromExamples(FederationOptions options, SiteSets examples, TrainingSecrets? secrets = null) =>
         examples.Train.Count == options.Data.Centres ? Create(options, new SiteExamples(examples.Train, examples.PooledTest, examples.Test, null), secrets)
-        : throw new ArgumentException($"There are {examples.Train.Count} train sets and data.centres is {options.Data.Centres}; set it to the number of sets.", nameof(examples));
+        : throw new ArgumentException($"There are {examples.Train.Count} training sets, but data.centres is "
+            + $"{options.Data.Centres}; set data.centres to the number of sets.", nameof(examples));
 
     private static FederatedTask Create(FederationOptions options, SiteExamples examples, TrainingSecrets? secrets)
     {

@@ -52,8 +52,8 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         if (isStart && file!.Roles is { OmitsBase: true, FrozenDigest: var wanted } && wanted != tensors.Arranged?.FrozenDigest)
         {
             throw new MalformedInputException(
-                file.Path, $"it was trained on another frozen base: {tensors.Describe(isFrozen: true)} "
-                + "differ in this script. Load the same base weights in the same type, and train the same tensors.");
+                file.Path, $"the model was trained on a different frozen base: {tensors.Describe(isFrozen: true)} differ in "
+                    + "this script. Load the same base weights in the same type, and train the same tensors.");
         }
 
         ModelVector first = isStart ? file!.Read(shape, name => tensors.Find(name)!.Names) : new ModelVector(shape, drawn);
@@ -81,7 +81,8 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
             ? tensor.Role != Tensor.Frozen : TensorPatterns.FitAny(patterns, tensor.Names))];
         string? flaw = TensorPatterns.FlawOf(patterns, [.. floats.SelectMany(tensor => tensor.Names)])
             ?? (chosen.Any(tensor => tensor.Role != Tensor.Buffer) ? null
-                : patterns.Count == 0 ? "the model has no parameters to train. Set requires_grad for some, or name them here"
+                : patterns.Count == 0 ? "the model has no parameters to train. Set requires_grad on some parameters, or list "
+                    + "them in this setting"
                 : "training.parameters names nothing that can be trained: "
                     + string.Join(", ", chosen.Select(tensor => tensor.Name)));
         return flaw is null ? ShapeOf(tensors, chosen.Select(tensor => tensor.Name))

@@ -117,7 +117,7 @@ internal static class ProcessTask
     {
         StartingModel from = options.Model.From ?? throw new MalformedInputException(
             $"model.kind = {SettingType.Kebab(options.Model.Kind)}",
-            "a seed node runs no script, so it needs a file with the first model and its parameter names and shapes. Create "
+            "a seed node runs no script, so it needs a file with the initial model and its parameter names and shapes. Create "
             + "the file where the script is, with \"fedactors model first CONFIGURATION --to first.safetensors\", and name it "
             + "in model.from.");
         return SeedTask.Of(options, from.Open());
@@ -176,8 +176,8 @@ internal static class ProcessTask
     private static string FileOf(string setting, string? file, string wanted) =>
         file is null ? throw new MalformedInputException(setting, $"the setting is missing. Name {wanted}.")
         : File.Exists(file) ? file
-        : throw new MalformedInputException(setting, $"{file} does not exist. Name {wanted}, relative to the configuration that "
-            + "names it.");
+        : throw new MalformedInputException(setting, $"{file} does not exist. Name {wanted}, relative to the configuration "
+            + "file.");
 
     private static TrainerCommand ScriptOf(FederationOptions options)
     {

@@ -32,7 +32,8 @@ internal sealed class SyntheticTrainer(long examples) : ITrainer
     {
         if (update.Length != model.Length)
         {
-            throw new ArgumentException($"The model has {model.Length} parameters; the update has room for {update.Length}.", nameof(update));
+            throw new ArgumentException($"The model has {model.Length} parameters; the update buffer has length "
+                + $"{update.Length}.", nameof(update));
         }
 
         var random = new SeededRandom(task.RunSeed, task.Round.Value, task.Client.Value, RandomPurpose.SyntheticUpdate);

@@ -23,7 +23,8 @@ internal static class TorchProgram
         if (!OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture != Architecture.X64 || system.Contains("musl", StringComparison.Ordinal))
         {
             throw new MalformedInputException(what, "this model is trained by libtorch, which is available for Linux on x64 "
-                + $"with glibc; this is {system}. Use model.kind = python, with PyTorch for this system (docs/TRAINERS.md).");
+                + $"with glibc; this system is {system}. Use model.kind = python, with PyTorch for this system "
+                + "(docs/TRAINERS.md).");
         }
 
         string program = Build(what);
@@ -57,9 +58,9 @@ internal static class TorchProgram
         }
 
         string root = RootAbove(AppContext.BaseDirectory) ?? throw new MalformedInputException(
-            what, $"its trainer is not here, and is built from FedActors' sources. In the source directory, run \"./{Launcher} "
-                + $"{Command}\" and copy artifacts/bin/{Project}/release to {own}; or use model.kind = python "
-                + "(docs/INSTALLING.md).");
+            what, "the trainer for this model is not installed and must be built from the FedActors sources. In the source "
+                + $"directory, run \"./{Launcher} {Command}\" and copy artifacts/bin/{Project}/release to {own}; or use "
+                + "model.kind = python (docs/INSTALLING.md).");
         var start = new ProcessStartInfo(Path.Combine(root, Launcher), [Command]) { RedirectStandardOutput = true, RedirectStandardInput = true, UseShellExecute = false };
         try
         {
@@ -72,14 +73,16 @@ internal static class TorchProgram
             {
                 0 => Path.Combine(root, "artifacts", "bin", Project, "release", $"{Project}.dll"),
                 Offline => throw new MalformedInputException(
-                    what, $"the packages of its trainer are not on this machine and could not be fetched. Connect it once and run \"{Launcher} {Command}\", or use another model."),
-                _ => throw new MalformedInputException(what, "its trainer could not be built; see the build output above. Run "
-                    + $"\"{Launcher} {Command}\" to try again."),
+                    what, "the trainer's packages are not on this machine and could not be fetched. Connect this machine to "
+                        + $"the internet and run \"{Launcher} {Command}\", or use another model."),
+                _ => throw new MalformedInputException(what, "the trainer for this model could not be built; see the build "
+                    + $"output above. Run \"{Launcher} {Command}\" to try again."),
             };
         }
         catch (Win32Exception error)
         {
-            throw new MalformedInputException(what, $"its trainer cannot be built: {start.FileName} does not start ({error.Message}).");
+            throw new MalformedInputException(what, $"the trainer for this model cannot be built: {start.FileName} could not be "
+                + $"started ({error.Message}).");
         }
     }
 

@@ -82,7 +82,7 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
     private int IndexOf(ClientId client) => (uint)client.Value < (uint)examples.Count
         ? client.Value
         : throw new ArgumentOutOfRangeException(
-            nameof(client), client.Value, $"There is no {client}: sites are numbered from 0 to {examples.Count - 1}.");
+            nameof(client), client.Value, $"{client} does not exist: sites are numbered from 0 to {examples.Count - 1}.");
 }
 
 /// <summary>Evaluates only the model's part of a vector that also contains a strategy's shared data.</summary>

@@ -36,7 +36,7 @@ internal static class Concatenation
         if (items.Count > ItemsMax)
         {
             throw new HoconException(
-                node.Origin, node.Place.ToString(), $"found a joined list of more than {ItemsMax} values; write a shorter one.");
+                node.Origin, node.Place.ToString(), $"found a joined list of more than {ItemsMax} values; shorten the list.");
         }
 
         return View.Of(new HoconArray(items, present[0].Leaf!.Origin));
@@ -51,7 +51,8 @@ internal static class Concatenation
             if (text.Length > TextMax)
             {
                 throw new HoconException(
-                    node.Origin, node.Place.ToString(), $"found a joined text of more than {TextMax} characters; write a shorter one.");
+                    node.Origin, node.Place.ToString(), $"found a joined text of more than {TextMax} characters; shorten the "
+                        + "text.");
             }
         }
 

@@ -66,7 +66,7 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
             {
                 throw new HoconException(
                     keyOrigin, KeyPath.Show(_finishing),
-                    "found an object that contains itself through a substitution; refer to a smaller part of it.");
+                    "found an object that contains itself through a substitution; refer to a value inside the object instead.");
             }
 
             slot.IsOpen = true;
@@ -243,7 +243,8 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         if (++_depth > DepthMax)
         {
             throw new HoconException(
-                at, KeyPath.Show(_finishing), $"found substitutions and objects more than {DepthMax} deep; shorten the chain.");
+                at, KeyPath.Show(_finishing), $"found substitutions and objects nested more than {DepthMax} levels deep; "
+                    + "shorten the chain.");
         }
 
         Step(at);

@@ -55,7 +55,8 @@ internal static partial class LikelyCause
     /// <param name="read">The text after processing escapes.</param>
     public static string? WindowsPath(string written, string read) =>
         read is [_, ':', _, ..] && char.IsAsciiLetter(read[0]) && (read[2] is '\\' or '/' || char.IsControl(read[2])) && read.Any(char.IsControl)
-            ? $"found a path whose backslashes are escapes: it would be {Excerpt.Of(read, 80)}, with control characters. {PathAdvice(written)}"
+            ? $"found a path whose backslashes are read as escape sequences: it would be {Excerpt.Of(read, 80)}, with control "
+                + $"characters. {PathAdvice(written)}"
             : null;
 
     /// <summary>

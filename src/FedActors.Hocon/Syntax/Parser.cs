@@ -260,8 +260,8 @@ internal sealed class Parser
             call += _token.Text;
         if (call is not ("" or "file(" or "required(" or "required(file(") || _token.Kind != TokenKind.Quoted)
         {
-            throw Error($"found include {call}{(_token.Kind == TokenKind.Quoted ? "" : " without a quoted name")}; "
-                + "allowed are include \"x\", include file(\"x\") and include required(\"x\"), with the name in double quotes.");
+            throw Error($"found include {call}{(_token.Kind == TokenKind.Quoted ? "" : " without a quoted name")}; the allowed "
+                + "forms are include \"x\", include file(\"x\") and include required(\"x\"), with the name in double quotes.");
         }
 
         var name = _token.Text;
@@ -338,7 +338,7 @@ internal sealed class Parser
         if (_path.Count > NestingMax)
         {
             throw new HoconException(
-                origin, "", $"found settings nested more than {NestingMax} deep; write a flatter configuration.");
+                origin, "", $"found settings nested more than {NestingMax} levels deep; write a flatter configuration.");
         }
     }
 

@@ -26,7 +26,8 @@ internal static class PropertiesText
             if (depth + path.Length > Parser.NestingMax)
             {
                 throw new HoconException(
-                    origin, "", $"found settings nested more than {Parser.NestingMax} deep; write a flatter configuration.");
+                    origin, "", $"found settings nested more than {Parser.NestingMax} levels deep; write a flatter "
+                        + "configuration.");
             }
 
             settings.Add((path, new ScalarNode(new HoconScalar(HoconKind.String, value, origin))));
@@ -55,7 +56,8 @@ internal static class PropertiesText
         var written = line[value..].TrimStart();
         // Java would silently drop the backslashes of C:\data.
         if (written is [var drive, ':', '\\', not '\\', ..] && char.IsAsciiLetter(drive))
-            throw new HoconException(origin, "", $"found a path whose backslashes are escapes. Write it as {written.Replace('\\', '/')}.");
+            throw new HoconException(origin, "", "found a path whose backslashes are read as escape sequences. Write it as "
+                + $"{written.Replace('\\', '/')}.");
         return (Unescape(line[..end], origin), Unescape(written, origin));
     }
 

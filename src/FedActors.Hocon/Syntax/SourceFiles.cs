@@ -75,7 +75,8 @@ internal sealed class SourceFiles(HoconParseOptions options)
         if (_chain.Count > IncludeDepthMax)
         {
             throw new HoconException(
-                includedAt, place.ToString(), $"found includes more than {IncludeDepthMax} deep; include from fewer levels.");
+                includedAt, place.ToString(), $"found includes nested more than {IncludeDepthMax} levels deep; reduce the "
+                    + "nesting.");
         }
 
         if (ReadBytes(fullPath, shown) is not { } bytes)
@@ -83,7 +84,7 @@ internal sealed class SourceFiles(HoconParseOptions options)
         if (++_includes > IncludesMax)
         {
             throw new HoconException(
-                includedAt, place.ToString(), $"found more than {IncludesMax} included files; include fewer.");
+                includedAt, place.ToString(), $"found more than {IncludesMax} included files; include fewer files.");
         }
 
         _chain.Add(fullPath);

@@ -32,7 +32,7 @@ internal static class BatchInversion
         if (count < 1 || count >= units)
         {
             throw new ArgumentOutOfRangeException(nameof(count), count,
-                $"A batch of {count} was requested; {units} units can separate 1 to {units - 1} examples.");
+                $"A batch of {count} examples was requested; {units} units can separate 1 to {units - 1} examples.");
         }
 
         double[][] layer = FirstLayer(spec, gradient);

@@ -47,11 +47,12 @@ internal abstract class BuiltInNetwork
     {
         picture ??= PictureShape.Square(features);
         return classes < 2 ? throw new ArgumentException(
-            "it is a classifier and needs two or more classes, but the examples have none. Use model.kind = mlp")
+            "the model is a classifier and needs two or more classes, but the examples have none. Use model.kind = mlp")
             : picture is null ? throw new ArgumentException(
-                $"it needs images, but the examples' {features} features are not an image. Use images, or model.kind = mlp")
+                $"the model needs images, but the examples' {features} features are not an image. Use images, or model.kind = "
+                + "mlp")
             : Math.Min(picture.Height, picture.Width) < sideMin ? throw new ArgumentException(
-                $"it needs images of at least {sideMin} x {sideMin} pixels, but these are {picture}. Use model.kind = mlp")
+                $"the model needs images of at least {sideMin} x {sideMin} pixels, but these are {picture}. Use model.kind = mlp")
             : picture;
     }
 

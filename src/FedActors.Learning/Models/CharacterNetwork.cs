@@ -19,8 +19,8 @@ internal sealed class CharacterNetwork : BuiltInNetwork
     /// </exception>
     public static CharacterNetwork For(int characters) => characters >= 2 ? new CharacterNetwork(characters)
         : throw new ArgumentException(
-            "it predicts the next character and needs one class per character, two or more, but the examples have none. Use "
-            + "text as data, or model.kind = mlp");
+            "the model predicts the next character and needs two or more classes, one per character, but the examples have no "
+            + "classes. Use text as data, or model.kind = mlp");
 
     /// <summary>Returns why the values are not character codes, without a final full stop, or null if they are.</summary>
     public string? FlawOf(ReadOnlySpan<float> features)
@@ -29,8 +29,8 @@ internal sealed class CharacterNetwork : BuiltInNetwork
         {
             if (!(value >= 0 && value < Characters && value == MathF.Floor(value)))
             {
-                return $"it reads character codes from 0 to {Characters - 1}, one per class, but the examples have a feature of "
-                    + $"{value}. Use text as data, or model.kind = mlp";
+                return $"the model reads character codes from 0 to {Characters - 1}, one per class, but the examples contain "
+                    + $"the value {value}. Use text as data, or model.kind = mlp";
             }
         }
 

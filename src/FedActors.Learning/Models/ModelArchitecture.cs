@@ -47,7 +47,7 @@ internal sealed record ModelArchitecture
         }
         catch (JsonException error)
         {
-            throw new MalformedInputException(source, $"its model description cannot be read: {error.Message}");
+            throw new MalformedInputException(source, $"the file's model description cannot be read: {error.Message}");
         }
     }
 
@@ -70,7 +70,7 @@ internal sealed record ModelArchitecture
         }
         catch (ArgumentException error)
         {
-            throw new MalformedInputException(source, $"its tensors do not match its model description: {error.Message}");
+            throw new MalformedInputException(source, $"the file's tensors do not match its model description: {error.Message}");
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed record ModelArchitecture
         }
 
         return sizes.Count > 0 ? [.. sizes] : throw new MalformedInputException(source,
-            "it has no tensor layers.0.weight[outputs, inputs]; expected a stack of dense layers: layers.0.weight, "
+            "the file has no tensor layers.0.weight[outputs, inputs]; expected a stack of dense layers: layers.0.weight, "
             + "layers.0.bias, layers.1.weight and so on. It has "
             + $"{string.Join(", ", tensors.Tensors.Where(tensor => !tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal)).Take(4).Select(tensor => tensor.Name))}.");
     }

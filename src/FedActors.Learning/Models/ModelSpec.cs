@@ -25,7 +25,8 @@ internal sealed class ModelSpec
         if (loss == Loss.CrossEntropy && sizes[^1] < 2)
         {
             throw new ArgumentException(
-                $"Cross-entropy needs one output per class, two or more; {sizes[^1]} was given. Use binary cross-entropy for one.", nameof(sizes));
+                $"Cross-entropy needs one output per class, two or more; {sizes[^1]} was given. Use binary cross-entropy for a "
+                + "single output.", nameof(sizes));
         }
 
         if (groups < 1 || sizes[1..^1].Any(units => units % groups != 0))

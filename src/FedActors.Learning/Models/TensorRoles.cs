@@ -55,7 +55,7 @@ internal sealed record TensorRoles
         catch (JsonException error)
         {
             throw new MalformedInputException(source,
-                $"its metadata entry {Note} is damaged: {error.Message} Write the file again.");
+                $"the metadata entry {Note} is damaged: {error.Message} Write the file again.");
         }
 
         static bool IsDigest(string? text) => text is null || Sha256Digest.ReadName(text) is not null;

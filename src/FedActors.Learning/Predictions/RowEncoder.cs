@@ -147,8 +147,8 @@ internal sealed class RowEncoder
         }
 
         string[] words = [.. found.OrderByDescending(word => word.Count).Select(word => Cells.Shorten(word.Value))];
-        return $"the model knows no value of {column.Name} in this file ({Named(words.Select(word => $"\"{word}\""))}) and uses "
-            + $"{usual} in every row: the predictions may be wrong. If the model uses other names for these values, "
+        return $"the model recognises no value of {column.Name} in this file ({Named(words.Select(word => $"\"{word}\""))}) and "
+            + $"uses {usual} in every row: the predictions may be wrong. If the model uses other names for these values, "
             + $"{ColumnAdvice.HowToMap(column.Name, [.. words.Take(NamedMax)], column.Categories)}";
     }
 

@@ -37,7 +37,8 @@ internal sealed unsafe class Scorer : IDisposable
         int width = _model.Spec.Features, answers = _model.AnswerCount, rows = features.Length / width;
         if (features.Length != rows * width || scores.Length != rows * answers)
         {
-            throw new ArgumentException($"{features.Length} features of {width} each need {rows * answers} scores; there is room for {scores.Length}.", nameof(scores));
+            throw new ArgumentException($"{features.Length} feature values at {width} per row need {rows * answers} scores, but "
+                + $"the score buffer has length {scores.Length}.", nameof(scores));
         }
 
         LayerPlan last = _plan.Layers[^1];

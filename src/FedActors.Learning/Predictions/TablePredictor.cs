@@ -20,7 +20,8 @@ internal sealed class TablePredictor : IPredictor
     public TablePredictor(TrainedModel model, Table table, IReadOnlyList<string> kept)
     {
         (_model, _table) = (model, table);
-        _schema = model.Card.Schema ?? throw new ArgumentException("The model has no schema, without which rows cannot be read.", nameof(model));
+        _schema = model.Card.Schema ?? throw new ArgumentException("Rows cannot be read because the model has no "
+            + "schema.", nameof(model));
         _rows = new RowEncoder(table, _schema, kept);
         _counts = !_rows.HasLabel || model.AnswerCount > ScoreCounts.ClassesMax ? null
             : model.IsClassifier ? ScoreCounts.ForClasses(model.AnswerCount) : ScoreCounts.ForValues();

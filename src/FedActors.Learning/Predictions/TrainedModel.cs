@@ -57,8 +57,8 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
     /// </summary>
     private static ModelArchitecture Guess(int[] sizes, Schema? schema, string source) => sizes.Length > 2
         ? throw new MalformedInputException(source,
-            "it has hidden layers but does not record their activation function. Write the file again with this version, or "
-            + "add the metadata entry "
+            "the model has hidden layers, but the file does not record their activation function. Write the file again with "
+            + "this version, or add the metadata entry "
             + """fedactors.model = {"kind":"mlp","loss":"cross-entropy","activation":"relu","normalisation":"none","groups":1}.""")
         : ModelArchitecture.Of(sizes[1] > 1 && schema?.Label.IsClass != false ? ModelSpec.SoftmaxRegression(sizes[0], sizes[1])
             : schema?.Label.IsClass == true ? ModelSpec.LogisticRegression(sizes[0]) : ModelSpec.LinearRegression(sizes[0], sizes[1]));
@@ -72,9 +72,10 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
 
         string? flaw = schema.FeatureCount != Spec.Features ? $"the model takes {Spec.Features} features; its schema has {schema.FeatureCount}"
             : schema.Label.IsClass != IsClassifier ? $"the model predicts {(IsClassifier ? "classes" : "values")}; its schema "
-                + $"says that \"{schema.Label.Name}\" is {(IsClassifier ? "a number" : "a class")}"
+                + $"declares that \"{schema.Label.Name}\" is {(IsClassifier ? "a number" : "a class")}"
             : schema.OutputCount != AnswerCount ? $"the model has {AnswerCount} classes; its schema has {schema.OutputCount}"
             : null;
-        return flaw is null ? this : throw new MalformedInputException(source, $"{flaw}. Use the schema that it was trained with.");
+        return flaw is null ? this : throw new MalformedInputException(source, $"{flaw}. Use the schema that the model was "
+            + "trained with.");
     }
 }

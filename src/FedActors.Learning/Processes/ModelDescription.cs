@@ -15,7 +15,7 @@ internal static class ModelDescription
         }
         catch (Exception error) when (error is ArgumentException or OverflowException)
         {
-            throw new TrainerException($"its parameters do not form a valid model: {error.Message}", isOver: true);
+            throw new TrainerException($"the trainer's parameters do not form a valid model: {error.Message}", isOver: true);
         }
     }
 
@@ -24,20 +24,21 @@ internal static class ModelDescription
     {
         ModelShape shape = ShapeOf(ready);
         IEnumerable<string> names = ready.Parameters.Select(tensor => tensor.Name);
-        return ready.Protocol != TrainerMessage.Protocol ? $"it uses version {ready.Protocol} of the protocol; expected version "
-            + $"{TrainerMessage.Protocol}. Use the fedactors.py of this release."
-            : shape.Dimension == 0 && ready.Others is null or [] ? "its model has no parameters, so there is nothing to train."
-            : !names.SequenceEqual(names.Order(StringComparer.Ordinal)) ? $"its parameters are {shape}; they must be sorted by "
-                + "name, as in model files, so that all sites use the same order."
-            : first.Length != shape.Dimension ? $"its initial model has {first.Length} values; its parameters {shape} need "
-                + $"{shape.Dimension}."
+        return ready.Protocol != TrainerMessage.Protocol ? $"the trainer uses version {ready.Protocol} of the protocol; "
+            + $"expected version {TrainerMessage.Protocol}. Use the fedactors.py of this release."
+            : shape.Dimension == 0 && ready.Others is null or [] ? "the trainer's model has no parameters, so there is nothing "
+                + "to train."
+            : !names.SequenceEqual(names.Order(StringComparer.Ordinal)) ? $"the trainer's parameters are {shape}; they must be "
+                + "sorted by name, as in model files, so that all sites use the same order."
+            : first.Length != shape.Dimension ? $"the trainer's initial model has {first.Length} values; its parameters {shape} "
+                + $"need {shape.Dimension}."
             : shape.Tensors.FirstOrDefault(tensor => !TensorPrimitives.IsFiniteAll<float>(first.AsSpan(tensor.Offset, tensor.Length))) is { } odd
-                ? $"its initial model has values that are not finite in {odd.Name}. Initialise that tensor, or make it a buffer "
-                    + "if it is a constant mask."
+                ? $"the trainer's initial model has values that are not finite in {odd.Name}. Initialise that tensor, or make "
+                    + "it a buffer if it is a constant mask."
             : start.Features == 0 && ready.Examples.Count != start.Centres
-                ? $"it has examples for {ready.Examples.Count} sites; expected {start.Centres}. Pass the training data to "
-                    + "fedactors.tasks, or set data.source."
-            : ready.Examples.Any(count => count < 1) ? "it has no examples to train on."
+                ? $"the trainer has examples for {ready.Examples.Count} sites; expected {start.Centres}. Pass the training data "
+                    + "to fedactors.tasks, or set data.source."
+            : ready.Examples.Any(count => count < 1) ? "the trainer has no examples to train on."
             : null;
     }
 }

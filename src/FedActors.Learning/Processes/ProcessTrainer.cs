@@ -61,9 +61,9 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
 
     /// <summary>Returns why the process cannot perform the task, without a final full stop, or null if it can.</summary>
     private string? FlawOf(TrainingTask task) => task.Local is var local && local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } unknown ?
-        "it requires example privacy (training.example-privacy), but per-example gradients are not available for this model: "
-        + $"{unknown}. Use privacy.mechanism, or another model"
-        : local.ExamplePrivacy is not null && task.Objective is not null ? "its strategy adds a term to the loss, which "
+        "the task requires example privacy (training.example-privacy), but per-example gradients are not available for this "
+        + $"model: {unknown}. Use privacy.mechanism, or another model"
+        : local.ExamplePrivacy is not null && task.Objective is not null ? "the strategy adds a term to the loss, which "
             + "training with example privacy does not support"
         : local.Strategy?.Name == "perfedavg" && processes.ExamplesMax is not null
             ? "perfedavg takes its number of steps from the size of the data, which this script counts only while it trains. Use another strategy"

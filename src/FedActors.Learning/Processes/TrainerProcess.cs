@@ -139,7 +139,7 @@ internal sealed class TrainerProcess : IDisposable
             (TrainerMessage.Trained trained, int floats) = Answer(watch, FrameKind.Trained, TrainerJson.Default.Trained, progressed);
             if (floats != result.Length)
             {
-                throw new IOException($"it answered with {floats} parameters; the model has {result.Length}");
+                throw new IOException($"it returned {floats} parameters; the model has {result.Length}");
             }
 
             _pipe.ReadFloats(result);

@@ -180,7 +180,7 @@ internal sealed class TrainerProcesses : IDisposable
         }
 
         troubled($"{what}: {error.Message}");
-        return $"{what}: {error.Told?.TrimEnd('.') ?? "the node's own log says why"}.";
+        return $"{what}: {error.Told?.TrimEnd('.') ?? "see the node's log for the reason"}.";
     }
 
     /// <summary>Leases a process that holds the given examples, for one request.</summary>

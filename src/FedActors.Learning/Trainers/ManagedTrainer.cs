@@ -56,8 +56,8 @@ internal sealed class ManagedTrainer : ITrainer
         if (_examples.Count == 0)
         {
             return new TrainingOutcome.Failed(
-                $"Training of {task.Client} in round {task.Round} cannot start: it has no examples. Give it data or exclude it "
-                + "from the cohort.");
+                $"Training of {task.Client} in round {task.Round} cannot start: the site has no examples. Give it data or "
+                + "exclude it from the cohort.");
         }
 
         if (FlawOf(task.Local, _examples) is { } flaw)
@@ -99,14 +99,14 @@ internal sealed class ManagedTrainer : ITrainer
         if (_secrets is not { } secrets)
         {
             return new TrainingOutcome.Failed(
-                $"Training of {task.Client} in round {task.Round} cannot start: it requires example privacy, but this trainer "
-                + "has no source of secret randomness.");
+                $"Training of {task.Client} in round {task.Round} cannot start: the task requires example privacy, but this "
+                + "trainer has no source of secret randomness.");
         }
 
         if (task.Objective is not null)
         {
             return new TrainingOutcome.Failed(
-                $"Training of {task.Client} in round {task.Round} cannot start: its strategy adds a term to the loss, which "
+                $"Training of {task.Client} in round {task.Round} cannot start: the strategy adds a term to the loss, which "
                 + "training with example privacy does not support.");
         }
 

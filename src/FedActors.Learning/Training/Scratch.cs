@@ -21,7 +21,7 @@ internal sealed unsafe class Scratch : IDisposable
         if (length > Array.MaxLength - Line)
         {
             throw new InvalidOperationException(
-                $"Training needs {length} float32 values of scratch memory; at most {Array.MaxLength - Line} fit one array. "
+                $"Training needs {length} float32 values of scratch memory; at most {Array.MaxLength - Line} fit in one array. "
                 + "Use a smaller model or a smaller batch.");
         }
 

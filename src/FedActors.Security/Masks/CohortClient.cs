@@ -75,7 +75,7 @@ public abstract class CohortClient : IDisposable
         {
             SecAggRule.BadSignature.Require(
                 _verifier.Verify(one.Slot, CohortContext.AdvertisementText(one), one.Signature),
-                $"The keys of slot {one.Slot} are not signed by its site for this attempt.");
+                $"The keys of slot {one.Slot} are not signed by that slot's site for this attempt.");
         }
 
         (Cohort, _advertised) = (cohort, slots);
@@ -175,7 +175,7 @@ public abstract class CohortClient : IDisposable
         SlotList.Require([.. advertised.Select(one => one.Slot)], Setting.CohortMax, "The list of keys");
         SecAggRule.TooFew.Require(
             advertised.Count >= Setting.ParticipantsMin,
-            $"Only {advertised.Count} clients advertised keys; at least {Setting.ParticipantsMin} are required.");
+            $"Only {advertised.Count} sites advertised keys; at least {Setting.ParticipantsMin} are required.");
         var seen = new HashSet<Sha256Digest>(2 * advertised.Count);
         foreach (KeyAdvertisement one in advertised)
         {
@@ -190,7 +190,7 @@ public abstract class CohortClient : IDisposable
         SecAggRule.OwnKey.Require(
             own is not null && own.ShareKey.Bytes.SequenceEqual(ShareKey!.Point.Bytes)
                 && own.MaskKey.Bytes.SequenceEqual(MaskKey!.Point.Bytes),
-            $"The keys of slot {Slot} are missing from the list, or are not those it advertised.");
+            $"The keys of slot {Slot} are missing from the list, or differ from the advertised keys.");
         Setting.RequireSumKeys(advertised);
     }
 
@@ -199,7 +199,7 @@ public abstract class CohortClient : IDisposable
         SlotList.Require(survivors, Setting.CohortMax, "The list of survivors");
         SecAggRule.TooFew.Require(
             survivors.Count >= Setting.SurvivorsMin,
-            $"Only {survivors.Count} clients survived; a sum over fewer than {Setting.SurvivorsMin} is not revealed.");
+            $"Only {survivors.Count} sites survived; a sum over fewer than {Setting.SurvivorsMin} sites is not revealed.");
         int stranger = survivors.FirstOrDefault(slot => Array.BinarySearch(_advertised, slot) < 0 || !HasSharedWith(slot), -1);
         SecAggRule.Survivors.Require(
             stranger < 0, $"Slot {stranger} is listed as a survivor, but never shared its secrets with slot {Slot}.");
@@ -219,12 +219,12 @@ public abstract class CohortClient : IDisposable
         {
             SecAggRule.UnknownSlot.Require(
                 survivors.Contains(one.Slot) && one.Context == _context,
-                $"Slot {one.Slot} signed, but is not a survivor of this attempt.");
+                $"Slot {one.Slot} signed the list of survivors, but is not a survivor of this attempt.");
             SecAggRule.Duplicate.Require(signed.Add(one.Slot), $"Slot {one.Slot} signed twice; each survivor counts once.");
             SecAggRule.BadSignature.Require(
                 _verifier.Verify(one.Slot, text, one.Signature),
                 $"Slot {one.Slot} did not sign the list of {_survivors.Count} survivors that slot {Slot} signed: the server "
-                + $"sent different lists to different clients.");
+                + $"sent different lists to different sites.");
         }
 
         SecAggRule.TooFew.Require(

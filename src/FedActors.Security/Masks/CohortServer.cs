@@ -60,7 +60,7 @@ internal abstract class CohortServer
         Setting.RequireSumKey(keys);
         SecAggRule.BadSignature.Require(
             _verifier.Verify(keys.Slot, CohortContext.AdvertisementText(keys), keys.Signature),
-            $"The keys of slot {keys.Slot} are not signed by its site for this attempt.");
+            $"The keys of slot {keys.Slot} are not signed by that slot's site for this attempt.");
         _keys.Add(share);
         _keys.Add(mask);
         Participants.Add(keys.Slot, new Participant(keys) { Reached = SecAggStage.Sharing });
@@ -100,7 +100,7 @@ internal abstract class CohortServer
     {
         Close(
             SecAggStage.Sharing, Participants.Values.Count(one => one.Shares is not null), Setting.ParticipantsMin,
-            "clients shared their secrets");
+            "sites shared their secrets");
         OpenSum();
     }
 
@@ -204,7 +204,7 @@ internal abstract class CohortServer
             SecAggRule.Weight.Require(
                 sum.TotalWeight >= Survivors.Length && sum.TotalWeight <= updates * (Int128)Setting.Encoding.WeightMax,
                 $"The weights of {updates} updates add up to {sum.TotalWeight}, but each must be from 1 to "
-                + $"{Setting.Encoding.WeightMax}. A client sent an invalid update, so the sum was discarded.");
+                + $"{Setting.Encoding.WeightMax}. A site sent an invalid update, so the sum was discarded.");
             Stage = SecAggStage.Done;
             return sum;
         });

@@ -128,7 +128,7 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
         if (cohort < SecAggSetting.CohortMin)
         {
             throw new ArgumentOutOfRangeException(nameof(cohort), cohort,
-                $"The cohort has {cohort} clients; secure aggregation needs {SecAggSetting.CohortMin}, because with two clients "
+                $"The cohort has {cohort} sites; secure aggregation needs {SecAggSetting.CohortMin}, because with two sites "
                 + "each could derive the other's update.");
         }
 
@@ -136,7 +136,7 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
         if (!(dropoutRate >= 0 && dropoutRate < 1) || !(corruptionRate >= 0 && corruptionRate < 1))
         {
             throw new ArgumentOutOfRangeException(nameof(dropoutRate), dropoutRate,
-                $"The drop-out rate ({dropoutRate}) and the corruption rate ({corruptionRate}) must be from 0 to below 1.");
+                $"The drop-out rate ({dropoutRate}) and the corruption rate ({corruptionRate}) must be at least 0 and below 1.");
         }
     }
 }

@@ -49,14 +49,15 @@ internal static class MetricDigits
         var placed = sites.SelectMany(site => Place(site, slots)).ToArray();
         var shared = placed.GroupBy(each => each.Slot).Where(slot => slot.DistinctBy(each => each.Metric).Count() > 1)
             .Select(slot => slot.Key).ToHashSet();
-        string? left = sites.Any(site => site.Count > slots) ? $"Only {slots} metrics fit the encrypted sum. Report fewer." : null;
+        string? left = sites.Any(site => site.Count > slots) ? $"Only {slots} metrics fit in the encrypted sum. Report fewer "
+            + "metrics." : null;
         List<NamedMetric> found = [];
         foreach (var same in placed.GroupBy(each => each.Metric))
         {
             int[] places = [.. same.Select(each => each.Slot).Distinct()];
             if (places.Any(shared.Contains))
             {
-                left = $"\"{same.Key.Name}\" cannot be added up under masks, because sites report different metrics. "
+                left = $"\"{same.Key.Name}\" cannot be summed with secure aggregation, because sites report different metrics. "
                     + "Report the same names and kinds at every site.";
             }
             else if (same.Count() < SitesMin)

@@ -95,8 +95,8 @@ internal sealed class SecAggClient(
 
     private protected override void RequireAsked(UnmaskRequest request)
     {
-        SlotList.Require(request.Alive, Setting.CohortMax, "The list of surviving clients");
-        SlotList.Require(request.Dropped, Setting.CohortMax, "The list of dropped clients");
+        SlotList.Require(request.Alive, Setting.CohortMax, "The list of surviving sites");
+        SlotList.Require(request.Dropped, Setting.CohortMax, "The list of dropped sites");
         foreach (int slot in request.Alive.Concat(request.Dropped))
         {
             SecAggRule.UnknownSlot.Require(

@@ -85,7 +85,7 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
         SecAggRule.UnknownSlot.Require(
             shares.Alive.Select(share => share.Owner).SequenceEqual(request.Alive)
                 && shares.Dropped.Select(share => share.Owner).SequenceEqual(request.Dropped),
-            $"Slot {shares.Slot} revealed other shares than those it was asked for.");
+            $"Slot {shares.Slot} revealed shares that differ from the requested ones.");
         RevealedShare[] all = [.. shares.Alive, .. shares.Dropped];
         SecAggRule.WrongLength.Require(
             all.All(share => share.Bytes.Length == SecretShare.Length),

@@ -59,7 +59,8 @@ internal static class SecretSharing
     {
         Invariant.Require(secret.Length == SecretLength && threshold >= 1);
         SecAggRule.TooFew.Require(
-            shares.Length >= threshold, $"{shares.Length} share(s) cannot reconstruct a secret; {threshold} are required.");
+            shares.Length >= threshold, $"A secret cannot be reconstructed from {shares.Length} share(s); {threshold} are "
+                + $"required.");
         var points = new UInt128[threshold];
         for (int i = 0; i < threshold; i++)
         {

@@ -94,7 +94,8 @@ internal sealed class DiscreteGaussian
             return isNegative ? -size : size;
         }
 
-        throw new InvariantBrokenException($"{TriesMax} tries in a row failed; the source of randomness is broken.");
+        throw new InvariantBrokenException($"{TriesMax} consecutive sampling attempts failed; the source of randomness is "
+            + "broken.");
     }
 
     /// <summary>Adds a sample to each element, wrapping around on overflow.</summary>

@@ -86,7 +86,8 @@ internal sealed class Skellam
             }
         }
 
-        throw new InvariantBrokenException($"{TriesMax} tries in a row failed; the source of randomness is broken.");
+        throw new InvariantBrokenException($"{TriesMax} consecutive sampling attempts failed; the source of randomness is "
+            + "broken.");
     }
 
     /// <summary>Computes k log(mean) - mean - log(k!) without catastrophic cancellation at large means.</summary>

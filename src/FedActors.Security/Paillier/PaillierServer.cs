@@ -84,7 +84,7 @@ internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifi
         var numbers = new ulong[Setting.Elements];
         SecAggRule.UnknownSlot.Require(
             place >= 0 && shares.Alive.Count + shares.Dropped.Count == 0,
-            $"Slot {shares.Slot} revealed other shares than those it was asked for.");
+            $"Slot {shares.Slot} revealed shares that differ from the requested ones.");
         SecAggRule.WrongLength.Require(
             shares.Sum?.Length == numbers.Length * sizeof(ulong) && SumField.TryRead(shares.Sum, numbers),
             $"Slot {shares.Slot} sent {shares.Sum?.Length ?? 0} decrypted bytes; expected {numbers.Length} numbers below "

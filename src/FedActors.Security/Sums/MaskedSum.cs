@@ -28,7 +28,7 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
             SecAggReply.Revealed revealed => revealed.Opened.Slot != slot
                 ? OtherSlot(slot, revealed.Opened.Slot)
                 : Refusal(() => _server.Take(revealed.Opened)),
-            _ => throw new InvariantBrokenException($"There is no stage for {reply.GetType().Name}."),
+            _ => throw new InvariantBrokenException($"No protocol stage handles {reply.GetType().Name}."),
         };
         return new RoundInput.ReplyTaken(plan.Round, plan.Attempt, slot, reply.Stage, refusal, _server.HasEnough);
     }
@@ -95,7 +95,7 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
         return refusal;
     }
 
-    private static string OtherSlot(int slot, int said) => $"the client of slot {slot} sent a message for slot {said}";
+    private static string OtherSlot(int slot, int said) => $"the site in slot {slot} sent a message for slot {said}";
 
     private static string? Refusal(Action step)
     {

@@ -60,7 +60,8 @@ internal sealed record UpdateMasking(
         long length = Update.Note.Region is null ? setting.Dimension : RegionBody.LengthFor(setting.Dimension);
         if (Update.Values.Length != length)
         {
-            throw new ArgumentException($"The update has {Update.Values.Length} values; the ring has room for {length}.");
+            throw new ArgumentException($"The update has {Update.Values.Length} values; the masked vector has room for {length} "
+                + "values.");
         }
 
         RingNoise? noise = Task.NoiseDeviation is { } deviation ? NoiseShare.Draw(Task.Noise, deviation, Secrets) : null;

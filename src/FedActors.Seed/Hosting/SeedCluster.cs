@@ -7,8 +7,8 @@ internal sealed class SeedCluster
     private readonly ConcurrentDictionary<MemberName, PeerIdentity> _connected = new();
     private readonly ClusterEndpoint _endpoint;
     private readonly SeedMembership _membership;
-    private volatile Refusal? _elsewhere = new(Reasons.NoLeader, "this seed node has just started and does not know the leader "
-        + "yet.", Retryable: true, RetryAfterMilliseconds: 200);
+    private volatile Refusal? _elsewhere = new(Reasons.NoLeader, "this seed node has just started and has not discovered the "
+        + "leader yet.", Retryable: true, RetryAfterMilliseconds: 200);
 
     /// <param name="run">Returns the state of the run that this seed node leads, or null if there is none.</param>
     public SeedCluster(SiteKit kit, PeerTransport transport, ClusterEndpoint endpoint, int membersMax, ILogger log, MemberOptions options, Func<RunState?> run)

@@ -207,8 +207,8 @@ internal sealed class SeedHost : ILeadershipHost
         bool isReleased = _leadership.Stop(ReleaseMax);
         if (!isReleased)
         {
-            _log.Event(LogLevel.Warning, "lease-kept", "the store did not respond in time; another seed node will lead once "
-                + "the lease expires");
+            _log.Event(LogLevel.Warning, "lease-kept", "the store did not respond in time; another seed node will become the "
+                + "leader once the lease expires");
         }
 
         // Leaving the cluster takes a while, so do it in parallel: nodes should not wait for it.

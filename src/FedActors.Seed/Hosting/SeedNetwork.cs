@@ -84,15 +84,16 @@ internal static class SeedAddress
             return hosts.Length > 0
                 ? $"https://{(hosts[0].Contains(':', StringComparison.Ordinal) ? $"[{hosts[0]}]" : hosts[0])}:{listening.Port}"
                 : throw new MalformedInputException("seed-node.advertise",
-                    "it is not set, and the certificate names no host. Issue the seed node's kit with the host names that "
-                    + "nodes connect to (fedactors provision issue --host NAME).");
+                    "this setting is missing, and the certificate names no host. Issue the seed node's kit with the host names "
+                    + "that nodes connect to (fedactors provision issue --host NAME).");
         }
 
         string host = new Uri(address).IdnHost;
         return hosts.Contains(host, StringComparer.OrdinalIgnoreCase)
             ? address
             : throw new MalformedInputException("seed-node.advertise",
-                $"it is {address}, but the certificate is for {string.Join(", ", hosts)}: nodes would refuse to connect. Use one of these, or issue the kit with --host {host}.");
+                $"the address is {address}, but the certificate is for {string.Join(", ", hosts)}: nodes would refuse to "
+                + $"connect. Use one of these host names, or issue the kit with --host {host}.");
     }
 
     private static string[] Hosts(X509Certificate2 certificate) =>

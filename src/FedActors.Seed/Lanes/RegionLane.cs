@@ -159,7 +159,8 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         catch (Exception error) when (error is IOException or MalformedInputException)
         {
             lane.Log.Event(LogLevel.Warning, "above-last-run",
-                $"cannot read the region's last run, so it will not be resumed if the parent run has ended: {error.Message}",
+                "cannot read the region's last run, so that run will not be resumed if the parent run has ended: "
+                + $"{error.Message}",
                 ("reason", error.Message));
             return null;
         }

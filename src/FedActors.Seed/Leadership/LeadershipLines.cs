@@ -23,8 +23,8 @@ internal static class LeadershipLines
                     + $"{lost.Reason}", ("epoch", lost.Epoch.Value), ("reason", lost.Reason));
                 break;
             case LeadershipEvent.StoreLost lost:
-                log.Event(LogLevel.Warning, "store-lost", $"{lost.Reason} Nothing is committed until the store is back, and a "
-                    + "leader steps down when its lease expires. The store is retried at least once a second.",
+                log.Event(LogLevel.Warning, "store-lost", $"{lost.Reason} Nothing is committed until the store is available "
+                    + "again, and a leader steps down when its lease expires. The store is retried at least once a second.",
                     ("reason", lost.Reason));
                 break;
             case LeadershipEvent.StoreBack back:
@@ -34,7 +34,8 @@ internal static class LeadershipLines
             case LeadershipEvent.StoreWentBack reset:
                 log.Event(LogLevel.Error, "store-went-back",
                     $"the store is at epoch {reset.Found} but earlier reported {reset.Seen}: it was reset or restored from a "
-                    + "backup. There is no leader until it catches up; restart the seed nodes if the restore was intended.",
+                    + "backup. There is no leader until the store reaches that epoch again; restart the seed nodes if the "
+                    + "restore was intended.",
                     ("seen", reset.Seen.Value), ("found", reset.Found.Value));
                 break;
             case LeadershipEvent.Waits waits:

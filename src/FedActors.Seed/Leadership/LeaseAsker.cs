@@ -90,7 +90,7 @@ internal sealed class LeaseAsker : IDisposable
         }
         catch (Exception error)
         {
-            _tell(new LeadershipInput.StoreFailed($"looking for the next leader failed: {error.Message}", _clock()));
+            _tell(new LeadershipInput.StoreFailed($"could not look up the next leader: {error.Message}", _clock()));
         }
 
         return null;

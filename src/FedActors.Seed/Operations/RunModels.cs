@@ -29,8 +29,8 @@ internal sealed class RunModels(RunCatalog runs)
         {
             problem = new Problem(
                 409, Reasons.BadSettings,
-                $"Run {run} holds raw totals, which may have small cells. `fedactors data statistics` and `fedactors centres` "
-                + "show the publishable values.",
+                $"Run {run} holds raw totals, which may include counts below the disclosure threshold. `fedactors data "
+                + "statistics` and `fedactors centres` show the publishable values.",
                 Retryable: false);
             return null;
         }

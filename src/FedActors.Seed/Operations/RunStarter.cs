@@ -56,7 +56,7 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
     {
         try
         {
-            _ = SafetensorsReader.ReadHeader(file, $"the model of {by}");
+            _ = SafetensorsReader.ReadHeader(file, $"the model uploaded by {by}");
             file.Position = 0;
             runs.Store.KeepUpload(digest, file.CopyTo);
             return null;

@@ -18,7 +18,8 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         }
 
         byte[] json = QueryBlob.Unpack(StoredColumns.Read(runs.Store, last.NextModel)
-            ?? throw new IOException($"the result of run {run} is missing from the store; `fedactors verify` checks it."));
+            ?? throw new IOException($"the result of run {run} is missing from the store; run `fedactors verify` to check the "
+                + "store."));
         StudyFacts facts = FactsOf(known, last, json) with { Run = run };
         StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
         return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
@@ -106,7 +107,8 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         if (runs.Journal().Last(run)?.Round.Value is { } rounds && rounds > folds?.Run.RoundsMax)
         {
             warnings.Add($"The folds were trained for at most {folds.Run.RoundsMax} rounds and the model for {rounds}, so these "
-                + "scores describe a shorter training. Start the run under a new name to validate the longer one.");
+                + "scores reflect less training than the model had. Start the run under a new name to validate with the full "
+                + "number of rounds.");
         }
 
         AnalysisResult Warned(AnalysisResult one) => one with { Warnings = [.. warnings, .. one.Warnings ?? []] };

@@ -15,13 +15,13 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
         {
             string[] known = KnownSites();
             run = known.Length > 1 ? run with { Run = run.Run with { Sites = known } } : throw new MalformedInputException(
-                "run.sites", "the run does not say which sites take part, and this seed node knows "
-                    + $"{(known is [var one] ? $"only {one}" : "none")}. Name them, as in run.sites = [north, south, west], or "
-                    + "set run.members-min to their number.");
+                "run.sites", "the run does not specify which sites take part, and this seed node knows "
+                    + $"{(known is [var one] ? $"only {one}" : "none")}. List the sites, as in run.sites = [north, south, "
+                    + "west], or set run.members-min to their number.");
         }
 
         return run.Run is { Encryption: not null, Sites.Count: > 0 and < SecAggSetting.CohortMin } ? throw new MalformedInputException(
-            "aggregation.encryption", $"masks need {SecAggSetting.CohortMin} or more sites, and the run has only "
+            "aggregation.encryption", $"secure aggregation needs {SecAggSetting.CohortMin} or more sites, and the run has only "
                 + $"{string.Join(", ", run.Run.Sites)}. Add a site, or start a run with aggregation.encryption = none.") : run;
     }
 
@@ -53,13 +53,13 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
     /// <summary>Returns the reason why the quorum change cannot apply to this run, or null if it can.</summary>
     public string? QuorumRefusal(RegisteredRun known, FederationOptions run, QuorumChange change) =>
         run.Run.Sites.Count > 0 || FixedCohort.Find(runs.Store, known.RunId, known.Configuration) is not null
-            ? $"Run {known.RunId} computes analyses over fixed sites, each of which answers every query. "
-                + "`fedactors resume --without SITE` starts it again without one."
+            ? $"Run {known.RunId} computes analyses over fixed sites, each of which answers every query. `fedactors resume "
+                + "--without SITE` restarts the run without the named site."
         : change.UploadsMin is not null ? "Every site answers every query of an analysis, so --uploads-min has no effect. Use --members-min."
         : change.MembersMin < run.Run.UploadsMin ? $"The run file guarantees sums over at least {run.Run.UploadsMin} sites "
             + "(run.uploads-min)."
         : run.Run.Encryption is not null && change.MembersMin < SecAggSetting.CohortMin
-            ? $"Masks (aggregation.encryption) hide an answer only among {SecAggSetting.CohortMin} or more sites."
+            ? $"Secure aggregation (aggregation.encryption) requires {SecAggSetting.CohortMin} or more sites."
         : null;
 
     /// <summary>

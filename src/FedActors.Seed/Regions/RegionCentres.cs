@@ -20,8 +20,8 @@ internal static class RegionCentres
     /// </summary>
     public static string? LeftOut(SeedOptions options, int centres) => options.Federation.Run is var run && HasCohort(options) && centres > run.CohortSize
         ? $"the region has {centres} sites, but a round counts only {run.CohortSize} of them, because its file sets run.cohort "
-            + $"= {run.CohortSize}. To count all, restart its seed nodes with --set seed-node.ask-all-centres=true; the run "
-            + "will resume."
+            + $"= {run.CohortSize}. To include all sites, restart its seed nodes with --set seed-node.ask-all-centres=true; the "
+            + "run will resume."
         : null;
 
     /// <summary>

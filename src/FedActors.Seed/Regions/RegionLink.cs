@@ -148,8 +148,9 @@ internal sealed class RegionLink : IAsyncDisposable
         else if (refusal.Reason == Reasons.Superseded)
         {
             _log.Event(LogLevel.Warning, "above-superseded",
-                "parent run: another process has joined it for this region. If this seed node is still the leader in "
-                + $"{ComesBackAfter.TotalSeconds:0} s, it rejoins. If this keeps happening, another region has the same kit.");
+                "parent run: another process has joined as this region. This seed node will rejoin in "
+                + $"{ComesBackAfter.TotalSeconds:0} s if it is still the leader. If this keeps happening, another region has "
+                + "the same kit.");
             _comingBack = ComeBackAsync();
         }
         else if (refusal.Reason == Reasons.BadTensors)

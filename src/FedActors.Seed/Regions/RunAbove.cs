@@ -124,7 +124,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
             }
 
             waits(isLeftOut ? $"run {brief.Run} has begun without this region" : brief.Detail ??
-                $"{Address} has no run for it yet");
+                $"{Address} has no run for this region yet");
         }
     }
 
@@ -199,8 +199,8 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         FederationOptions own = SettingsAbove.Apply(brief.Settings ?? new Dictionary<string, string>(), options.Federation);
         if (own.Study is not null)
         {
-            throw new MalformedInputException("the region's file", "it has analyses, but the parent run trains a model. Give "
-                + "the region's seed nodes the parent's run file.");
+            throw new MalformedInputException("the region's file", "the file defines analyses, but the parent run trains a "
+                + "model. Give the region's seed nodes the parent's run file.");
         }
 
         if (own.Run.Privacy is not null)

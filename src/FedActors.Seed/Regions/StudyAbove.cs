@@ -26,9 +26,9 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
         if (own.Run.Privacy is not null || (own.Run.Encryption is not null && !description.Protection.IsMasked))
         {
             throw new MalformedInputException("the region's file", own.Run.Privacy is not null
-                ? "it sets privacy.mechanism, but analyses do not support differential privacy."
-                : "it sets aggregation.encryption, but the parent's analyses are not masked. Masking them requires three sites "
-                    + "or regions.");
+                ? "the file sets privacy.mechanism, but analyses do not support differential privacy."
+                : "the file sets aggregation.encryption, but the parent's analyses are not masked. Masking them requires three "
+                    + "sites or regions.");
         }
 
         RunOptions run = own.Run with

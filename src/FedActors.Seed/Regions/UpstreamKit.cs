@@ -16,9 +16,9 @@ internal static class UpstreamKit
         string place = options.UpstreamKit;
         if (!File.Exists(Path.Combine(place, SiteKit.CertificateFile)))
         {
-            throw new MalformedInputException(place, $"seed-node.upstream is {above}, but there is no kit for it. The parent "
-                + "federation's operator issues one (`fedactors provision issue --ca ca --role node --name NAME-OF-THE-REGION "
-                + $"--seed {above} --to upstream`); copy that directory here.");
+            throw new MalformedInputException(place, $"seed-node.upstream is {above}, but there is no kit for that federation. "
+                + "The parent federation's operator issues one (`fedactors provision issue --ca ca --role node --name "
+                + $"NAME-OF-THE-REGION --seed {above} --to upstream`); copy that directory here.");
         }
 
         SiteKit kit = SiteKit.Load(place);

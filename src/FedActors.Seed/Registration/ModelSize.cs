@@ -19,8 +19,8 @@ internal static class ModelSize
             throw new MalformedInputException(
                 $"run {run.RunId}",
                 $"a seed node needs {needed >> 20} MiB for a model of {task.Shape.Dimension} values, but this process may use "
-                + $"{available >> 20} MiB, which is enough for {available / each} at most. Give the seed node more memory, or "
-                + "train fewer tensors.");
+                + $"{available >> 20} MiB, which is enough for at most {available / each} values. Give the seed node more "
+                + "memory, or train fewer tensors.");
         }
     }
 }

@@ -53,7 +53,7 @@ internal static class StartedRuns
     /// <exception cref="MalformedInputException">This release cannot read its settings.</exception>
     public static FederationOptions OptionsOf(FederationStore store, string run) =>
         Read(store.Runs.Find(run)?.Settings ?? throw new MalformedInputException($"run {run}",
-            "it is not in the store."), $"settings of run {run}", store.Blobs);
+            "the run is not in the store."), $"settings of run {run}", store.Blobs);
 
     /// <summary>Whether an operator started the run, in which case no seed node's file describes it.</summary>
     public static bool IsStarted(RegisteredRun run) => run.Settings.Contains("\"started-by\":\"", StringComparison.Ordinal);
@@ -68,7 +68,7 @@ internal static class StartedRuns
             var root = new ConfigSection(HoconDocument.ParseText(settings, source));
             FederationOptions options = !root.HasValue(AnalysisAssembly.Name) ? FederationReader.ReadAlone(root)
                 : throw root.Error(
-                    AnalysisAssembly.Name, "it refers to a file with code, which a seed node loads only from its own "
+                    AnalysisAssembly.Name, "this setting refers to a file with code, which a seed node loads only from its own "
                         + "configuration.");
             check?.Invoke(root, options);
             return options with { Model = options.Model with { From = options.Model.From?.In(blobs.Find) } };

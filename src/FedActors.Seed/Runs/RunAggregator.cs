@@ -48,7 +48,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
         AggregatorHost? started = null;
         term.WhileLeading(() =>
         {
-            _ = StopAsync("the run's next step begins");
+            _ = StopAsync("the run's next step is starting");
             started = new AggregatorHost(options, term.Epoch);
             _gate.Read(() => _host = started);
             lane.Sessions.Lead(options.Cohort is { } cohort ? TermsOfQueries(TermsOf(started, options), cohort)

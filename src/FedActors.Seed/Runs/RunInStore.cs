@@ -49,7 +49,7 @@ internal sealed class RunInStore(
     /// </exception>
     public ModelVector InitialModel(IModelStore models)
     {
-        Sha256Digest digest = Find()?.InitialModel ?? throw new InvariantBrokenException($"Run {options.Run.RunId} is being led "
+        Sha256Digest digest = Find()?.InitialModel ?? throw new InvariantBrokenException($"Run {options.Run.RunId} has a leader "
             + "but is not registered.");
         if (_drawn is { } own && own.Digest == digest)
         {
@@ -67,7 +67,7 @@ internal sealed class RunInStore(
         Sha256Digest found = ModelFile.Digest(drawn);
         return found == digest ? drawn : throw new MalformedInputException(
             $"run {options.Run.RunId}",
-            $"it began with the model {digest.Short}, which is no longer in the store, and this seed node generates "
+            $"the run began with the model {digest.Short}, which is no longer in the store, and this seed node generates "
             + $"{found.Short}. Restore the store's models, or start the run under another name.");
     }
 

@@ -37,6 +37,7 @@ internal static class FewerSites
     }
 
     private static string? Obstacle(RunOptions run, int sites) =>
-        QuorumChange.MaskedMin(run) is var masked && sites < masked ? $"masks (aggregation.encryption) hide an update only among {masked} or more sites"
+        QuorumChange.MaskedMin(run) is var masked && sites < masked ? "secure aggregation (aggregation.encryption) requires "
+            + $"{masked} or more sites"
         : new QuorumChange(null, Math.Min(sites, run.UploadsMin)).Validate(run);
 }

@@ -137,8 +137,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             : "too few sites disclose column sums to mask them";
         run.Log.Event(LogLevel.Warning, "columns",
             $"{cause}: each site scales numbers by its own rows, which makes the model worse if the sites differ. A site "
-            + "discloses them if it has at least node.policy.cell-min rows and allows column-sums in node.policy.metrics. "
-            + "Otherwise set data.schema with means and deviations.");
+            + "discloses column sums if it has at least node.policy.cell-min rows and allows column-sums in "
+            + "node.policy.metrics. Otherwise set data.schema with means and deviations.");
         return AgreedColumns.Unscaled(draft);
     }
 
@@ -155,8 +155,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", classes.Count));
         IEnumerable<string> unknown = run.Options.Data.RequestForSites.Ignored
             .Where(name => sites.All(site => site.Table is not { } table || table.Lacks?.Contains(name) == true))
-            .Select(name => $"the run ignores \"{name}\", but no site has such a column. If the name is misspelt, the model "
-                + "uses the column that was meant to be ignored");
+            .Select(name => $"the run ignores \"{name}\", but no site has such a column. If the name is misspelt, the intended "
+                + "column is still used as a feature");
         foreach (string note in draft.Notes.Concat(unknown))
         {
             run.Log.Event(LogLevel.Warning, "columns", note);

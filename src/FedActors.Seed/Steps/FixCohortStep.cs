@@ -155,7 +155,7 @@ internal sealed class FixCohortStep : IRunStep
     {
         string sites = string.Join(", ", study.Sites);
         run.Log.Event(LogLevel.Information, "cohort",
-            $"run {run.Name} analyses the rows of {sites}, {(study.IsMasked ? "with" : "without")} masks",
+            $"run {run.Name} analyses the rows of {sites}, {(study.IsMasked ? "with" : "without")} secure aggregation",
             ("run", run.Name), ("sites", sites), ("masked", study.IsMasked));
         if (run.Options.Run.Sites.Count == 0 && string.Join(", ", Connected(run).Except(study.Sites).Order()) is { Length: > 0 } others)
         {

@@ -53,8 +53,8 @@ internal sealed class ScoreStep : IRunStep
         string? problem = results.DistinctBy(each => (each.Classes, each.Outputs)).Count() > 1
             ? "the sites' models have different classes"
             : results.Length < quorum
-            ? $"only {Figures.Count(results.Length, "site")} evaluated it, and run.uploads-min is {quorum}"
-            : results.Length > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites evaluated it" : null;
+            ? $"only {Figures.Count(results.Length, "site")} evaluated the model, and run.uploads-min is {quorum}"
+            : results.Length > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites evaluated the model" : null;
         if (problem is null)
         {
             await AddAsync(run, last, results, cancellation);
@@ -138,7 +138,8 @@ internal sealed class ScoreStep : IRunStep
         {
             run.Lane.Progress.Exports.JudgeNamed(named.Round, named.Metrics.ByLabel());
             run.Log.Event(LogLevel.Information, "model",
-                $"run {run.Name}: {MetricText.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, summed with masks",
+                $"run {run.Name}: {MetricText.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, summed with secure "
+                + "aggregation",
                 ("run", run.Name), ("round", named.Round), ("sites", named.Sites));
         }
     }
@@ -157,8 +158,8 @@ internal sealed class ScoreStep : IRunStep
         run.Lane.Progress.Exports.Judge(round, metrics);
         string rows = $"{MetricText.Rows("test", metrics.Examples)} of {Figures.Count(found.Sites, "site")}";
         run.Log.Event(LogLevel.Information, "model",
-            $"run {run.Name}: the model of round {round} has {MetricText.All(metrics)} on {rows}, summed with "
-            + $"masks{MetricText.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
+            $"run {run.Name}: the model of round {round} has {MetricText.All(metrics)} on {rows}, summed with secure "
+            + $"aggregation{MetricText.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
             ("run", run.Name), ("round", round), ("sites", found.Sites), ("examples", metrics.Examples),
             ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError),
             ("r2", metrics.R2), ("worstFrom", found.WorstFrom), ("isApproximate", metrics.IsApproximate));

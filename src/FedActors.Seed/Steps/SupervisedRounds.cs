@@ -37,7 +37,8 @@ internal sealed class SupervisedRounds(RunScope run)
         return options with
         {
             Corrected = before => run.Log.Event(LogLevel.Warning, "corrected",
-                $"the run has no committed round yet and takes this seed node's settings; it had {before}", ("before", before)),
+                "the run has no committed round yet and adopts this seed node's settings; previously it had "
+                + $"{before}", ("before", before)),
             Opened = (_, last, wish) =>
             {
                 run.ShowStored(last, wish);

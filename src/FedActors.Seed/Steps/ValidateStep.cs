@@ -132,7 +132,7 @@ internal sealed class ValidateStep : IRunStep
         RunScope run, AggregatorHostOptions options, RunBrief brief, string step, CancellationToken cancellation)
     {
         // A node that does not poll for briefs is unaware of folds and would train on all its rows.
-        var unaware = new Refusal(Reasons.ColumnsFirst, "the sites cross-validate the model first; connect again.",
+        var unaware = new Refusal(Reasons.ColumnsFirst, "the sites are cross-validating the model first; connect again.",
             Retryable: true, RetryAfterMilliseconds: 300);
         run.Log.Event(LogLevel.Information, "validation", $"run {run.Name}: {step}", ("run", run.Name));
         run.Wait(new RunNotice.Validating(step));
@@ -153,7 +153,7 @@ internal sealed class ValidateStep : IRunStep
         run.Brief(new RunBrief(run.Name, RunStage.Wait));
         run.CloseSessions(
             new Refusal(Reasons.RunEnded, $"{step} has ended", Retryable: true, RetryAfterMilliseconds: 100),
-                Lane.NotYet("the run's next step begins"));
+                Lane.NotYet("the run's next step is starting"));
         return await host.Result;
     }
 
@@ -179,5 +179,6 @@ internal sealed class ValidateStep : IRunStep
 
     private static byte[] Weights(RunScope run, string fold, SeedTask task, Sha256Digest model) => FoldModels.Pack(
         run.Store.OpenModels(fold, task.Shape, run.Term.Seed.Self, run.Term.Epoch, run.Term.Seed.Options.ModelsKept).Find(model)
-        ?? throw new IOException($"the model {model.Short} of {fold} is missing from the store; `fedactors verify` checks it"));
+        ?? throw new IOException($"the model {model.Short} of {fold} is missing from the store; run `fedactors verify` to check "
+            + "the store"));
 }

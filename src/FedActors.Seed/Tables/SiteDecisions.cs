@@ -77,7 +77,8 @@ internal sealed class SiteDecisions(TimeProvider time)
     public IReadOnlyList<string> Sentences()
     {
         Said[] all = [.. Current().OrderBy(said => said.Decision != Acceptance.Waiting)];
-        return [.. all.Take(NamedMax).Select(said => said.Sentence), .. all.Length > NamedMax ? [$"{all.Length - NamedMax} more sites do not take part yet"] : Array.Empty<string>()];
+        return [.. all.Take(NamedMax).Select(said => said.Sentence), .. all.Length > NamedMax ? [$"{all.Length - NamedMax} more "
+            + "sites are not taking part yet"] : Array.Empty<string>()];
     }
 
     private Said[] Current() =>

@@ -65,8 +65,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         _gate.Read(() => _askedAt[node.Name] = time.GetTimestamp());
         Decisions.Hear(node, Acceptance.Declined, $"its node runs an earlier release, which cannot compute {what}; upgrade it");
         return new Refusal(Reasons.NotInCohort,
-            $"run {brief.Description.Run} computes {what}, which need protocol version {ProtocolVersion.Queries}. Upgrade this node to take part; "
-            + "until then it waits for the next run.", Retryable: true, RetryAfterMilliseconds: 1000);
+            $"run {brief.Description.Run} computes {what}, which need protocol version {ProtocolVersion.Queries}. Upgrade this "
+            + "node to take part; until then, the node will wait for the next run.", Retryable: true, RetryAfterMilliseconds: 1000);
     }
 
     /// <summary>Asks every node to evaluate the last model of an ended run.</summary>

@@ -62,7 +62,7 @@ internal sealed class ChaosRun
     /// </summary>
     private void Heal()
     {
-        _narrate?.Invoke($"{ChaosText.At(_cluster)}  everything is healed");
+        _narrate?.Invoke($"{ChaosText.At(_cluster)}  all faults have ended");
         _cluster.Heal();
         List<LivenessChecker> left = [.. _runs];
         LivenessChecker[] next = [.. left.Where(run => run.CanAdvance)];

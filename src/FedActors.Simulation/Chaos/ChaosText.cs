@@ -58,7 +58,7 @@ internal static class ChaosText
         LeadershipEvent.LeaderLost lost => $"lost the leader of epoch {lost.Epoch}: {lost.Reason}",
         LeadershipEvent.StoreLost lost => $"lost the store: {lost.Reason}",
         LeadershipEvent.StoreBack => "reconnected to the store",
-        LeadershipEvent.Waits waits => $"does not claim the lease for {waits.Wait.TotalSeconds:0.#} s: {waits.Reason}",
+        LeadershipEvent.Waits waits => $"will not claim the lease for {waits.Wait.TotalSeconds:0.#} s: {waits.Reason}",
         _ => happened.ToString(),
     };
 
@@ -73,8 +73,8 @@ internal static class ChaosText
         RunEvent.MemberJoined joined => $"{joined.Client} {joined.Incarnation} joined; {joined.Members} members",
         RunEvent.MemberLeft left => $"{left.Client} {left.Incarnation} left: {left.Reason}; {left.Members} members",
         RunEvent.WaitingForMembers { Missing: { } missing } => $"waiting for {string.Join(", ", missing)}",
-        RunEvent.WaitingForMembers waiting => $"waiting: {waiting.Members} members free, {waiting.Needed} needed",
-        RunEvent.ClientsInvited invited => $"version {invited.Plan.Round} has invited {invited.Plan.Slots.Count} sites",
+        RunEvent.WaitingForMembers waiting => $"waiting: {waiting.Members} sites available, {waiting.Needed} needed",
+        RunEvent.ClientsInvited invited => $"version {invited.Plan.Round} has selected {invited.Plan.Slots.Count} sites",
         RunEvent.UpdateLate late => $"late update of {late.Client} for {late.Key}: {(late.Counted ? "counted" : "refused")}",
         _ => happened.ToString(),
     };

@@ -75,7 +75,8 @@ internal sealed class CommitChecker : WorldChecker
         // fenced.
         Require(
             "stale-leader-fenced", _leaseWhenFirstAsked[hash] <= record.Epoch.Value,
-            $"round {record.Round} of epoch {record.Epoch} was committed although epoch {_leaseWhenFirstAsked[hash]} led");
+            $"round {record.Round} of epoch {record.Epoch} was committed although the lease was already at epoch "
+            + $"{_leaseWhenFirstAsked[hash]}");
         int other = _committerOfEpoch.GetValueOrDefault(record.Epoch.Value, process);
         Require("one-committer-per-epoch", other == process, $"epoch {record.Epoch}: processes {other} and {process} both committed");
         _committerOfEpoch[record.Epoch.Value] = process;

@@ -62,10 +62,11 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
         bool isAsAnnounced = update.Examples <= announced && update.Examples >= 1;
         Require(
             "examples-as-announced", isAsAnnounced,
-            $"round {record.Round}: {update.Client} counts with {update.Examples} examples; it announced {announced}");
+            $"round {record.Round}: {update.Client} is counted with {update.Examples} examples, but it announced {announced}");
         Require(
             "weight-as-examples", !isAsAnnounced || (update.Weight >= 1 && update.Weight <= whole && (!isWhole || update.Weight == whole)),
-            $"round {record.Round}: {update.Client} weighs {update.Weight} for {update.Examples} examples of {update.Key}, which are worth {whole}");
+            $"round {record.Round}: {update.Client} has weight {update.Weight} for {update.Examples} examples of {update.Key}; "
+            + $"the full weight is {whole}");
     }
 
     private void CheckBelongs(RoundRecord record, AcceptedUpdate update)
@@ -75,12 +76,12 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
             "only-asked-clients",
             !_cohorts.TryGetValue((update.Key.Round.Value, update.Key.Attempt), out IReadOnlyList<ClientId>? cohort)
                 || (update.Key.Slot < cohort.Count && cohort[update.Key.Slot] == update.Client),
-            $"round {record.Round} counts {update.Client} for {update.Key}, but it was not given that task");
+            $"round {record.Round} counts {update.Client} for {update.Key}, but that site was not given that task");
         int staleness = record.Round.Value - update.TrainedFor.Value, most = update.HandedIn is null ? Options.LatenessMax : Options.Versions!.StalenessMax;
         bool isPlain = IsOwn(record, update) && update.HandedIn is null;
         Require(
             "in-its-own-round", isPlain || (most > 0 && staleness >= 0 && staleness <= most),
-            $"round {record.Round} counts an update of {update.Client} made for round {update.TrainedFor}; at most {most} "
-            + $"rounds late is allowed");
+            $"round {record.Round} counts an update of {update.Client} made for round {update.TrainedFor}; an update may be at "
+            + $"most {most} rounds late");
     }
 }

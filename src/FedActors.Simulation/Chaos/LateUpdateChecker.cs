@@ -57,7 +57,7 @@ internal sealed class LateUpdateChecker : WorldChecker
             bool isKept = promise.Centre.Machine.Keeps(key) || promise.Centre.Machine.LentGivenUp > promise.GivenUp;
             Require(
                 "late-work-is-kept", isOpen || counted.Contains((key.Round.Value, client)) || !promise.Centre.IsAlive || isKept,
-                $"the update of {client} for {key} counted in a round that was not committed, and is in no record since");
+                $"the update of {client} for {key} was counted in an uncommitted round and appears in no later record");
         }
     }
 

@@ -49,7 +49,7 @@ internal sealed class LeaderChecker : WorldChecker
             Cluster.Loop.After(TimeSpan.FromMicroseconds(1), () => Require(
                 "leader-stops-in-time", !IsOverdue(process),
                 $"aggregator {process.Number} started round {plan.Round} in epoch {process.Epoch} at {process.Seed.Time.Now}; "
-                + $"its seed node could lead until {process.Seed.LeadsUntil}"));
+                + $"its seed node's leadership was valid only until {process.Seed.LeadsUntil}"));
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class LivenessChecker : WorldChecker
         };
         run.Ended += end => Require(
             Independent, !Cluster.HasConcurrentRuns || IsOwnReason(end.Reason),
-            $"run {run.Name} ended without a reason of its own: {end.Detail}");
+            $"run {run.Name} ended for a reason unrelated to that run: {end.Detail}");
     }
 
     public int Committed { get; private set; }
@@ -58,8 +58,8 @@ internal sealed class LivenessChecker : WorldChecker
         string beside = resting is null ? "" : $"; run {resting.Name} is paused or has ended";
         Require(
             resting is null ? "liveness" : Independent, IsSatisfied || IsSpent || (_hasDiverged && Cluster.HasConcurrentRuns),
-            $"{name}{Committed - _from} of {_goal - _from} rounds within {(int)limit.TotalSeconds} s after everything was healed; "
-                + $"end: {Run.End?.Detail ?? "none"}{beside}");
+            $"{name}{Committed - _from} of {_goal - _from} rounds within {(int)limit.TotalSeconds} s after all faults ended; "
+            + $"end: {Run.End?.Detail ?? "none"}{beside}");
     }
 
     private bool IsOwnReason(RunEndReason reason) => reason switch

@@ -29,7 +29,8 @@ internal sealed class ResultChecker : WorldChecker
                 ? ModelFile.Digest(QueryBlob.Pack(blob)) : null;
             Require(
                 SameResult, record.NextModel == expected,
-                $"round {record.Round} leads to {record.NextModel.Short}; without faults it leads to {expected?.Short ?? "nothing"}");
+                $"round {record.Round} produced {record.NextModel.Short}; without faults it produces "
+                + $"{expected?.Short ?? "nothing"}");
         }
     }
 
@@ -39,7 +40,7 @@ internal sealed class ResultChecker : WorldChecker
         Span<long> first = stackalloc long[1];
         body.Read(0, MemoryMarshal.Cast<long, float>(first));
         long mask = unchecked(first[0] - ChaosComputation.AnswerOf(order.Client, _expected[round - 1])[0]);
-        Require("answers-are-masked", mask != 0, $"the answer of {order.Client} in round {round} arrived in the clear");
+        Require("answers-are-masked", mask != 0, $"the answer of {order.Client} in round {round} arrived unmasked");
         Require(
             "answers-are-masked", _roundOfMask.TryAdd(mask, round) || _roundOfMask[mask] == round,
             $"{order.Client} used the mask of round {_roundOfMask[mask]} again in round {round}");

@@ -81,7 +81,8 @@ internal sealed class SumChecker : WorldChecker
         if (!Require(
                 "models-follow-each-other", record.Model == name,
                 $"round {record.Round} started from {record.Model.Short}; round {record.Round.Value - 1} had ended with {name.Short}")
-            || !Require("counted-means-folded", unseen is null, $"round {record.Round} counts {unseen!.Body.Short} of {unseen.Client}, which never went into a sum"))
+            || !Require("counted-means-folded", unseen is null, $"round {record.Round} counts {unseen!.Body.Short} of "
+                + $"{unseen.Client}, which was never added to a sum"))
         {
             return null;
         }
@@ -161,7 +162,8 @@ internal sealed class SumChecker : WorldChecker
         double widest = DeviationsMax * 2 * charge.NoiseMultiplier * charge.ClipNorm / _cohort;
         Require(
             "noise-as-wide-as-promised", deviation > 0 && deviation <= widest,
-            $"round {record.Round}: the model is {deviation} from the exact one; noise of multiplier {charge.NoiseMultiplier} and clip {charge.ClipNorm} reaches {widest}");
+            $"round {record.Round}: the model differs from the noise-free model by {deviation}; noise multiplier "
+            + $"{charge.NoiseMultiplier} and clipping norm {charge.ClipNorm} allow at most {widest}");
     }
 
     private ModelVector Recompute(ModelVector model, RoundRecord record)

@@ -61,7 +61,7 @@ internal sealed class BoundsChecker : WorldChecker
     public override void Finish()
     {
         Require("no-actor-fails", Cluster.Failure is null, $"{Cluster.Failure!.GetType().Name}: {Cluster.Failure.Message}");
-        Require("bounded-queues", Cluster.Loop.Overflows == 0, $"{Cluster.Loop.Overflows} inputs found an inbox full");
+        Require("bounded-queues", Cluster.Loop.Overflows == 0, $"{Cluster.Loop.Overflows} inputs arrived at a full mailbox");
         foreach (SiteClient process in Run.Clients)
         {
             Require("stopped-means-gone", process.Machine.Phase != ClientPhase.Stopped, $"{process.Client} "
@@ -121,7 +121,8 @@ internal sealed class ChargeChecker(SimulatedRun run, Action<Violation> report) 
             if (!Require("release-is-charged", charge is not null, $"round {record.Round} is committed without a privacy charge")
                 || !Require(
                     "release-is-charged", charge!.LedgerVersion > last && Cluster.Store.Ledger.Covers(record),
-                    $"round {record.Round} names entry {charge.LedgerVersion} of {draws.Count}; the round before named {last}"))
+                    $"round {record.Round} references ledger entry {charge.LedgerVersion} of {draws.Count}; the previous round "
+                    + $"referenced entry {last}"))
             {
                 return;
             }
@@ -130,7 +131,7 @@ internal sealed class ChargeChecker(SimulatedRun run, Action<Violation> report) 
             double epsilon = new PrivacyLedger(privacy, Options.CohortSize, record.RunId, [.. draws.Take((int)last)]).Budget.Epsilon;
             Require(
                 "charge-is-right", Math.Abs(epsilon - charge.Epsilon) <= Tolerance && charge.Epsilon <= privacy.EpsilonMax,
-                $"round {record.Round} states epsilon {charge.Epsilon}; the {last} entries up to it cost {epsilon}, and the "
+                $"round {record.Round} states epsilon {charge.Epsilon}; the first {last} ledger entries cost {epsilon}, and the "
                 + $"limit is {privacy.EpsilonMax}");
         }
     }

@@ -94,7 +94,7 @@ internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
         if (!seed.HearsStore)
         {
             _store.LostAnswers++;
-            throw new StoreTroubleException($"{what}: the connection broke before the answer");
+            throw new StoreTroubleException($"{what}: the connection was lost before the response arrived");
         }
 
         return answer;

@@ -28,7 +28,7 @@ internal static class AvailabilityTrace
             }
             else if (number > LinesMax)
             {
-                throw new MalformedInputException(path, $"more than {LinesMax} lines.");
+                throw new MalformedInputException(path, $"the file has more than {LinesMax} lines.");
             }
             else if (line.Length > 0)
             {
@@ -57,7 +57,7 @@ internal static class AvailabilityTrace
         string[] fields = line.Split(',', StringSplitOptions.TrimEntries);
         if (fields.Length != 3)
         {
-            throw new MalformedInputException(path, $"line {number}: {fields.Length} fields; 3 are needed: {Header}.");
+            throw new MalformedInputException(path, $"line {number}: found {fields.Length} fields; expected 3: {Header}.");
         }
 
         if (!double.TryParse(fields[0], NumberStyles.Float, NumberFormatInfo.InvariantInfo, out double seconds) || !(seconds >= 0 && seconds <= 1e10))

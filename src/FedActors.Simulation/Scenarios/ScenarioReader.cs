@@ -47,9 +47,11 @@ internal static class ScenarioReader
     {
         IReadOnlyList<ScriptedRun> runs = cluster.ScriptedRuns;
         string? problem = runs.Count == 0 ? null
-            : runs.Count >= ScriptedRun.RunsMax ? $"a cluster leads at most {ScriptedRun.RunsMax}, the scenario's own included"
-            : cluster.Regions > 0 ? "regions take part in one run at a time; remove them or cluster.regions"
-            : cluster.OnDemand ? "sites that exist only for a task have no training queue; remove them or membership.on-demand"
+            : runs.Count >= ScriptedRun.RunsMax ? $"a cluster supports at most {ScriptedRun.RunsMax} runs, including the "
+                + "scenario's main run"
+            : cluster.Regions > 0 ? "regions take part in one run at a time; remove the concurrent runs or cluster.regions"
+            : cluster.OnDemand ? "sites that exist only for a task have no training queue; remove the concurrent runs or "
+                + "membership.on-demand"
             : null;
         if (problem is not null)
         {
@@ -62,7 +64,7 @@ internal static class ScenarioReader
         {
             if (!names.Add(run.Name))
             {
-                throw entry.Error("name", $"found \"{run.Name}\", but another run has that name; give each run its own.");
+                throw entry.Error("name", $"found \"{run.Name}\", but another run has that name; give each run a unique name.");
             }
         }
 
@@ -96,8 +98,8 @@ internal static class ScenarioReader
         if (excluded is not null)
         {
             throw root.Error(excluded, "membership.on-demand = true keeps no state of sites between tasks, so sites cannot "
-                + "join or leave, fail by script, deliver late or switch to another seed node; remove one of the two "
-                + "settings.");
+                + "join or leave, have scripted faults, deliver late updates or switch to another seed node; remove one of the "
+                + "two settings.");
         }
     }
 
@@ -120,7 +122,8 @@ internal static class ScenarioReader
         {
             (true, true) => AvailabilityTrace.Read(Path.Combine(baseDirectory, devices.TraceFile), centres),
             (true, false) => throw section.Error("trace-file", "availability = trace needs the path of a CSV file with the header seconds,centre,state."),
-            (false, true) => throw section.Error("trace-file", $"found \"{devices.TraceFile}\", which only availability = trace reads; set that or remove the file."),
+            (false, true) => throw section.Error("trace-file", $"found \"{devices.TraceFile}\", which only availability = trace "
+                + "reads; set availability = trace or remove trace-file."),
             _ => [],
         };
 
@@ -152,7 +155,8 @@ internal static class ScenarioReader
             int centre = entry.Int("centre", fault.Centre, min: 0, max: centres - 1), seed = entry.Int("seed", fault.Seed, min: 0, max: cluster.Seeds - 1);
             if (fault.Region >= cluster.Regions)
             {
-                throw entry.Error("region", $"found {fault.Region}; cluster.regions = {cluster.Regions} {(cluster.Regions == 0 ? "gives the run none" : $"numbers them from 0 to {cluster.Regions - 1}")}.");
+                throw entry.Error("region", $"found {fault.Region}; cluster.regions = {cluster.Regions} "
+                    + $"{(cluster.Regions == 0 ? "defines no regions" : $"numbers them from 0 to {cluster.Regions - 1}")}.");
             }
 
             if (fault.Kind.StrikesRun())

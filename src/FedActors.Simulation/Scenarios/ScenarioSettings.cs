@@ -148,8 +148,8 @@ internal static class ScenarioSettings
         .Then((section, o) => o.LostShare + o.TornShare <= 1
             ? o
             : throw section.Error(section.HasValue("torn-share") ? "torn-share" : "lost-share",
-                $"lost-share {o.LostShare} and torn-share {o.TornShare} are parts of the same writes; their sum must be at most "
-                + "1."));
+                $"lost-share {o.LostShare} and torn-share {o.TornShare} are fractions of the same writes; their sum must be at "
+                + "most 1."));
 
     private static readonly SettingSection<ClusterOptions> Faults = new SettingSection<ClusterOptions>()
         .Section("vanish", Vanish, o => o.Vanish, (o, v) => o with { Vanish = v }, "Ordinary dropouts: selected sites that "
@@ -161,7 +161,8 @@ internal static class ScenarioSettings
             "Journal faults. Acknowledged writes are always durable, but any other write may be lost or torn.")
         .Set("aggregator-restart", Duration(TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1)), o => o.Leadership.ResignedWait,
             (o, v) => o with { Leadership = o.Leadership with { ResignedWait = v } },
-            "How long a seed node whose aggregator has failed leaves the lease to others. The delay doubles on each repeat.")
+            "How long a seed node whose aggregator has failed waits before it claims the lease again. The delay doubles with "
+            + "each repeated failure.")
         .List("script", ScriptedFault.Settings, new ScriptedFault(), o => o.Script,
             "Faults at given times, for example { at = 20 s, kind = centre-cut, share = 0.4, duration = 30 s }.\n"
             + "Kinds that affect sites:\n"
@@ -254,8 +255,8 @@ internal static class ScenarioSettings
             "Runs that start alongside the scenario's main run, as with `fedactors start --now`. They share seed nodes, sites, "
             + "network and faults.")
         .Section("table", Table, _ => ScenarioTable.None, (o, _) => o,
-            "Runs the scenario once for every pair of two settings' values, and prints a table of the last models' accuracies. "
-            + "The data is loaded only once if neither setting changes it.");
+            "Runs the scenario once for every combination of the values of two settings, and prints a table of the last "
+            + "models' accuracies. The data is loaded only once if neither setting changes it.");
 
     public static SettingFile Reference { get; } = new(
         "simulation.conf",

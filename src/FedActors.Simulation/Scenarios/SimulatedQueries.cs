@@ -54,8 +54,9 @@ internal static class SimulatedQueries
         : computation.IsMasked && world.Regions > 0
             && Math.Min(world.Regions, computation.Sites / world.Regions) < SecAggSetting.CohortMin
             ? ("cluster.regions",
-                $"masks need {SecAggSetting.CohortMin} or more regions with {SecAggSetting.CohortMin} or more sites each, and "
-                + $"there are {computation.Sites} sites in {world.Regions} regions. Change either number, or set aggregation.encryption = none.")
+                $"secure aggregation needs {SecAggSetting.CohortMin} or more regions with {SecAggSetting.CohortMin} or more "
+                + $"sites each, and there are {computation.Sites} sites in {world.Regions} regions. Change either number, or "
+                + "set aggregation.encryption = none.")
         : null;
 
     private static RunEnd EndEarly(SimulatedRun run, IReadOnlyList<ClientId> missing, bool isInterrupted)
@@ -63,7 +64,7 @@ internal static class SimulatedQueries
         int rounds = run.Journal.LastRound;
         string cause = run.DesiredState == RunWish.Pause ? "it is still paused"
             : missing.Count == 0 ? "sites keep dropping out before all have answered"
-            : $"it waits for {string.Join(", ", missing.Select(site => run.Options.Queries!.NameOf(site.Value)))}";
+            : $"it is waiting for {string.Join(", ", missing.Select(site => run.Options.Queries!.NameOf(site.Value)))}";
         return isInterrupted
             ? new RunEnd(RunEndReason.Stopped, rounds, default, $"stopped on request after {rounds} committed rounds")
             : new RunEnd(RunEndReason.Failed, rounds, default,

@@ -35,8 +35,8 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
 
         if (!(privacy.NoiseMultiplier > 0) || Examples < 1)
         {
-            return Refused(task, $"it requests a noise multiplier of {privacy.NoiseMultiplier} on {Examples} examples, which "
-                + "gives no privacy");
+            return Refused(task, $"the task requests a noise multiplier of {privacy.NoiseMultiplier} on {Examples} examples, "
+                + "which gives no privacy");
         }
 
         int steps = task.Local.GradientOnly ? 1 : task.Local.StepsOn(Examples);

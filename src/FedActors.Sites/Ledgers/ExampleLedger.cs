@@ -68,7 +68,7 @@ internal sealed class ExampleLedger
 
             if (budget is not null && accountant.Epsilon(EventsOf(after), budget.Delta) is var epsilon && !(epsilon <= budget.EpsilonMax))
             {
-                return "it would exceed this site's budget for its examples";
+                return "it would exceed this site's example-level privacy budget";
             }
 
             LedgerLine[] lines = [.. EventsOf(after).Select(LedgerLine.Of)];
@@ -92,7 +92,7 @@ internal sealed class ExampleLedger
 
         // Trees of one kind are reported to the accountant as restarts, which is a 32-bit count.
         steps[kind] = kind is PrivacyEvent.Tree && sum > int.MaxValue ? throw new OverflowException(
-            "the number of trees of one kind exceeds the 32-bit limit") : sum;
+            "the number of noise trees of one kind exceeds the 32-bit limit") : sum;
     }
 
     /// <summary>Returns the events in a fixed order: sampled steps, then trees, each ascending.</summary>

@@ -102,7 +102,7 @@ internal static class RequestSummary
                 $"differential privacy for the whole site, epsilon at most {site.EpsilonMax} at delta {site.Delta}",
             { ExamplePrivacy: { } row } =>
                 $"differential privacy for each row, noise multiplier {row.NoiseMultiplier} at clip norm {row.ClipNorm}",
-            _ => "no differential privacy, so updates and the model can reveal something about single rows",
+            _ => "no differential privacy, so updates and the model can reveal information about individual rows",
         };
     }
 
@@ -156,6 +156,6 @@ internal static class RequestSummary
     }
 
     private static string Threshold(SiteRequest request) =>
-        request.CellMin > 1 ? $"no name or figure based on fewer than {request.CellMin} rows leaves the site unmasked"
-        : "names and figures may be based on a single row (node.policy.cell-min = 1)";
+        request.CellMin > 1 ? $"no name or statistic based on fewer than {request.CellMin} rows leaves the site unmasked"
+        : "names and statistics may be based on a single row (node.policy.cell-min = 1)";
 }

@@ -73,8 +73,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         }
 
         string section = dataSet is null or SiteRequest.DefaultDataSet ? "node" : $"node.data-sets.{dataSet}";
-        return $"This node does not have {section}.policy.approval = manual, so runs do not wait for a person "
-            + "and decisions have no effect. Set it and restart the node.";
+        return $"This node does not have {section}.policy.approval = manual, so runs do not wait for approval and decisions "
+            + "have no effect. Set it and restart the node.";
     }
 
     /// <summary>

@@ -62,7 +62,7 @@ internal static class StudyRequestSummary
     {
         yield return "the names and types of these columns, and the names of their categories";
         yield return "for each numeric column, its order of magnitude and whether it holds only 0 and 1";
-        yield return "the number of analysed rows at this site, and how many rows lack each column";
+        yield return "the number of analysed rows at this site, and the number of missing values in each column";
         yield return "counts and sums over the analysed rows in each round"
             + (request.Description.Protection.IsMasked ? ", masked" : "");
         if (request.Description.Study!.TrainsTrees)
@@ -72,13 +72,13 @@ internal static class StudyRequestSummary
 
         if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })
         {
-            yield return "figures of this site alone, because the run groups by site, uses the site as a model term or leaves "
-                + "one site out";
+            yield return "statistics of this site alone, because the run groups by site, uses the site as a model term or "
+                + "leaves one site out";
         }
 
         if (request.Description.Study is { Validation: not null } or { TrainsTrees: true } && request.Allowed.HasFlag(SiteMetrics.TestScores))
         {
-            yield return "scores of held-out predictions, also for this site alone as far as node.policy.metrics allows";
+            yield return "scores of held-out predictions, including this site's own scores if node.policy.metrics allows them";
         }
     }
 

@@ -38,8 +38,8 @@ internal sealed class StateDirectory : IDisposable
             catch (IOException)
             {
                 throw new MalformedInputException(path, "another process is using this directory: the node of this kit is "
-                    + "running already and was not affected. Stop it before restarting it; a second node needs its own kit and "
-                    + $"its own {setting}.");
+                    + "already running and was not affected. Stop that node before you start it again; a second node needs its "
+                    + $"own kit and its own {setting}.");
             }
         }
     }

@@ -110,7 +110,7 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
     public string? Violation(ClientMessage.TrainTask task)
     {
         LocalTraining local = task.Local;
-        return task.Key.Round.Value > Rounds ? $"it is round {task.Key.Round} of a run of {Rounds}"
+        return task.Key.Round.Value > Rounds ? $"it is round {task.Key.Round} of a run of {Rounds} rounds"
             : IsEvaluation && !EvaluationOnly.IsAskedBy(local) ? "it asks for training in a run that only evaluates"
             : local.Strategy is { } strategy && strategy.Name != Strategy ? $"it uses the strategy {strategy.Name}"
             : local.GradientOnly != SendsGradients ? $"it asks for {(local.GradientOnly ? "a gradient" : "local training")}"

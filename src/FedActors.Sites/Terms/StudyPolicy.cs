@@ -67,7 +67,7 @@ internal static class StudyPolicy
 
         SitePermissions lacking = required & ~rules.Permissions;
         string instead = !lacking.HasFlag(SitePermissions.UnmaskedHistograms) ? ""
-            : $", or the run must use masks, which need {SecAggSetting.CohortMin} or more sites";
+            : $", or the run must use secure aggregation, which needs {SecAggSetting.CohortMin} or more sites";
         return PermissionNames.Of(lacking) is [_, ..] names
             ? ("permissions", $"the site must add {string.Join(" and ", names)} to node.policy.permissions{instead}") : null;
     }

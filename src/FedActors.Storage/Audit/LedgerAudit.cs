@@ -88,7 +88,7 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
             notes.Require(
                 record.Accepted.Count >= survivors, record.RunId, record.Round,
                 $"{record.Accepted.Count} sites added their shares of the noise; the charged noise level requires {survivors} "
-                + "or more.");
+                + "or more sites.");
         }
     }
 

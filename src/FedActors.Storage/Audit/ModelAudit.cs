@@ -62,11 +62,12 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
         }
 
         notes.Require(hasModel, last.RunId, last.Round, QueryBlob.IsResult(last)
-            ? $"its result {last.NextModel.Short} is not in the store or damaged; restore the store, or start the run again."
-            : $"its model {last.NextModel.Short} is not in the store or damaged; the run cannot be resumed.");
+            ? $"its result {last.NextModel.Short} is missing from the store or damaged; restore the store, or start the run "
+                + $"again."
+            : $"the round's model {last.NextModel.Short} is missing from the store or damaged; the run cannot be resumed.");
         notes.Require(
-            hasMemory, last.RunId, last.Round, $"the state of its strategy {last.Strategy} ({last.ServerVectors?.Short}) is not "
-                + "in the store or damaged; the run cannot be resumed.");
+            hasMemory, last.RunId, last.Round, $"the state of its strategy {last.Strategy} ({last.ServerVectors?.Short}) is "
+                + "missing from the store or damaged; the run cannot be resumed.");
     }
 
     /// <summary>Recomputes a round's update norm if both of its models are stored.</summary>
@@ -87,7 +88,8 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
         RoundsRecomputed++;
         if (!before.Shape.Equals(after.Shape))
         {
-            notes.Damage(record.RunId, record.Round, $"its models have different tensors: {before.Shape} and {after.Shape}.");
+            notes.Damage(record.RunId, record.Round, "the models before and after the round have different tensors: "
+                + $"{before.Shape} and {after.Shape}.");
             return;
         }
 
@@ -96,7 +98,8 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
             .Sum(tensor => ChangeSquared(before, after, tensor.Offset, tensor.Length)));
         double noted = record.Metrics.UpdateNorm;
         bool agrees = norm.Equals(noted) || Math.Abs(norm - noted) <= NormTolerance * Math.Max(norm, noted);
-        notes.Require(agrees, record.RunId, record.Round, $"its model changed by {norm:R}; the record says {noted:R}.");
+        notes.Require(agrees, record.RunId, record.Round, $"the norm of the model's change is {norm:R}, but the record has "
+            + $"{noted:R}.");
     }
 
     /// <summary>Whether the blob is stored and intact, even if it was added after the blobs were listed.</summary>

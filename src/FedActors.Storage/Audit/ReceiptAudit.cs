@@ -33,7 +33,8 @@ internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func
         }
 
         Receipts += kept.Count;
-        notes.Require(SignedReceipt.RootOf(kept) == root, record.RunId, record.Round, $"its receipts were changed: their root is {SignedReceipt.RootOf(kept)?.Short}, the record says {root.Short}.");
+        notes.Require(SignedReceipt.RootOf(kept) == root, record.RunId, record.Round, $"the round's receipts were changed: "
+            + $"their root is {SignedReceipt.RootOf(kept)?.Short}, but the record has {root.Short}.");
         foreach (SignedReceipt receipt in kept)
         {
             Check(record, receipt);
@@ -58,8 +59,8 @@ internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func
         }
         else if (_ofOneProcess.Add(record.RunId))
         {
-            notes.Warning(record.RunId, null, "its receipts were signed within one process, whose keys no longer exist: the "
-                + "signatures were not checked.");
+            notes.Warning(record.RunId, null, "the run's receipts were signed within one process, whose keys no longer exist: "
+                + "the signatures were not checked.");
         }
 
         if (signerFlaw?.Invoke(receipt) is { } flaw)

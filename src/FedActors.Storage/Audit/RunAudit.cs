@@ -37,7 +37,8 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
     private RoundRecord? Read(JournalEntry entry)
     {
         (RoundRecord? record, Sha256Digest found, MalformedInputException? damage) = entry.Read($"round {entry.Round}");
-        notes.Require(found == entry.Hash, runId, entry.Round, $"the record was changed after it was committed: its hash is {found.Short}, {entry.Hash.Short} was committed.");
+        notes.Require(found == entry.Hash, runId, entry.Round, $"the record was changed after it was committed: its hash is "
+            + $"{found.Short}, but {entry.Hash.Short} was committed.");
         if (record is null)
         {
             notes.Damage(runId, entry.Round, damage!.Message);
@@ -59,18 +60,19 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
             + $"{_previous.Short}.");
         if (_before is { } before)
         {
-            notes.Require(entry.Epoch.CompareTo(before.Epoch) >= 0, runId, entry.Round, $"its epoch {entry.Epoch} is smaller "
-                + $"than the previous round's epoch {before.Epoch}.");
+            notes.Require(entry.Epoch.CompareTo(before.Epoch) >= 0, runId, entry.Round, $"the round's epoch {entry.Epoch} is "
+                + $"smaller than the previous round's epoch {before.Epoch}.");
             if (entry.CommittedAt < before.CommittedAt)
             {
-                notes.Note(runId, entry.Round, "its commit time is earlier than the previous round's: the store's clock was "
-                    + "set back.");
+                notes.Note(runId, entry.Round, "the round's commit time is earlier than the previous round's: the store's "
+                    + "clock was set back.");
             }
         }
 
         notes.Require(
             terms.TryGetValue(entry.Epoch.Value, out LeaseTerm? term) && term.Holder == entry.Holder, runId, entry.Round,
-            $"it was committed by {entry.Holder} at epoch {entry.Epoch}, which {(term is null ? "nobody" : term.Holder)} held.");
+            $"the round was committed by {entry.Holder} at epoch {entry.Epoch}, which {(term is null ? "nobody" : term.Holder)} "
+            + $"held.");
     }
 
     private void CheckColumns(JournalEntry entry, RoundRecord record) => notes.Require(
@@ -81,12 +83,13 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
     private void CheckSequence(RoundRecord record)
     {
         _configuration ??= record.Configuration;
-        notes.Require(record.Configuration == _configuration, runId, record.Round, $"its configuration is {record.Configuration.Short}; the run began with {_configuration?.Short}.");
-        notes.Require(_model is null || record.Model == _model, runId, record.Round, "it starts from model "
+        notes.Require(record.Configuration == _configuration, runId, record.Round, $"the round's configuration is "
+            + $"{record.Configuration.Short}; the run began with {_configuration?.Short}.");
+        notes.Require(_model is null || record.Model == _model, runId, record.Round, "the round starts from model "
             + $"{record.Model.Short}, but the previous round produced {_model?.Short}.");
         if (record.ClosedAt < record.StartedAt)
         {
-            notes.Warning(runId, record.Round, "it closed before it started.");
+            notes.Warning(runId, record.Round, "the round's end time is earlier than its start time.");
         }
     }
 
@@ -101,8 +104,8 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
         _cohort ??= record.Cohort;
         notes.Require(
             record.Accepted.Select(answer => answer.Client).Order().SequenceEqual(_cohort.Order()), runId, record.Round,
-            $"its sum does not cover exactly the run's {_cohort.Count} sites, each of which must answer every query.");
-        notes.Require(!_hasResult, runId, record.Round, "it follows the round that produced the run's result.");
+            $"the round's sum does not cover exactly the run's {_cohort.Count} sites, each of which must answer every query.");
+        notes.Require(!_hasResult, runId, record.Round, "this round follows the round that produced the run's result.");
         _hasResult = QueryBlob.IsResult(record);
     }
 

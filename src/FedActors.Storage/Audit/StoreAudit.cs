@@ -98,11 +98,11 @@ internal static class StoreAudit
     {
         if (settings is null)
         {
-            notes.Warning(run, null, "it has committed rounds but is not in the list of runs.");
+            notes.Warning(run, null, "the run has committed rounds but is not in the list of runs.");
         }
         else if (read is not null && read.Configuration != settings.Configuration)
         {
-            notes.Damage(run, null, $"its settings have the digest {read.Configuration.Short}, but the run began with "
+            notes.Damage(run, null, $"the stored settings have the digest {read.Configuration.Short}, but the run began with "
                 + $"{settings.Configuration.Short}: they were changed afterwards.");
         }
     }
@@ -112,7 +112,8 @@ internal static class StoreAudit
         long known = Math.Max(greatest.Value, terms.Count == 0 ? 0 : terms.Keys.Max());
         if (lease.Epoch.Value < known)
         {
-            notes.Warning(null, null, $"the lease has epoch {lease.Epoch}, but epoch {known} was used: its row was deleted or set back. The next leader gets {known + 1}.");
+            notes.Warning(null, null, $"the lease has epoch {lease.Epoch}, but epoch {known} was used: the lease row was "
+                + $"deleted or rolled back. The next leader gets {known + 1}.");
         }
     }
 }

@@ -28,7 +28,7 @@ internal sealed class BlobCache : IDisposable
         }
         catch (IOException error) when (!DiskRoom.IsUsedUp(error))
         {
-            throw new MalformedInputException(path, "another process uses this directory as its blob cache. Give each seed "
+            throw new MalformedInputException(path, "another process is using this directory as its blob cache. Give each seed "
                 + "node its own directory.");
         }
 

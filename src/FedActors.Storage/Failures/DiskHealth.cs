@@ -15,8 +15,8 @@ internal sealed class DiskHealth
     /// <param name="what">A short description of the failure.</param>
     public string Fail(string what)
     {
-        string words = $"The disk failed ({what}), and its content is known only after a restart. Check the disk, then restart "
-            + "the seed node: it recovers all committed data.";
+        string words = $"The disk failed ({what}), and its contents cannot be verified until a restart. Check the disk, then "
+            + "restart the seed node: it recovers all committed data.";
         return Interlocked.CompareExchange(ref _fault, words, null) ?? words;
     }
 

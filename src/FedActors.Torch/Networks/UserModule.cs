@@ -24,7 +24,8 @@ internal static class UserModule
                 : throw new ArgumentException(
                     $"{type.FullName} has no public constructor that takes no arguments or (int features, int outputs)");
             return (nn.Module<Tensor, Tensor>)made is var module && module.parameters().Any() ? module
-                : throw new ArgumentException($"{type.FullName} has no parameters to train: its constructor has to end with RegisterComponents()");
+                : throw new ArgumentException($"{type.FullName} has no parameters to train: its constructor must end with "
+                    + "RegisterComponents()");
         }
         catch (TargetInvocationException error)
         {

@@ -114,7 +114,8 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         }
         catch (ExternalException error)
         {
-            return $"the network does not take examples of {start.Features} features as a tensor [rows, {string.Join(", ", start.Picture ?? [start.Features])}]: {FirstLine.Of(error)}";
+            return $"the network does not accept examples of {start.Features} features as a tensor [rows, "
+                + $"{string.Join(", ", start.Picture ?? [start.Features])}]: {FirstLine.Of(error)}";
         }
     }
 

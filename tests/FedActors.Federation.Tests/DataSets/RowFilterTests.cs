@@ -95,7 +95,7 @@ public sealed class RowFilterTests
 
         string told = Assert.Throws<DataRequestException>(() => SiteRows.Open(wards.Source(), new() { Where = where })).ForOperator;
 
-        Assert.Contains("does not fit the kind", told, StringComparison.Ordinal);
+        Assert.Contains("does not match the type", told, StringComparison.Ordinal);
         Assert.DoesNotContain("ICU", told, StringComparison.OrdinalIgnoreCase);
     }
 

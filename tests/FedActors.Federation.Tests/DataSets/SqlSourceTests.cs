@@ -68,7 +68,7 @@ public abstract class SqlSourceContract : IDisposable
         Execute("delete from wards");
 
         Assert.Equal([100, 101, 102, 103], Wards.AgesOf(ExampleLoader.Load(site with { Data = rows.Data }, null).Train[0]));
-        Assert.Contains("returns no row", Assert.Throws<MalformedInputException>(() => SiteRows.Open(site.Data, DataRequest.None)).Message, StringComparison.Ordinal);
+        Assert.Contains("returned no rows", Assert.Throws<MalformedInputException>(() => SiteRows.Open(site.Data, DataRequest.None)).Message, StringComparison.Ordinal);
         Assert.DoesNotContain(Directory.GetFiles(Path.GetTempPath(), "fedactors-rows-*"), path => File.Exists(path) && new FileInfo(path).Length > 0);
     }
 

@@ -15,7 +15,7 @@ public sealed class StateDirectoryTests : IDisposable
     {
         using (Take("state"))
         {
-            Assert.Contains("the node of this kit is running already", Assert.Throws<MalformedInputException>(() => Take("state")).Message, StringComparison.Ordinal);
+            Assert.Contains("the node of this kit is already running", Assert.Throws<MalformedInputException>(() => Take("state")).Message, StringComparison.Ordinal);
             Take("other").Dispose();
         }
 

@@ -42,7 +42,7 @@ public sealed class StrategyAssemblyTests
         Assert.Contains("share", Refusal($"strategy {{ assembly = \"{Here}\", name = damped, damped.share = 7 }}"), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("nowhere.dll", "there is no such file")]
+    [InlineData("nowhere.dll", "the file does not exist")]
     [InlineData("FedActors.Core.xml", "cannot be loaded as an assembly")]
     [InlineData("FedActors.Core.dll", "has no strategy")]
     public void What_is_no_assembly_of_strategies_is_refused_at_its_place(string file, string reason)

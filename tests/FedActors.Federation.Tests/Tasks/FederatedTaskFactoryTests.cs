@@ -90,7 +90,7 @@ public sealed class FederatedTaskFactoryTests
         Assert.Equal(4, task.EvaluatorOf(new ClientId(0))!.Evaluate(task.InitialModel.Memory).Examples);
         Assert.Equal(7, task.Evaluator!.Evaluate(task.InitialModel.Memory).Examples);
         ArgumentException error = Assert.Throws<ArgumentException>(() => FederatedTaskFactory.FromExamples(Texts.Options("data { source = declared, centres = 3 }, run.cohort = 3"), sets));
-        Assert.Contains("2 train sets and data.centres is 3", error.Message);
+        Assert.Contains("2 training sets, but data.centres is 3", error.Message);
     }
 
     [Fact]

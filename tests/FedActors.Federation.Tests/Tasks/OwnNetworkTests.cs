@@ -32,7 +32,7 @@ public sealed class OwnNetworkTests : IDisposable
 
     [Fact]
     public void A_network_for_rows_of_another_size_is_refused_at_the_start() =>
-        RequireRefusal($"kind = torchscript, script = \"{Saved(features: 30)}\"", "does not take examples of 20 features");
+        RequireRefusal($"kind = torchscript, script = \"{Saved(features: 30)}\"", "does not accept examples of 20 features");
 
     [Fact]
     public void A_class_that_is_no_module_is_refused_with_those_that_are() =>
@@ -40,7 +40,7 @@ public sealed class OwnNetworkTests : IDisposable
 
     [Fact]
     public void A_module_that_has_registered_nothing_is_refused_with_the_call_that_it_lacks() =>
-        RequireRefusal($"kind = module, assembly = \"{OwnAssembly.Path}\", class = Forgetful", "has to end with RegisterComponents()");
+        RequireRefusal($"kind = module, assembly = \"{OwnAssembly.Path}\", class = Forgetful", "must end with RegisterComponents()");
 
     [Fact]
     public void A_file_that_is_no_network_is_refused()

@@ -80,7 +80,7 @@ public sealed class StartingModelTests : IDisposable
         Assert.Contains("the run's model has layers.0.weight[3, 5]; the file has layers.0.weight[3, 4]", refused.Message, StringComparison.Ordinal);
 
         refused = Assert.Throws<MalformedInputException>(() => Texts.Options($"{From("none.safetensors")}, {Blobs}"));
-        Assert.Contains("there is no such file", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("the file does not exist", refused.Message, StringComparison.Ordinal);
     }
 
     private string From(string file) => $"model.from = \"{Path.Combine(_directory, file)}\"";

@@ -167,7 +167,7 @@ public sealed class DatasetDownloadTests : IDisposable
         using var server = new ScriptedServer(ScriptedServer.Always("404 Not Found"));
         var refusal = await Assert.ThrowsAsync<MalformedInputException>(() => Fetch(server));
 
-        Assert.Contains($"{server.Address}images.gz: the server answered 404 (Not Found); 200 or 206 is expected", refusal.Message);
+        Assert.Contains($"{server.Address}images.gz: the server answered 404 (Not Found); expected 200 or 206", refusal.Message);
         Assert.Single(server.Requests);
         Assert.Empty(_time.Waits);
     }
@@ -187,7 +187,7 @@ public sealed class DatasetDownloadTests : IDisposable
         using var server = new ScriptedServer([.. Enumerable.Repeat(ScriptedServer.Ranged(File, cutAfter: 1000), 9)]);
         var refusal = await Assert.ThrowsAsync<MalformedInputException>(() => Fetch(server));
 
-        Assert.Contains("not received in 5 tries", refusal.Message);
+        Assert.Contains("the download failed after 5 attempts", refusal.Message);
         Assert.Contains($"5000 bytes are kept in {Part}", refusal.Message);
         Assert.Equal([1, 2, 4, 8], _time.Waits.Select(w => w.TotalSeconds));
         Assert.Equal(File[..5000], System.IO.File.ReadAllBytes(Part));
@@ -200,7 +200,7 @@ public sealed class DatasetDownloadTests : IDisposable
         using (var gone = new ScriptedServer()) { address = gone.Address; }
         var refusal = await Assert.ThrowsAsync<MalformedInputException>(() => Fetch(address, CancellationToken.None));
 
-        Assert.StartsWith($"{address}images.gz: not received in 5 tries", refusal.Message);
+        Assert.StartsWith($"{address}images.gz: the download failed after 5 attempts", refusal.Message);
     }
 
     [Fact]
@@ -211,7 +211,7 @@ public sealed class DatasetDownloadTests : IDisposable
         var refusal = await Assert.ThrowsAsync<MalformedInputException>(
             () => download.FetchAsync(Manifest(server.Address), _directory.Path, null, CancellationToken.None));
 
-        Assert.Contains("not received in 5 tries; the last failed with: no data was received for 60 seconds", refusal.Message);
+        Assert.Contains("the download failed after 5 attempts; the last error was: no data was received for 60 seconds", refusal.Message);
     }
 
     [Fact]

@@ -69,6 +69,6 @@ public sealed class DirichletPartitionerTests : PartitionerContract
     {
         var refusal = Assert.Throws<MalformedInputException>(() => new DirichletPartitioner(0.5).Partition(Sample(150), 100, 1));
 
-        Assert.Contains("100 sites with at least 10 examples each need 1000 examples; the set has 150", refusal.Message);
+        Assert.Contains("100 sites with at least 10 examples each need 1000 examples; the data set has 150", refusal.Message);
     }
 }

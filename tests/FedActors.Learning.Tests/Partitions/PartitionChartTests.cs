@@ -68,7 +68,7 @@ public sealed class PartitionChartTests
         Assert.All(widths, w => Assert.Equal(320, w));
         Assert.Equal("Examples per site", root.Element(Svg + "title")!.Value);
         Assert.Contains($"{centres} sites hold {centres * 2} examples", root.Element(Svg + "desc")!.Value);
-        Assert.Equal(shown < centres, root.Element(Svg + "desc")!.Value.Contains($"{shown} of them are drawn"));
+        Assert.Equal(shown < centres, root.Element(Svg + "desc")!.Value.Contains($"{shown} sites are shown"));
     }
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class ShardPartitionerTests : PartitionerContract
     {
         var refusal = Assert.Throws<MalformedInputException>(() => new ShardPartitioner(2).Partition(Sample(150), 100, 1));
 
-        Assert.Contains("100 sites x 2 shards need at least 200 examples; the set has 150", refusal.Message);
+        Assert.Contains("100 sites x 2 shards need at least 200 examples; the data set has 150", refusal.Message);
     }
 
     [Fact]

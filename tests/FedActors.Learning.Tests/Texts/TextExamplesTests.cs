@@ -57,6 +57,6 @@ public sealed class TextExamplesTests : IDisposable
 
         Assert.Equal(["a.txt", "b.txt"], TextExamples.Read(_directory.Path, new TextOptions { Length = 5 }).Keys.Distinct());
         Assert.Contains("too few", Assert.Throws<MalformedInputException>(() => TextExamples.Read(_directory.Path, new TextOptions())).Message);
-        Assert.Contains("there is no such file", Assert.Throws<MalformedInputException>(() => TextExamples.Read(_directory.File("c.txt"), new TextOptions())).Message);
+        Assert.Contains("the file or folder does not exist", Assert.Throws<MalformedInputException>(() => TextExamples.Read(_directory.File("c.txt"), new TextOptions())).Message);
     }
 }

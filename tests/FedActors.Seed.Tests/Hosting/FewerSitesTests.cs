@@ -48,7 +48,7 @@ public sealed class FewerSitesTests : IDisposable
     [InlineData("", 5, "`fedactors resume --members-min 5`")]
     [InlineData("run.uploads-min = 6", 5, "`fedactors resume --members-min 5 --uploads-min 5`")]
     [InlineData(Masked, 5, "`fedactors resume --members-min 5`")]
-    [InlineData(Masked, 1, "hide an update only among")]
+    [InlineData(Masked, 1, "secure aggregation (aggregation.encryption) requires")]
     [InlineData($"{Masked}, run.uploads-min = 6", 5, "start a new one")]
     [InlineData("aggregation.rule = krum", 4, "aggregation.rule = krum needs 5 updates")]
     public void Status_names_who_has_left_and_how_the_others_can_continue(string settings, int staying, string advice)
@@ -68,7 +68,7 @@ public sealed class FewerSitesTests : IDisposable
     [InlineData("run.uploads-min = 6", 5, null, "add --uploads-min 5")]
     [InlineData($"{Masked}, run.uploads-min = 6", 5, 5, "aggregation.encryption promises the sites")]
     [InlineData("privacy.mechanism = central, run.uploads-min = 6", 5, 5, "privacy.mechanism promises the sites")]
-    [InlineData(Masked, 1, null, "hide an update only among")]
+    [InlineData(Masked, 1, null, "secure aggregation (aggregation.encryption) requires")]
     [InlineData("aggregation.rule = krum", 4, 4, "needs 5 updates")]
     [InlineData("", null, 7, "at most 6 updates")]
     [InlineData("", 0, null, "at least 1 site")]

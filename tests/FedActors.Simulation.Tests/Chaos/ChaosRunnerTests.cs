@@ -143,7 +143,7 @@ public sealed class ChaosRunnerTests
         var lines = new List<string>();
         ChaosVerdict verdict = ChaosRun.Of(ChaosWorld.Draw(1001), lines.Add);
         Assert.Equal(verdict.Rounds, lines.Count(line => line.Contains(" committed with ")));
-        Assert.Contains(lines, line => line.Contains("everything is healed"));
+        Assert.Contains(lines, line => line.Contains("all faults have ended"));
     }
 
     [Fact]

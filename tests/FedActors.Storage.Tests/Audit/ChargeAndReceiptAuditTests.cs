@@ -38,7 +38,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     [Theory]
     [InlineData("delete from receipts where round = 2", "damage: run run: round 2: the receipts with root ")]
     [InlineData("update receipts set receipts = x'7b7d'", "damage: run run: round 1: ")]
-    [InlineData("update receipts set receipts = cast(replace(cast(receipts as text), '\"examples\":10', '\"examples\":11') as blob) where round = 1", "damage: run run: round 1: its receipts were changed: their root is ")]
+    [InlineData("update receipts set receipts = cast(replace(cast(receipts as text), '\"examples\":10', '\"examples\":11') as blob) where round = 1", "damage: run run: round 1: the round's receipts were changed: their root is ")]
     [InlineData("update privacy_draws set noise_multiplier = 2 where version = 2", "damage: run run: round 2: the record has noise 1.1 at rate 0.1; the ledger has 2 at 0.1.")]
     [InlineData("update privacy_draws set noise_multiplier = 0.5 where version = 1", "damage: run run: round 2: the record has epsilon ")]
     [InlineData("update privacy_draws set version = 3 where version = 2", "damage: the privacy ledger of hospitals has entry 3 instead of entry 2: entries are missing.")]
@@ -186,7 +186,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
 
         AuditReport report = StoreAudit.Check(_ground.Store);
 
-        Assert.Equal("warning: run run: its receipts were signed within one process, whose keys no longer exist: the signatures were not checked.", Assert.Single(report.Findings).ToString());
+        Assert.Equal("warning: run run: the run's receipts were signed within one process, whose keys no longer exist: the signatures were not checked.", Assert.Single(report.Findings).ToString());
         Assert.True(report.IsSound);
     }
 

@@ -105,15 +105,15 @@ public sealed class StoreAuditTests : IDisposable
     [InlineData("delete from rounds where round = 2", "damage: run run: round 3: expected round 2 at this position; rounds are missing.")]
     [InlineData("delete from rounds where round = 1", "damage: run run: round 2: expected round 1 at this position; rounds are missing.")]
     [InlineData("update rounds set hash = zeroblob(32) where round = 1", "damage: run run: round 2: the chain is broken: the record names")]
-    [InlineData("update rounds set epoch = 7 where round = 1", "damage: run run: round 2: its epoch 1 is smaller than the previous round's epoch 7.")]
-    [InlineData("update rounds set holder = 'x/00000000000000000000000000000000' where round = 3", "damage: run run: round 3: it was committed by x/")]
-    [InlineData("delete from terms", "damage: run run: round 1: it was committed by seed-a/")]
+    [InlineData("update rounds set epoch = 7 where round = 1", "damage: run run: round 2: the round's epoch 1 is smaller than the previous round's epoch 7.")]
+    [InlineData("update rounds set holder = 'x/00000000000000000000000000000000' where round = 3", "damage: run run: round 3: the round was committed by x/")]
+    [InlineData("delete from terms", "damage: run run: round 1: the round was committed by seed-a/")]
     [InlineData("update rounds set run_id = 'other', round = 1 where round = 3", "damage: run other: round 1: the record belongs to run run, round 3,")]
-    [InlineData("update runs set initial_model = zeroblob(32)", "damage: run run: round 1: it starts from model")]
-    [InlineData("update runs set configuration = zeroblob(32)", "damage: run run: round 1: its configuration is")]
-    [InlineData("delete from runs", "warning: run run: it has committed rounds but is not in the list of runs.")]
-    [InlineData("delete from lease", "warning: the lease has epoch 0, but epoch 1 was used: its row was deleted or set back. The next leader gets 2.")]
-    [InlineData("update rounds set committed_at = 1 where round = 3", "note: run run: round 3: its commit time is earlier than")]
+    [InlineData("update runs set initial_model = zeroblob(32)", "damage: run run: round 1: the round starts from model")]
+    [InlineData("update runs set configuration = zeroblob(32)", "damage: run run: round 1: the round's configuration is")]
+    [InlineData("delete from runs", "warning: run run: the run has committed rounds but is not in the list of runs.")]
+    [InlineData("delete from lease", "warning: the lease has epoch 0, but epoch 1 was used: the lease row was deleted or rolled back. The next leader gets 2.")]
+    [InlineData("update rounds set committed_at = 1 where round = 3", "note: run run: round 3: the round's commit time is earlier than")]
     public void What_was_changed_by_hand_is_found(string meddling, string finding)
     {
         new TrainedRun(_ground.Store, SomeSeeds.A).Commit(3);
@@ -136,7 +136,7 @@ public sealed class StoreAuditTests : IDisposable
 
         Assert.Contains(damaged.Findings, found => found.Sentence == $"blob {last} does not match its digest: it was changed or damaged.");
         Assert.All([damaged, missing], report => Assert.Contains(
-            report.Findings, found => found.ToString() == $"damage: run run: round 3: its model {last.Short} is not in the store or damaged; the run cannot be resumed."));
+            report.Findings, found => found.ToString() == $"damage: run run: round 3: the round's model {last.Short} is missing from the store or damaged; the run cannot be resumed."));
     }
 
     [Fact]
@@ -150,7 +150,7 @@ public sealed class StoreAuditTests : IDisposable
         };
         Assert.Equal(CommitOutcome.Committed, _ground.Store.OpenJournal(SomeSeeds.A).Append(lie));
 
-        Assert.Equal("damage: run run: round 2: its model changed by 2; the record says 2.5.", Assert.Single(Check().Findings).ToString());
+        Assert.Equal("damage: run run: round 2: the norm of the model's change is 2, but the record has 2.5.", Assert.Single(Check().Findings).ToString());
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class StoreAuditTests : IDisposable
 
         Assert.True(StoreAudit.Check(_ground.Store, settingsOf: run => new StoredSettings(run.Configuration, null)).IsSound);
         AuditFinding finding = Assert.Single(StoreAudit.Check(_ground.Store, settingsOf: _ => new StoredSettings(default, null)).Findings);
-        Assert.StartsWith("its settings have the digest 000000000000, but the run began with ", finding.Sentence);
+        Assert.StartsWith("the stored settings have the digest 000000000000, but the run began with ", finding.Sentence);
     }
 
     [Fact]

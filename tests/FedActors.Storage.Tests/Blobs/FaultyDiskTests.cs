@@ -67,7 +67,7 @@ public sealed class FaultyDiskTests : IDisposable
         StoreException failed = Assert.Throws<StoreException>(() => Put(blobs));
         StoreException again = Assert.Throws<StoreException>(() => Put(blobs));
 
-        Assert.Contains("The disk failed (Input/output error), and its content is known only after a restart. Check the disk, then restart the seed node", failed.Message);
+        Assert.Contains("The disk failed (Input/output error), and its contents cannot be verified until a restart. Check the disk, then restart the seed node", failed.Message);
         Assert.Contains("The disk failed (Input/output error)", again.Message);
         Assert.Equal(2, _disk.Flushed.Count(name => name.EndsWith(".part", StringComparison.Ordinal)));
         Assert.Null(blobs.Find(Digest));

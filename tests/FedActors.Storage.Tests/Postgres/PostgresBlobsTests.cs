@@ -83,7 +83,7 @@ public sealed class PostgresBlobsTests : BlobStoreContract, IDisposable
         MalformedInputException error = Assert.Throws<MalformedInputException>(
             () => StoreFactory.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path }));
 
-        Assert.EndsWith("another process uses this directory as its blob cache. Give each seed node its own directory.", error.Message);
+        Assert.EndsWith("another process is using this directory as its blob cache. Give each seed node its own directory.", error.Message);
     }
 
     protected override IBlobStore Another() => _ground.Second.Blobs;

@@ -31,7 +31,7 @@ public sealed class SqliteErrorsTests
         Exception error = Of(code, systemError);
 
         Assert.Contains("The disk failed (", Assert.IsType<StoreException>(error).Message);
-        Assert.Contains("known only after a restart", Assert.Throws<StoreException>(() => _health.Require("sqlite:x", "claiming the lease")).Message);
+        Assert.Contains("cannot be verified until a restart", Assert.Throws<StoreException>(() => _health.Require("sqlite:x", "claiming the lease")).Message);
     }
 
     [Fact]

@@ -44,8 +44,8 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
                 + "data.csv.decimal = \".\" or \",\"."
             : (column.NumberSigns & NumberSigns.Percent) != 0 && column.AboveOne.Line > 0
                 ? $"{column.AboveOne} has no percent sign, but other values in the column do. Write all of them the same way."
-            : column.TooLarge.Line > 0 ? $"{column.TooLarge} is outside the float32 range, which ends at 3.4e38. Drop or "
-                + "correct the row."
+            : column.TooLarge.Line > 0 ? $"{column.TooLarge} is outside the float32 range (at most 3.4e38). Drop or correct the "
+                + "row."
             : null;
     }
 

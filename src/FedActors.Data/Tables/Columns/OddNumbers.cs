@@ -17,7 +17,7 @@ internal static class OddNumbers
         string[] numbers = [.. found.OrderBy(odd => odd.Number).Select(odd => odd.Text).Distinct()];
         string[] places = [.. found.Select(odd => $"{odd.Name} ({odd.Text})")];
         return found.Length == 0 ? null : "suspicious values that occur repeatedly, far from all others: "
-            + $"{string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}. If they mean missing, set "
+            + $"{string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}. If they represent missing values, set "
             + $"data.csv.missing = [{string.Join(", ", numbers.Select(number => $"\"{number}\""))}]";
     }
 

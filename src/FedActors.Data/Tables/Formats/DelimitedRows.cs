@@ -84,7 +84,7 @@ internal sealed class DelimitedRows : CellRows
         {
             // Sep's buffer holds a row of 16 million characters.
             throw Refuse(
-                "from here on there is no line end for 16 million characters. Close the open quote, or correct "
+                "no line ending was found in the next 16 million characters. Close the open quote, or correct "
                 + "data.csv.delimiter.");
         }
     }

@@ -53,7 +53,7 @@ internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : Ce
         }
         catch (Exception error) when (error is InvalidDataException or System.Xml.XmlException or ExcelDataReader.Exceptions.ExcelReaderException)
         {
-            throw Refuse($"the workbook is damaged from here on: {error.Message}");
+            throw Refuse($"the workbook is damaged from this row onwards: {error.Message}");
         }
     }
 

@@ -66,7 +66,8 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
             names.Add($"\"{reader.Name}\"");
         }
         while (reader.NextResult());
-        throw new MalformedInputException(source, $"there is no sheet \"{name}\"; the workbook has {string.Join(", ", names)}. Correct data.csv.sheet.");
+        throw new MalformedInputException(source, $"the sheet \"{name}\" does not exist; the workbook has "
+            + $"{string.Join(", ", names)}. Correct data.csv.sheet.");
     }
 
     /// <summary>

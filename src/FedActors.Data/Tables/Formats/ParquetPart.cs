@@ -45,7 +45,8 @@ internal sealed record ParquetPart(string Name, Func<Stream> OpenBytes, IReadOnl
         catch (DllNotFoundException)
         {
             throw new MalformedInputException(source,
-                $"the Parquet library does not load on this system ({RuntimeInformation.RuntimeIdentifier}). Save the table as CSV.");
+                $"the Parquet library cannot be loaded on this system ({RuntimeInformation.RuntimeIdentifier}). Save the table "
+                + "as CSV.");
         }
     }
 }

@@ -147,7 +147,7 @@ internal sealed class TableBytes
         string table = FindTable("ZIP", archive.Entries.Select(entry => entry.FullName));
         return !archive.GetEntry(table)!.IsEncrypted ? table
             : throw new MalformedInputException(_path,
-                "the file is a ZIP archive with a password. Unpack it, and specify the table inside.");
+                "the file is a password-protected ZIP archive. Unpack it, and specify the table inside.");
     }
 
     private string FindTable(string format, IEnumerable<string> entries)

@@ -49,7 +49,7 @@ internal static class TableNotes
             "codes without a leading 0 are read as numbers",
                 ". List them in data.csv.categorical if they are not measurements");
         SayOf(column => column.Limit.Line > 0 && column.Reading.IsNumeric ? column.Limit.Text : null,
-            "a value with < or > is read as the number alone");
+            "a value with < or > is read as the number without that sign");
         SayOf(column => column.Reading.Unit, "units are removed from numbers");
         SayOf(column => column.Reading.AreTicks ? "" : null, "a cross, a tick or yes means yes, and an empty cell means no",
             ". To treat empty cells as missing, add \"\" to data.csv.missing");

@@ -211,7 +211,7 @@ internal sealed class TableScan
             if (count != _selection!.Lines.Length)
             {
                 throw new MalformedInputException(rows.Source,
-                    "the file changed while it was being read. Start again when it is complete.");
+                    "the file changed while it was being read. Try again when the file is completely written.");
             }
 
             return;
