@@ -62,13 +62,15 @@ public sealed class InitCommandTests : IDisposable
     [Fact]
     public void A_site_without_a_table_is_told_where_to_put_it_and_up_starts_nothing_until_then()
     {
-        CliOutcome init = Run("init", "--to", "study", "a=a.csv", "b", "--label", "the outcome", "--set", "node.policy.approval=manual");
+        CliOutcome init =
+            Run("init", "--to", "study", "a=a.csv", "b", "--label", "the outcome", "--set", "node.policy.approval=manual");
         CliOutcome up = Run("up", "study");
 
         Assert.Contains("save it as study/kits/b/data.csv", init.Output, StringComparison.Ordinal);
         Assert.Contains("site b: its table", up.Errors, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(_directory["study/logs"], "*.log"));
-        Assert.All(new LocalFederation(_directory["study"]).Validate().Nodes, node => Assert.Equal(ApprovalMode.Manual, node.Rules.Approval));
+        Assert.All(new LocalFederation(_directory["study"]).Validate().Nodes,
+            node => Assert.Equal(ApprovalMode.Manual, node.Rules.Approval));
     }
 
     [Fact]
@@ -87,7 +89,8 @@ public sealed class InitCommandTests : IDisposable
         Assert.True(up.Code == ExitCode.Done, up.Output + up.Errors);
         Assert.Contains("5 of 5 rounds committed", up.Output, StringComparison.Ordinal);
         Assert.Contains("3 of 3 sites took part", up.Output, StringComparison.Ordinal);
-        string model = Assert.Single(Directory.GetFiles(_directory["my study/results"], "model.safetensors", SearchOption.AllDirectories));
+        string model =
+            Assert.Single(Directory.GetFiles(_directory["my study/results"], "model.safetensors", SearchOption.AllDirectories));
         Assert.Equal("the outcome", TrainedModel.Open(model).Card.Schema!.Label.Name);
     }
 

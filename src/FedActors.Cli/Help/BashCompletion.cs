@@ -1,6 +1,8 @@
 namespace FedActors.Cli.Help;
 
-/// <summary>Generates the completion script for bash. It needs neither the bash-completion package nor this program at run time.</summary>
+/// <summary>
+/// Generates the completion script for bash. It needs neither the bash-completion package nor this program at run time.
+/// </summary>
 internal static class BashCompletion
 {
     public static string Script(IEnumerable<CommandCompletion> commands) => $$"""
@@ -40,7 +42,8 @@ internal static class BashCompletion
 
     private static IEnumerable<string> Cases(CommandCompletion command)
     {
-        ValueCompletion argument = command.Argument ?? new([.. command.Command.Subcommands.Select(inner => inner.Name)], PathKind.None);
+        ValueCompletion argument =
+            command.Argument ?? new([.. command.Command.Subcommands.Select(inner => inner.Name)], PathKind.None);
         yield return $"'{command.Path}:') options='{string.Join(' ', command.Options.Select(option => option.Name))}'{Set(argument)}";
         foreach (IGrouping<string, OptionCompletion> alike in command.Options.Where(option => option.Value is not null)
             .GroupBy(option => Set(option.Value!)))

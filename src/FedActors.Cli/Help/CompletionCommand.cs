@@ -18,7 +18,8 @@ internal static class CompletionCommand
         }.Does(parsed =>
         {
             IEnumerable<CommandCompletion> commands = CommandCompletion.All(parsed.RootCommandResult.Command);
-            Console.Out.Write(parsed.GetValue(shell) == "bash" ? BashCompletion.Script(commands) : ZshCompletion.Script(commands));
+            Console.Out.Write(parsed.GetValue(shell) == "bash"
+                ? BashCompletion.Script(commands) : ZshCompletion.Script(commands));
         });
     }
 }

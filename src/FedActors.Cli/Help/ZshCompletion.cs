@@ -47,7 +47,8 @@ internal static class ZshCompletion
 
     private static string Spec(OptionCompletion option)
     {
-        string summary = string.Concat(option.Summary.Select(letter => letter is '[' or ']' or '\\' ? $"\\{letter}" : $"{letter}"));
+        string summary =
+            string.Concat(option.Summary.Select(letter => letter is '[' or ']' or '\\' ? $"\\{letter}" : $"{letter}"));
         string name = option.IsRepeatable ? $"*{option.Name}" : option.Name;
         return option.Value is { } value ? $"{name}=[{summary}]:value:{Action(value)}" : $"{name}[{summary}]";
     }

@@ -6,7 +6,8 @@ namespace FedActors.Cli.Local;
 internal static class HoconText
 {
     /// <summary>Returns a JSON string, which HOCON reads literally.</summary>
-    public static string Quoted(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
+    public static string Quoted(string text) =>
+        $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 
     /// <summary>Returns the quoted path of a file, relative to the directory of the configuration that names it.</summary>
     public static string PathFrom(string directory, string file) =>

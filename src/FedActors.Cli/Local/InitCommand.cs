@@ -46,7 +46,8 @@ internal static class InitCommand
         OutputPlace.RequireDirectory("--to", directory);
         if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Order().FirstOrDefault() is { } entry)
         {
-            throw new UsageException($"--to is {directory}, which contains {Path.GetFileName(entry)}, and init overwrites nothing. "
+            throw new UsageException(
+                $"--to is {directory}, which contains {Path.GetFileName(entry)}, and init overwrites nothing. "
                 + "Name a new or empty directory.");
         }
     }

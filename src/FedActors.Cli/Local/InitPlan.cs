@@ -28,7 +28,8 @@ internal sealed class InitPlan
         UsesTables = NeedsTables(stated);
         _defaults = [.. Defaults(stated, name).Where(setting => !stated.HasValue(setting.Split('=')[0]))];
         ConfigSection root = Parse(_defaults);
-        Run = SettingWarnings.Read(SettingPlace.Start, root);
+        Run = FederationReader.ReadAlone(root);
+        SettingWarnings.Print(IneffectiveSettings.In(NodesIncludeRun ? SettingPlace.AnyFile : SettingPlace.Start, root, Run));
         RequireSites();
     }
 
@@ -67,7 +68,8 @@ internal sealed class InitPlan
         $"data {{ source = csv, csv.file = {path}{(NodesIncludeRun ? ", centres = 1" : "")} }}\n";
 
     private ConfigSection Parse(string[] defaults) => HoconText.Parse(
-        HoconText.Lines(defaults) + (_runFile is null ? "" : $"include required({HoconText.Quoted(Path.GetFullPath(_runFile))})\n"),
+        HoconText.Lines(defaults)
+            + (_runFile is null ? "" : $"include required({HoconText.Quoted(Path.GetFullPath(_runFile))})\n"),
         LocalFederation.RunFileName,
         _runSettings);
 
@@ -75,7 +77,8 @@ internal sealed class InitPlan
     {
         string? source = stated.HasValue("data.source") ? stated.Section("data").String("source", "") : null;
         bool hasFiles = Sites.Any(site => site.File is not null), isStudy = StudyRun.IsIn(stated);
-        bool hasOwnData = source is not (null or "declared") || stated.HasValue("data.csv.file") || stated.HasValue("data.csv.files");
+        bool hasOwnData =
+            source is not (null or "declared") || stated.HasValue("data.csv.file") || stated.HasValue("data.csv.files");
         if (hasOwnData && (hasFiles || isStudy))
         {
             throw new UsageException($"{_runFile ?? "--set"} names the run's data, but in this federation each site has its own "
@@ -84,7 +87,8 @@ internal sealed class InitPlan
 
         if (hasFiles && !isStudy && _runFile is null && !stated.HasValue("data.label"))
         {
-            throw new UsageException("choose what to compute: --label COLUMN trains a model, --analysis KIND computes statistics, "
+            throw new UsageException(
+                "choose what to compute: --label COLUMN trains a model, --analysis KIND computes statistics, "
                 + "and --run FILE.conf uses your own run file. "
                 + $"{CommandText.Of("data", "show", Sites.First(site => site.File is not null).File!)} lists the columns.");
         }
@@ -109,7 +113,8 @@ internal sealed class InitPlan
         }
 
         yield return $"data.centres={Sites.Count}";
-        foreach (string setting in UsesTables ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? Generated : [])
+        foreach (string setting in UsesTables
+            ? ["data.source=declared"] : _runFile is null && !stated.HasValue("data.source") ? Generated : [])
         {
             yield return setting;
         }
@@ -121,12 +126,14 @@ internal sealed class InitPlan
         string count = Figures.Count(Sites.Count, "site");
         if (Run.Run.Sites.Except(Sites.Select(site => site.Name)).FirstOrDefault() is { } absent)
         {
-            throw new UsageException($"run.sites names {absent}, which is not among the sites. Add the site, or change run.sites.");
+            throw new UsageException(
+                $"run.sites names {absent}, which is not among the sites. Add the site, or change run.sites.");
         }
 
         if (!UsesTables && Run.Data.Centres != Sites.Count)
         {
-            throw new UsageException($"the run divides its data among {Run.Data.Centres} sites (data.centres), and the federation "
+            throw new UsageException(
+                $"the run divides its data among {Run.Data.Centres} sites (data.centres), and the federation "
                 + $"has {count}. Name {Run.Data.Centres} sites, or add --set data.centres={Sites.Count}.");
         }
 

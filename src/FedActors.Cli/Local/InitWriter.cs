@@ -34,7 +34,8 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         Issue(
             new IssueOrder { Role = PeerRole.Seed, Name = LocalFederation.SeedName, Hosts = ["127.0.0.1", "localhost"] },
             new KitSettings { RunFile = federation.RunFile, Listen = $"127.0.0.1:{port}", Advertise = address });
-        Issue(new IssueOrder { Role = PeerRole.Operator, Name = LocalFederation.OperatorName }, new KitSettings { Seeds = [address] });
+        Issue(new IssueOrder { Role = PeerRole.Operator, Name = LocalFederation.OperatorName },
+            new KitSettings { Seeds = [address] });
         foreach ((int number, InitSite site) in plan.Sites.Index())
         {
             stop.ThrowIfCancellationRequested();

@@ -44,7 +44,8 @@ internal sealed record LocalFederation(string Root)
     /// <returns>The seed node's port, and the nodes' options in the order of <see cref="Sites"/>.</returns>
     public (int Port, IReadOnlyList<NodeOptions> Nodes) Validate()
     {
-        IPEndPoint listen = Loopback(SeedFile, "seed-node.listen", SeedReader.Read(ConfigurationLoader.Load(SeedFile, [])).Listen);
+        IPEndPoint listen =
+            Loopback(SeedFile, "seed-node.listen", SeedReader.Read(ConfigurationLoader.Load(SeedFile, [])).Listen);
         return (listen.Port, [.. Sites.Select(NodeFileOf).Select(ReadNode)]);
     }
 

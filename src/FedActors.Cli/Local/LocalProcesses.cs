@@ -17,7 +17,9 @@ internal sealed class LocalProcesses(LocalFederation federation, UpProgress prog
         }
     }
 
-    /// <summary>Describes a process that has exited, or a seed node that cannot lead and has no standby; otherwise null.</summary>
+    /// <summary>
+    /// Describes a process that has exited, or a seed node that cannot lead and has no standby; otherwise null.
+    /// </summary>
     public string? FindFailure() => _seeds.Concat(_nodes).FirstOrDefault(process => !process.IsRunning) is { } exited
         ? exited.DescribeExit(federation.LogOf(exited.Name))
         : progress.Resignation;

@@ -1,17 +1,21 @@
 namespace FedActors.Cli.Local;
 
-/// <summary>The options of <c>fedactors init</c> that choose what the run computes, and the settings that they stand for.</summary>
+/// <summary>
+/// The options of <c>fedactors init</c> that choose what the run computes, and the settings that they stand for.
+/// </summary>
 internal static class RunChoice
 {
     private const string Linear = "linear", Describe = "describe", Glm = "glm";
 
     private static readonly Option<string?> Label = Options.Text("--label", "COLUMN", "Train a model that predicts this column.");
 
-    private static readonly Option<string?> Model = Options.Text("--model", "KIND", "With --label: softmax (logistic regression), "
+    private static readonly Option<string?> Model =
+        Options.Text("--model", "KIND", "With --label: softmax (logistic regression), "
         + "linear (linear regression), mlp (a neural network) or trees (boosted trees). Default: softmax, or linear with "
         + "--regression.");
 
-    private static readonly Option<bool> Regression = Options.Flag("--regression", "With --label: predict a number, not a class.");
+    private static readonly Option<bool> Regression =
+        Options.Flag("--regression", "With --label: predict a number, not a class.");
 
     private static readonly Option<string?> Analysis = Options.Text("--analysis", "KIND", "Compute statistics instead of "
         + "training: describe (a table of all columns), glm (regression), cox or kaplan-meier (survival).");
@@ -35,9 +39,12 @@ internal static class RunChoice
     public static IReadOnlyList<Option> Chosen { get; } = [Label, Model, Regression, Analysis, Formula, Family, RunFile];
 
     /// <summary>Returns the user's own run file, or null.</summary>
-    public static string? FileOf(ParseResult parsed) => parsed.GetValue(RunFile) is { } file ? ConfigurationFile.Require(file) : null;
+    public static string? FileOf(ParseResult parsed) =>
+        parsed.GetValue(RunFile) is { } file ? ConfigurationFile.Require(file) : null;
 
-    /// <summary>Returns the run's settings as <c>path=value</c>; none if the options choose neither a label nor an analysis.</summary>
+    /// <summary>
+    /// Returns the run's settings as <c>path=value</c>; none if the options choose neither a label nor an analysis.
+    /// </summary>
     /// <exception cref="UsageException">The options contradict each other or are incomplete.</exception>
     public static IReadOnlyList<string> SettingsOf(ParseResult parsed)
     {
@@ -50,7 +57,8 @@ internal static class RunChoice
         RefuseUnless(parsed, parsed.GetValue(Label) is not null, "--label COLUMN", Model, Regression);
         RefuseUnless(parsed, analysis is not (null or Describe), "--analysis glm, cox or kaplan-meier", Formula);
         RefuseUnless(parsed, analysis == Glm, "--analysis glm", Family);
-        return analysis is not null ? OfAnalysis(parsed, analysis) : parsed.GetValue(Label) is { } label ? OfModel(parsed, label) : [];
+        return analysis is not null
+            ? OfAnalysis(parsed, analysis) : parsed.GetValue(Label) is { } label ? OfModel(parsed, label) : [];
     }
 
     private static string[] OfModel(ParseResult parsed, string label)
@@ -58,8 +66,10 @@ internal static class RunChoice
         bool isRegression = parsed.GetValue(Regression) || parsed.GetValue(Model) == Linear;
         string model = parsed.GetValue(Model) ?? (isRegression ? Linear : "softmax");
         return isRegression && model == "softmax"
-            ? throw new UsageException("--model softmax predicts classes, and --regression predicts a number. Remove one of them.")
-            : [$"model.kind={model}", $"data.label={HoconText.Quoted(label)}", .. isRegression ? ["data.regression=true"] : (string[])[]];
+            ? throw new UsageException(
+                "--model softmax predicts classes, and --regression predicts a number. Remove one of them.")
+            : [$"model.kind={model}", $"data.label={HoconText.Quoted(label)}", .. isRegression
+                ? ["data.regression=true"] : (string[])[]];
     }
 
     private static List<string> OfAnalysis(ParseResult parsed, string kind)

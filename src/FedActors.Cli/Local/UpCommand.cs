@@ -14,7 +14,8 @@ internal static class UpCommand
 
     private static readonly Option<int?> Port = Options.Port("--port", "Move the seed node to this port, and update the kits.");
 
-    private static readonly Option<int?> DashboardPort = Options.Port("--dashboard-port", "The dashboard's port. Default: any free port.");
+    private static readonly Option<int?> DashboardPort =
+        Options.Port("--dashboard-port", "The dashboard's port. Default: any free port.");
 
     public static Command Build()
     {
@@ -38,7 +39,8 @@ internal static class UpCommand
         bool exits = parsed.GetValue(Exits);
         if (exits && parsed.GetValue(DashboardPort) is not null)
         {
-            throw new UsageException("--exit-when-run-ends opens no dashboard, so --dashboard-port has no effect. Remove one of them.");
+            throw new UsageException(
+                "--exit-when-run-ends opens no dashboard, so --dashboard-port has no effect. Remove one of them.");
         }
 
         using FileStream held = Lock(federation);
@@ -68,7 +70,8 @@ internal static class UpCommand
     {
         if (dashboard is not null)
         {
-            Console.Out.WriteLine($"Dashboard: {dashboard.Link} (the link works once, within {PageRelay.LinkLife.TotalMinutes:0} minutes)");
+            Console.Out.WriteLine(
+                $"Dashboard: {dashboard.Link} (the link works once, within {PageRelay.LinkLife.TotalMinutes:0} minutes)");
             PageCommand.Open(dashboard.Link, parsed);
         }
     }
@@ -85,7 +88,8 @@ internal static class UpCommand
         Directory.CreateDirectory(federation.Logs);
         try
         {
-            return new FileStream(Path.Combine(federation.Logs, ".lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+            return new FileStream(Path.Combine(federation.Logs, ".lock"), FileMode.OpenOrCreate, FileAccess.Write,
+                FileShare.None);
         }
         catch (IOException error) when (!DiskRoom.IsUsedUp(error) && !DiskRoom.IsReadOnly(error))
         {
@@ -101,7 +105,8 @@ internal static class UpCommand
         (int port, IReadOnlyList<NodeOptions> nodes) = federation.Validate();
         foreach ((string site, NodeOptions node) in federation.Sites.Zip(nodes))
         {
-            if (node.Federation.Data is { Source: DataSource.Csv, Csv: var csv } && csv.PathIn(null) is var table && !Path.Exists(table))
+            if (node.Federation.Data is { Source: DataSource.Csv, Csv: var csv }
+                && csv.PathIn(null) is var table && !Path.Exists(table))
             {
                 throw new MalformedInputException($"site {site}",
                     $"its table {table} does not exist. Save it there, or change data.csv.file in {federation.NodeFileOf(site)}.");
@@ -127,7 +132,8 @@ internal static class UpCommand
         catch (SocketException error)
         {
             string other = $"{(port is < 1024 or ushort.MaxValue ? LocalFederation.DefaultPort : port + 1)}";
-            throw new MalformedInputException($"port {port}", $"the seed node cannot listen on it ({error.Message}). Choose another "
+            throw new MalformedInputException($"port {port}",
+                $"the seed node cannot listen on it ({error.Message}). Choose another "
                 + $"port, for example: {CommandText.Of("up", federation.Root, "--port", other)}");
         }
     }

@@ -69,14 +69,16 @@ internal sealed class UpMonitor(
         }
 
         ShowWait(Seed, null);
-        Dictionary<string, RunStatus> led = (status.Runs ?? [current]).DistinctBy(run => run.RunId).ToDictionary(run => run.RunId);
+        Dictionary<string, RunStatus> led =
+            (status.Runs ?? [current]).DistinctBy(run => run.RunId).ToDictionary(run => run.RunId);
 
         // The leader gives no state for the internal runs that compute column sums and folds.
         RunRow[] stored = [.. connection.Ask(client => client.RunsAsync()).Where(row => row.State is not null)];
         foreach (RunRow row in stored.Where(row => row.State is "ended" or "failed" && !led.ContainsKey(row.RunId)))
         {
             // A short run of the queue can end between two polls. Runs of earlier sessions already have their results.
-            bool isOld = !_seen.Contains(row.RunId) && (row.State == "failed" || Directory.Exists(federation.ResultsOf(row.RunId)));
+            bool isOld =
+                !_seen.Contains(row.RunId) && (row.State == "failed" || Directory.Exists(federation.ResultsOf(row.RunId)));
             if (!isOld && !_finished.Contains(row.RunId))
             {
                 Observe(connection.Ask(client => client.StatusOfAsync(row.RunId)), exits);
@@ -91,7 +93,8 @@ internal sealed class UpMonitor(
     private void Observe(RunStatus run, bool exits)
     {
         bool isStalled = run is { Phase: "waiting" or "paused", Detail: not null };
-        ShowWait(run.RunId, isStalled ? $"run {run.RunId}: {run.Detail}{(run.Next is { } next ? $". What to do: {next}" : "")}" : null);
+        ShowWait(run.RunId, isStalled
+            ? $"run {run.RunId}: {run.Detail}{(run.Next is { } next ? $". What to do: {next}" : "")}" : null);
         if (run.Phase != "ended")
         {
             _finished.Remove(run.RunId);

@@ -52,7 +52,8 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
 
     private static bool IsWarning(JsonElement entry) => Field(entry, "level") is "warning" or "error";
 
-    private static string Field(JsonElement entry, string name) => entry.TryGetProperty(name, out JsonElement value) ? $"{value}" : "";
+    private static string Field(JsonElement entry, string name) =>
+        entry.TryGetProperty(name, out JsonElement value) ? $"{value}" : "";
 
     // The seed node's count of skipped round lines would be wrong here, because this class skips more.
     [GeneratedRegex(@"  \(\d+ rounds? before it not shown\)$")]

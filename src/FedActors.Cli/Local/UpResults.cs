@@ -34,7 +34,8 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
         while (true)
         {
             CentresSummary scores = connection.Ask(client => client.CentresAsync(run.RunId));
-            bool isComplete = scores.MetricsRound >= (scores.ExportedRound ?? run.Committed) && scores.MetricsCentres >= scores.TookPart;
+            bool isComplete =
+                scores.MetricsRound >= (scores.ExportedRound ?? run.Committed) && scores.MetricsCentres >= scores.TookPart;
             if (isComplete || Stopwatch.GetElapsedTime(began) > ScoresMax || stop.WaitHandle.WaitOne(Interval))
             {
                 return scores;
@@ -56,7 +57,8 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
         {
             Execute(ResultsCommand.Build(), [.. ofRun, "--to", directory]);
         }
-        catch (ProblemException error) when (!error.Problem.Retryable && (!run.IsStudy || error.Problem.Reason == Reasons.NoResult))
+        catch (ProblemException error) when (!error.Problem.Retryable
+            && (!run.IsStudy || error.Problem.Reason == Reasons.NoResult))
         {
             Print([run.IsStudy ? error.Problem.Detail : "The learning curve and each site's scores are on the dashboard."]);
         }
