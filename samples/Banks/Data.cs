@@ -1,5 +1,5 @@
 #:property RestorePackagesWithLockFile=false
-// Writes loans.csv: loans of eight banks, and whether they were paid back. Each bank has customers of its own kind.
+// Writes loans.csv: the loans of eight banks, and whether each defaulted. The banks differ in their customers' incomes.
 var random = new Random(1);
 string[] housing = ["rents", "owns", "with-family"];
 using var file = new StreamWriter("loans.csv");

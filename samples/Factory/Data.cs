@@ -1,6 +1,6 @@
 #:property RestorePackagesWithLockFile=false
-// Writes machines.csv: a row for each day of 30 machines, and whether the machine failed within a week.
-// The old presses are hydraulic and also fail when they lose oil. They are the ones to which the seed in run.conf gives a slow computer.
+// Writes machines.csv: one row per day for each of 30 presses, and whether the press failed within a week.
+// The old presses also fail when they lose oil. The random seed in run.conf gives the same presses slow computers.
 int[] old = [1, 4, 10, 12, 13, 14, 16, 20, 21];
 var random = new Random(1);
 using var file = new StreamWriter("machines.csv");

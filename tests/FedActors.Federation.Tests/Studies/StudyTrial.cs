@@ -10,6 +10,7 @@ using FedActors.Computations.Agreement;
 using FedActors.Configuration;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
+using FedActors.Data.Tables.Options;
 
 namespace FedActors.Federation.Tests.Studies;
 
@@ -20,7 +21,8 @@ internal sealed class StudyTrial
     private readonly MethodCatalogue _methods;
     private readonly int _cellMin;
 
-    public StudyTrial(string settings, string[] tables, int cellMin = 1, bool isMasked = false, IAnalysisMethod? own = null)
+    public StudyTrial(string settings, string[] tables, int cellMin = 1, bool isMasked = false, IAnalysisMethod? own = null,
+        Func<int, CsvOptions, CsvOptions>? atSite = null)
     {
         using var directory = new TemporaryDirectory();
         var options = FederationReader.ReadText(settings, "study.conf");
@@ -33,9 +35,9 @@ internal sealed class StudyTrial
             DataOptions data = options.Data with
             {
                 Source = DataSource.Csv, Request = DataRequest.None,
-                Csv = options.Data.Csv with { File = directory[$"{site}.csv"] },
+                Csv = (atSite?.Invoke(site, options.Data.Csv) ?? options.Data.Csv) with { File = directory[$"{site}.csv"] },
             };
-            using SiteRows rows = SiteRows.OpenForStudy(data, options.Data.Request, needs.Columns);
+            using SiteRows rows = SiteRows.OpenForStudy(data, options.Data.RequestForSites, needs.Columns, needs.UsesFeatures);
             return StudyTable.Read(rows, _plan, needs);
         })];
         Descriptions = [.. Tables.Select((table, site) => (NameOf(site), StudyDescription.Of(table, cellMin)))];
@@ -50,6 +52,9 @@ internal sealed class StudyTrial
 
     /// <summary>Each site's answers, in the order of the rounds.</summary>
     public List<(int Site, SumReader Answer)> Answers { get; } = [];
+
+    /// <summary>Each round's query.</summary>
+    public List<JsonElement> Queries { get; } = [];
 
     public static string Glm(string formula, string more = "") =>
         $"analysis {{ kind = glm, family = gaussian, formula = \"{formula}\" }}\n{more}";
@@ -68,6 +73,7 @@ internal sealed class StudyTrial
         byte[] state = source.Start();
         while (source.Ask(state) is { } query)
         {
+            Queries.Add(JsonElement.Parse(query.Body));
             state = source.Update(state, sites.Select(site => site.Answer(query.Body, CancellationToken.None))
                 .Aggregate((sum, answer) => [.. sum.Zip(answer, (a, b) => a + b)]));
         }
@@ -81,7 +87,8 @@ internal sealed class StudyTrial
     {
         CellMin = _cellMin,
         IsMasked = Study.IsMasked,
-        Permissions = SitePermissions.FiguresBySite,
+        Permissions = SitePermissions.FiguresBySite | (_plan.TrainsTrees
+            ? SitePermissions.TestScores | SitePermissions.UnmaskedHistograms : 0),
         Answered = (layout, answer) => Answers.Add((site, new SumReader(layout, answer))),
     };
 }
