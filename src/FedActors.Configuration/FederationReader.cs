@@ -62,13 +62,15 @@ internal static class FederationReader
         if (options.Data.Csv.Files.Count > 0 && !isNode)
         {
             throw root.Error("data.csv.files",
-                "this setting applies only to analyses and trees. For other models, concatenate the files and partition them with data.csv.key.");
+                "this setting applies only to analyses and trees. For other models, concatenate the files and partition them "
+                    + "with data.csv.key.");
         }
 
         // A node's file may include the run file, but a node always receives its analyses and trees from the seed nodes.
         options = options.Model.Kind != ModelKind.Trees ? options : options with
         {
-            Model = usual.Model, Run = options.Run with { BestBy = null, BestDirection = null, Patience = 0, Target = null, Local = usual.Run.Local },
+            Model = usual.Model, Run = options.Run with { BestBy = null, BestDirection = null, Patience = 0, Target = null,
+                Local = usual.Run.Local },
         };
         options = options with { Study = null, Validation = isNode ? null : options.Validation };
         options = isNode ? options : WithCohort(root, StartedFrom(options));

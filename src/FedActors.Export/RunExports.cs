@@ -158,7 +158,8 @@ internal sealed class RunExports : IDisposable
             CatchUp();
             if (_run is { } run && report.Metrics.Count > 0)
             {
-                Figure[] figures = [.. report.Metrics.Where(metric => metric.Key is "loss" or "accuracy").Select(metric => new Figure(metric.Key, metric.Value))];
+                Figure[] figures = [.. report.Metrics.Where(metric => metric.Key is "loss" or "accuracy")
+                    .Select(metric => new Figure(metric.Key, metric.Value))];
                 Put(new News.Measured(run, report.Iteration, null, TimeProvider.System.GetUtcNow(), figures));
             }
         }
@@ -173,7 +174,8 @@ internal sealed class RunExports : IDisposable
             Judge(trees.Training.Kept, metrics);
         }
 
-        End(end.Reason switch { RunEndReason.Failed => RunOutcome.Failed, RunEndReason.Stopped => RunOutcome.Stopped, _ => RunOutcome.Done },
+        End(end.Reason switch { RunEndReason.Failed => RunOutcome.Failed, RunEndReason.Stopped => RunOutcome.Stopped,
+            _ => RunOutcome.Done },
             $"{trees?.Model ?? end.Model}");
     }
 
@@ -243,7 +245,8 @@ internal sealed class RunExports : IDisposable
             _openRound.ForEach(Put);
             _openRound.Clear();
         }
-        else if (run is { TellsSites: true, ExportsRounds: true } && _tasks.Hear(now, happened) is { } took && happened is RunEvent.SlotEnded { Outcome: SlotOutcome.Counted or SlotOutcome.Straggler } ended)
+        else if (run is { TellsSites: true, ExportsRounds: true } && _tasks.Hear(now, happened) is { } took
+            && happened is RunEvent.SlotEnded { Outcome: SlotOutcome.Counted or SlotOutcome.Straggler } ended)
         {
             // Held until the round commits: before the first commit, the run has no identity to find it by.
             _openRound.AddRange(OfSite(run, ended.Client, ended.Key.Round.Value, at, [new Figure("seconds", took.TotalSeconds)]));

@@ -105,7 +105,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     /// <summary>Returns the test metrics of the last iteration that has them.</summary>
     public Dictionary<string, double> NewestMetrics(BoostState state) =>
-        _metrics.Names.Zip(MemoryMarshal.Cast<byte, double>(_pages.NewestFirst(state.Training!.History).First()).ToArray()).ToDictionary();
+        _metrics.Names.Zip(MemoryMarshal.Cast<byte, double>(_pages.NewestFirst(state.Training!.History).First()).ToArray())
+            .ToDictionary();
 
     private SeedBooster BoosterOf(BoostState state) => _booster ??= BoosterWith(
         JsonSerializer.Deserialize(_pages.Get(state.Training!.Setup), BoostJson.Default.BoostSetup)!, state.Labels!);

@@ -7,7 +7,8 @@ public sealed class AnalysisSettings(IReadOnlyDictionary<string, IReadOnlyList<s
 {
     internal IEnumerable<string> Names => values.Keys;
 
-    internal AnalysisSettings With(string name, string value) => new(new Dictionary<string, IReadOnlyList<string>>(values) { [name] = [value] });
+    internal AnalysisSettings With(string name, string value) =>
+        new(new Dictionary<string, IReadOnlyList<string>>(values) { [name] = [value] });
 
     /// <summary>Whether the run file contains the setting.</summary>
     public bool Has(string name) => values.ContainsKey(name);

@@ -36,7 +36,9 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Label { get; init; }
 
-    /// <summary>The sites' own markers for missing values, which a trained model's file records; null if there are none.</summary>
+    /// <summary>
+    /// The sites' own markers for missing values, which a trained model's file records; null if there are none.
+    /// </summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? MissingWords { get; init; }
 

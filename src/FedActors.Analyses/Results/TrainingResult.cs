@@ -12,7 +12,9 @@ internal sealed record TrainingResult(int Iterations, int Kept, IReadOnlyList<Fe
     /// <summary>The number of test rows behind <see cref="Curves"/>.</summary>
     public long TestRows { get; init; }
 
-    /// <summary>Each test metric after 0, 1, 2, ... iterations, by its name in <c>run.best-by</c>; null without test rows.</summary>
+    /// <summary>
+    /// Each test metric after 0, 1, 2, ... iterations, by its name in <c>run.best-by</c>; null without test rows.
+    /// </summary>
     public IReadOnlyDictionary<string, double[]>? Curves { get; init; }
 }
 

@@ -31,7 +31,8 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
                 $"\".\" in the formula would use a column that looks like an identifier. The site's log names it. {Fix}");
         }
 
-        Skipped = !needs.UsesFeatures ? [] : [.. _offered.Where(column => !DataRequest.Names([.. named, key?.Name ?? ""], column.Name))
+        Skipped = !needs.UsesFeatures ? []
+            : [.. _offered.Where(column => !DataRequest.Names([.. named, key?.Name ?? ""], column.Name))
             .Select(column => (column.Name, Reason: WhyNoFeature(column)!)).Where(column => column.Reason is not null)];
         bool IsTaken(ColumnProfile column) => needs.UsesAllColumns || (needs.FollowsOtherAnalyses && column.PassedOver is null)
             || (needs.UsesFeatures && WhyNoFeature(column) is null);

@@ -7,7 +7,8 @@ namespace FedActors.Analyses.Trees;
 internal static class TreePredictions
 {
     /// <summary>Returns the model without covers and gains, which describe the other sites' rows.</summary>
-    public static JsonElement ForSites(TreeModel model) => (model with { Trees = TreeCodec.Decode(TreeCodec.ForSites(model.Trees)) }).ToJson();
+    public static JsonElement ForSites(TreeModel model) =>
+        (model with { Trees = TreeCodec.Decode(TreeCodec.ForSites(model.Trees)) }).ToJson();
 
     /// <summary>Returns one number per row, the probability of the second of two classes, or one probability per class.</summary>
     public static Predicted Of(TreeModel model, ISiteData data, int[] rows)

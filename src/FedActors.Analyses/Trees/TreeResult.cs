@@ -47,7 +47,8 @@ internal static class TreeResult
         }
 
         double total = gains.Sum();
-        return [.. model.Features.Select((column, at) => new FeatureImportance(column.Name, total > 0 ? gains[at] / total : 0, gains[at], splits[at]))
+        return [.. model.Features.Select(
+            (column, at) => new FeatureImportance(column.Name, total > 0 ? gains[at] / total : 0, gains[at], splits[at]))
             .OrderByDescending(feature => feature.Gain)];
     }
 
@@ -63,16 +64,21 @@ internal static class TreeResult
                 [_, var positive] => $"the probability of {problem.Label.Name} = {positive} with the logistic loss.",
                 var classes => $"the {classes.Count} classes of {problem.Label.Name} with the softmax loss.",
             },
-            $"{Trees(outcome.Kept)}{(problem.Outputs > 1 ? " per class" : "")} of depth at most {options.Depth} {(outcome.Kept == 1 ? "was" : "were")} "
+            $"{Trees(outcome.Kept)}{(problem.Outputs > 1 ? " per class" : "")} of depth at most {options.Depth} "
+                + $"{(outcome.Kept == 1 ? "was" : "were")} "
                 + $"{(earlier > 0 ? $"added to the {earlier} of an earlier model" : "grown")}, with a learning rate of "
                 + $"{options.LearningRate}, an L2 penalty of {options.L2} and up to {options.Bins} bins per numeric feature.",
             options is { RowShare: 1, ColumnShare: 1 } ? null
                 : $"Each tree used {options.RowShare:0.#%} of the rows and {options.ColumnShare:0.#%} of the features.",
             options.BalancesClasses ? "The classes were weighted to equal totals." : options.ClassWeights.Count == 0 ? null
-                : $"The class weights were {string.Join(", ", options.ClassWeights.Zip(problem.Label.Levels!, (weight, level) => $"{weight} for {level}"))}.",
-            options.Increasing.Count == 0 ? null : $"The prediction cannot fall as {string.Join(" or ", options.Increasing)} rises.",
-            options.Decreasing.Count == 0 ? null : $"The prediction cannot rise as {string.Join(" or ", options.Decreasing)} rises.",
-            options.BestBy is not { } metric ? null : $"Training stopped after {Trees(outcome.Trained)}; the model keeps the number "
+                : $"The class weights were "
+                    + $"{string.Join(", ", options.ClassWeights.Zip(problem.Label.Levels!, (weight, level) => $"{weight} for {level}"))}.",
+            options.Increasing.Count == 0 ? null
+                : $"The prediction never falls as one of these features rises: {string.Join(", ", options.Increasing)}.",
+            options.Decreasing.Count == 0 ? null
+                : $"The prediction never rises as one of these features rises: {string.Join(", ", options.Decreasing)}.",
+            options.BestBy is not { } metric ? null
+                : $"Training stopped after {Trees(outcome.Trained)}; the model keeps the number "
                 + $"with the best {metric} on the test rows, so its test scores are slightly optimistic.",
         ];
         return string.Join(' ', sentences.OfType<string>());
@@ -80,7 +86,8 @@ internal static class TreeResult
 
     private static string Trees(int count) => count == 1 ? "1 tree" : $"{count} trees";
 
-    private static IEnumerable<string> Warnings(TreeProblem problem, BoostOutcome outcome, TrainingResult training, HeldOutScores? test)
+    private static IEnumerable<string> Warnings(TreeProblem problem, BoostOutcome outcome, TrainingResult training,
+        HeldOutScores? test)
     {
         if (training.Importance[0].Splits == 0)
         {
@@ -90,13 +97,15 @@ internal static class TreeResult
 
         if (problem.LeafRowsMin > problem.Options.MinRows)
         {
-            yield return $"Each leaf has at least {problem.LeafRowsMin} rows, because that is the sites' highest node.policy.cell-min. "
+            yield return $"Each leaf has at least {problem.LeafRowsMin} rows, because that is the sites' highest "
+                + $"node.policy.cell-min. "
                 + $"To get the same model from fedactors run, set model.trees.min-rows = {problem.LeafRowsMin}.";
         }
 
         if (test is null && problem.Options.TestShare > 0)
         {
-            yield return "There are no test scores: too few rows are held out, or the sites' node.policy.metrics lack test-scores.";
+            yield return "There are no test scores: too few rows are held out, or the sites' node.policy.metrics lack "
+                + "test-scores.";
         }
 
         if (test is not null && outcome.Labels.MostRowsRepeat)
@@ -107,7 +116,8 @@ internal static class TreeResult
 
         if ((test?.Auc ?? test?.R2)?.Estimate >= LeakScoreMin && training.Importance is [{ Share: >= LeakShareMin } first, _, ..])
         {
-            yield return $"The test scores are nearly perfect and rest on the column \"{first.Feature}\". If it is known only after "
+            yield return $"The test scores are nearly perfect and rest on the column \"{first.Feature}\". If it is known only "
+                + $"after "
                 + "the outcome, add it to data.ignored.";
         }
     }

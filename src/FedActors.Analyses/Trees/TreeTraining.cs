@@ -15,7 +15,8 @@ internal sealed record TreeTrainingQuery(BoostQuery? Boost, JsonElement? Model, 
 internal sealed partial class TreeTrainingJson : JsonSerializerContext;
 
 /// <summary>Grows the trees, and then scores the final model on the sites' test rows.</summary>
-internal sealed class TreeTraining(TreeProblem problem) : IComputation<TreeTrainingState, TreeTrainingQuery>, IReportsProgress<TreeTrainingState>
+internal sealed class TreeTraining(TreeProblem problem) : IComputation<TreeTrainingState, TreeTrainingQuery>,
+    IReportsProgress<TreeTrainingState>
 {
     private readonly BoostComputation _boost = new(problem, outcome => TreeResult.Of(problem, outcome, test: null));
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Classes);
@@ -25,12 +26,15 @@ internal sealed class TreeTraining(TreeProblem problem) : IComputation<TreeTrain
 
     public TreeTrainingQuery? Ask(TreeTrainingState state) =>
         state.Scores is not { } scores ? _boost.Ask(state.Boost) is { } growth ? new(growth, null, null) : null
-        : Scorer().Ask(scores) is { } query ? new(null, _forSites ??= TreePredictions.ForSites(_boost.Outcome(state.Boost).Model), query)
+        : Scorer().Ask(scores) is { } query
+            ? new(null, _forSites ??= TreePredictions.ForSites(_boost.Outcome(state.Boost).Model), query)
         : null;
 
-    public string? Progress(TreeTrainingState state) => state.Scores is null ? _boost.Progress(state.Boost) : "scoring the test rows";
+    public string? Progress(TreeTrainingState state) =>
+        state.Scores is null ? _boost.Progress(state.Boost) : "scoring the test rows";
 
-    public SumLayout Layout(TreeTrainingQuery query) => query.Boost is { } growth ? _boost.Layout(growth) : Scorer().Layout(query.Scores!);
+    public SumLayout Layout(TreeTrainingQuery query) =>
+        query.Boost is { } growth ? _boost.Layout(growth) : Scorer().Layout(query.Scores!);
 
     public void Answer(TreeTrainingQuery query, ISiteData data, SumWriter sum)
     {
@@ -81,5 +85,6 @@ internal sealed class TreeTraining(TreeProblem problem) : IComputation<TreeTrain
     /// <param name="model">The model to score at a site; null at the seed node.</param>
     private HeldOutScoring Scorer(JsonElement? model = null) => new(_target, problem.Study, data => data.Cached(
         (this, Sha256Digest.Of(JsonMarshal.GetRawUtf8Value(model!.Value))),
-        () => HeldOut.Of(_target, [TreePredictions.Of(TreeModel.Read(model.Value), data, TrainingRows.Of(problem, data).HeldOut)])));
+        () => HeldOut.Of(_target,
+            [TreePredictions.Of(TreeModel.Read(model.Value), data, TrainingRows.Of(problem, data).HeldOut)])));
 }

@@ -20,7 +20,8 @@ internal sealed class TreesMethod : IPredictiveMethod
     {
         var options = TreeOptions.Read(settings.Has("label") ? settings : settings.With("label", ""));
         var needs = new AnalysisNeeds(
-            $"boosted trees that predict {(options.Label is "" ? "the data set's label" : options.Label)} from the other columns", [])
+            $"boosted trees that predict {(options.Label is "" ? "the data set's label" : options.Label)} from the other "
+                + $"columns", [])
         {
             UsesFeatures = true,
         };

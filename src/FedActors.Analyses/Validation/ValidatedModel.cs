@@ -49,7 +49,8 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
     {
         Study alone = study with { CellMin = 1, IsMasked = false };
         var open = new UncheckedRows(data, staysAtSite: true);
-        AnalysisResult fit = LocalComputation.Run(method.CreateForFold(_settings, alone), open.Subset(scheme.RowsOf(data, fold, false)));
+        AnalysisResult fit = LocalComputation.Run(method.CreateForFold(_settings, alone),
+            open.Subset(scheme.RowsOf(data, fold, false)));
         if (fit.Terms?.Any(term => term.Note == "separation") == true)
         {
             warnings.Add("The site's own model has separation: its rows are too few or too uniform to estimate every term.");

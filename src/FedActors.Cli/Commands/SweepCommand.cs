@@ -35,7 +35,8 @@ internal static class SweepCommand
             ModelMeasure? measure = parsed.GetValue(by) is { } name ? (ModelMeasure)ModelMeasures.Names.ToList().IndexOf(name) : null;
             string? cluster = parsed.GetValue(kit);
             SweepPlan plan = SweepPlan.Of(
-                path, overrides, parsed.GetValue(tries) ?? [], parsed.GetValue(search), parsed.GetValue(trials), measure, cluster is not null);
+                path, overrides, parsed.GetValue(tries) ?? [], parsed.GetValue(search), parsed.GetValue(trials), measure,
+                    cluster is not null);
             if (cluster is not null && (overrides.DataDirectory ?? (object?)overrides.Threads) is not null)
             {
                 throw new UsageException("--data and --threads apply only to simulations: with --kit, each node has its own "
@@ -49,7 +50,8 @@ internal static class SweepCommand
             }
 
             SettingWarnings.Print(IneffectiveSettings.InAll(plan.Sweep.Trials.Select(trial => Ineffective(
-                plan, path, overrides with { Settings = [.. overrides.Settings, .. trial.Settings] }, cluster is null ? SettingPlace.Simulate : SettingPlace.Start))));
+                plan, path, overrides with { Settings = [.. overrides.Settings, .. trial.Settings] },
+                    cluster is null ? SettingPlace.Simulate : SettingPlace.Start))));
             var session = new SweepSession(parsed, plan, CommandText.Of(["sweep", path, .. parsed.Tokens.SkipWhile(token => token.Value != parsed.GetValue(file)).Skip(1).Select(token => token.Value)]));
             if (plan.IsOfTrees)
             {
@@ -81,6 +83,7 @@ internal static class SweepCommand
 
         ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(changes));
         bool isOnCluster = place == SettingPlace.Start;
-        return IneffectiveSettings.In(place, root, TreeTrials.Read(root, isOnCluster), isOnCluster ? null : ScenarioSettings.Reference);
+        return IneffectiveSettings.In(place, root, TreeTrials.Read(root, isOnCluster),
+            isOnCluster ? null : ScenarioSettings.Reference);
     }
 }

@@ -15,7 +15,8 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
     public string Unit => IsOfTrees ? "tree" : "round";
 
     /// <exception cref="UsageException">A setting cannot be swept, or the metric does not apply.</exception>
-    public static SweepPlan Of(string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials, ModelMeasure? by,
+    public static SweepPlan Of(string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials,
+        ModelMeasure? by,
         bool isOnCluster = false)
     {
         bool isOfTrees = TreeRun.IsIn(ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides)));
@@ -34,8 +35,10 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
 
             IReadOnlyList<Trial> sets = search == Grid || (search == Halving && isListed) ? Sweep.Grid(settings) : Sweep.Random(settings, Math.Min(trials ?? TrialsUsual, Sweep.TrialsMax), options.Seed);
             bool triesRounds = settings.Any(setting => setting.Path == lengthPath);
-            Trial[] all = [.. sets.Select(trial => Read(trial.Settings) is var own && triesRounds ? trial with { Rounds = LengthOf(own) } : trial)];
-            return new SweepPlan(options, settings, search == Halving ? Sweep.Halving(all, LengthOf(options)) : Sweep.Whole(all, LengthOf(options)), by ?? options.Run.BestBy);
+            Trial[] all = [.. sets.Select(trial => Read(trial.Settings) is var own && triesRounds
+                ? trial with { Rounds = LengthOf(own) } : trial)];
+            return new SweepPlan(options, settings, search == Halving ? Sweep.Halving(all, LengthOf(options))
+                : Sweep.Whole(all, LengthOf(options)), by ?? options.Run.BestBy);
         }
         catch (FormatException error)
         {
@@ -76,7 +79,8 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
         }
     }
 
-    private static string? Conflict(SweptSetting[] settings, ScenarioOverrides overrides, string search, int? trials, string rounds)
+    private static string? Conflict(SweptSetting[] settings, ScenarioOverrides overrides, string search, int? trials,
+        string rounds)
     {
         bool Tries(string path) => settings.Any(setting => setting.Path == path);
         return settings.GroupBy(setting => setting.Path).FirstOrDefault(same => same.Count() > 1) is { Key: { } twice } ?

@@ -50,7 +50,9 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
     private void SayResult(TrialResult result)
     {
         string measure = result.By is ModelMeasure.Accuracy or ModelMeasure.Loss ? "" : $"{result.Goal.Name} {SweepReport.Show(result.By, result.Value),7}  ";
-        Say($"trial {result.Trial.Number,3}  {Figures.Count(result.Rounds, plan.Unit),10}  {measure}accuracy {Figures.Percent(result.Accuracy),7}  loss {Figures.Loss(result.Loss),7}  {string.Join("  ", result.Trial.Settings)}");
+        Say($"trial {result.Trial.Number,3}  {Figures.Count(result.Rounds, plan.Unit),10}  {measure}accuracy "
+            + $"{Figures.Percent(result.Accuracy),7}  loss {Figures.Loss(result.Loss),7}  "
+            + $"{string.Join("  ", result.Trial.Settings)}");
         if (result.EndReason != "rounds-done")
         {
             Note(ShownText.Shorten(result.EndDetail is { } detail ? $"{result.EndReason}: {detail}" : result.EndReason, ReasonLengthMax));
@@ -65,7 +67,8 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
             Say($"The best by {report.Goal.Name}:");
             foreach (TrialResult result in report.Ranked.Where(result => result.Value is not null).Take(ShownMax))
             {
-                Say($"  {report.Show(result.Value),8}  trial {result.Trial.Number,3}  {(_sweep.Rungs.Count > 1 ? $"{Figures.Count(result.Rounds, plan.Unit),10}  " : "")}{string.Join("  ", result.Trial.Settings)}");
+                Say($"  {report.Show(result.Value),8}  trial {result.Trial.Number,3}  "
+                    + $"{(_sweep.Rungs.Count > 1 ? $"{Figures.Count(result.Rounds, plan.Unit),10}  " : "")}{string.Join("  ", result.Trial.Settings)}");
             }
 
             foreach (string doubt in report.Doubts())

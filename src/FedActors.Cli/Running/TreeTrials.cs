@@ -7,7 +7,8 @@ internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (Clus
     public const string Count = "model.trees.count";
 
     // A timestamp in the run names keeps a repeated sweep from finding the runs of an earlier one.
-    private readonly string _begun = cluster is null ? "trial" : DateTimeOffset.UtcNow.ToString("MMddHHmmss", CultureInfo.InvariantCulture);
+    private readonly string _begun = cluster is null ? "trial"
+        : DateTimeOffset.UtcNow.ToString("MMddHHmmss", CultureInfo.InvariantCulture);
     private readonly Dictionary<Trial, string> _runs = [];
 
     /// <summary>Reads a run of trees as its trials will, without opening any table.</summary>
@@ -22,12 +23,15 @@ internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (Clus
     {
         ScenarioOverrides changes = Of(trial, $"{Count}={trees}");
         ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(changes));
-        string name = _runs[trial] = $"{Read(root, cluster is not null).Name}-{_begun}-{trial.Number}{(_runs.ContainsKey(trial) ? $"-{trees}" : "")}";
+        string name = _runs[trial] =
+            $"{Read(root, cluster is not null).Name}-{_begun}-{trial.Number}{(_runs.ContainsKey(trial) ? $"-{trees}" : "")}";
         root = ConfigurationLoader.Load(path, [.. Scenario.SettingsOf(changes), HoconDocument.Assignment("name", name)]);
         long began = Environment.TickCount64;
-        (TreeSummary? model, string? failure) = cluster is { Connection: var connection } ? Start(connection, root, stop) : Simulate(root, changes, stop);
+        (TreeSummary? model, string? failure) = cluster is { Connection: var connection } ? Start(connection, root, stop)
+            : Simulate(root, changes, stop);
         TrialResult result = TrialResult.Of(
-            trial, trees, model?.ValueOf("accuracy"), model?.ValueOf("loss"), metrics: null, by, (Environment.TickCount64 - began) / 1e3,
+            trial, trees, model?.ValueOf("accuracy"), model?.ValueOf("loss"), metrics: null, by,
+                (Environment.TickCount64 - began) / 1e3,
             model is null ? "failed" : "rounds-done");
         return result with { Value = model?.ValueOf(result.By.Name()), EndDetail = failure };
     }
@@ -56,5 +60,6 @@ internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (Clus
         return outcome.Result is { } json ? (TreeSummary.Of(json), null) : (null, outcome.End.Detail);
     }
 
-    private ScenarioOverrides Of(Trial trial, params string[] more) => overrides with { Settings = [.. overrides.Settings, .. trial.Settings, .. more] };
+    private ScenarioOverrides Of(Trial trial, params string[] more) =>
+        overrides with { Settings = [.. overrides.Settings, .. trial.Settings, .. more] };
 }

@@ -49,7 +49,9 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
         [
             .. StudyFiles.Write(directory.Path, result, facts, ReportDirectory, options.Data.Csv.Table.MissingWords)
                 .Select(path => $"wrote {path}"),
-            .. options.Study!.TrainsTrees ? [$"predict each row of a table: {CommandText.Of("predict", "--model", directory.ModelPath, "--data", "FILE")}"] : (string[])[],
+            .. options.Study!.TrainsTrees
+                ? [$"predict each row of a table: "
+                + $"{CommandText.Of("predict", "--model", directory.ModelPath, "--data", "FILE")}"] : (string[])[],
             $"check its {facts.Rounds} rounds: {CommandText.Of("verify", "--store", $"{directory.Store}")}",
         ]);
     });
@@ -70,7 +72,8 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
             Names = study.Study.Sites,
         };
         using StoredRun stored = directory.Open(options, shape: null, columns: null);
-        var exported = new ExportedRun { Options = options, Read = (from, countMax) => stored.Read(options.Run.RunId, from, countMax) };
+        var exported =
+            new ExportedRun { Options = options, Read = (from, countMax) => stored.Read(options.Run.RunId, from, countMax) };
         using TreeProgress? progress = TreeProgress.Follow(study, exported, progressPath, Say);
         QueryOutcome outcome = InProcessQueries.Run(
             options.Run.ForQueries(queries), options.Configuration, study.Source, study.AnswererOf, options.ThreadCount, stored,

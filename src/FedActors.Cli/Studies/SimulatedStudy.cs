@@ -7,7 +7,8 @@ internal static class SimulatedStudy
 {
     /// <param name="path">The run file, to which the world's files are relative.</param>
     /// <param name="say">Receives the progress of trees.</param>
-    public static (LocalStudy Study, SimulatedOutcome Simulated) Run(StudyFile file, string path, Action<string> say, CancellationToken stop)
+    public static (LocalStudy Study, SimulatedOutcome Simulated) Run(StudyFile file, string path, Action<string> say,
+        CancellationToken stop)
     {
         FederationOptions options = file.Options;
         ClusterOptions world = ScenarioReader.Read(
@@ -19,7 +20,8 @@ internal static class SimulatedStudy
         {
             Names = study.Study.Sites, RowsOf = study.RowsOf, Configuration = file.Options.Configuration,
         };
-        using TreeProgress? progress = TreeProgress.Follow(study, new ExportedRun { Options = options, IsVirtualTime = true }, null, say);
+        using TreeProgress? progress = TreeProgress.Follow(study, new ExportedRun { Options = options, IsVirtualTime = true },
+            null, say);
         SimulatedOutcome simulated = SimulatedQueries.Run(world, computation, progress is null ? null : progress.Observe, stop);
         progress?.End(simulated.Outcome);
         return (study, simulated);

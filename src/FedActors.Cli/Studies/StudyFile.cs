@@ -68,7 +68,8 @@ internal sealed class StudyFile
         catch (AgreementException error)
         {
             ConfigSection[] sections =
-                [Root.Section(StudySettings.One), Root.Section("model.trees"), .. Options.Study!.Analyses.Select(each => StudyReader.SectionOf(Root, each.Name))];
+                [Root.Section(StudySettings.One), Root.Section("model.trees"),
+                    .. Options.Study!.Analyses.Select(each => StudyReader.SectionOf(Root, each.Name))];
             throw error.Setting is { } setting ? sections.First(section => section.HasValue(setting)).Error(setting, error.Message)
                 : new MalformedInputException("the sites' tables", error.Message);
         }

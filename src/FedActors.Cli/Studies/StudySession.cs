@@ -13,7 +13,8 @@ internal abstract class StudySession : Session
         if (parsed.GetValue(Options.Contributions))
         {
             throw new UsageException(
-                "--contributions measures model updates, and a run of analyses or trees has none. Use validation.folds to compare the "
+                "--contributions measures model updates, and a run of analyses or trees has none. Use validation.folds to "
+                    + "compare the "
                 + "sites.");
         }
     }
@@ -21,7 +22,8 @@ internal abstract class StudySession : Session
     protected StudyFile Load(ConfigSection root, SettingPlace place, ScenarioOverrides changes)
     {
         var file = new StudyFile(root, changes, options =>
-            SettingWarnings.Print(IneffectiveSettings.In(place, root, options, place == SettingPlace.Simulate ? ScenarioSettings.Reference : null)));
+            SettingWarnings.Print(IneffectiveSettings.In(place, root, options,
+                place == SettingPlace.Simulate ? ScenarioSettings.Reference : null)));
         foreach (string note in file.Notes)
         {
             (WantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable(note));

@@ -16,7 +16,8 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, Action<s
     /// <param name="say">Receives at most one line every few seconds.</param>
     public static TreeProgress? Follow(LocalStudy study, ExportedRun run, string? progressPath, Action<string> say)
     {
-        TreeProgress? progress = run.Options.Study!.TrainsTrees ? new(run, progressPath is null ? null : new ProgressFile(progressPath), say) : null;
+        TreeProgress? progress = run.Options.Study!.TrainsTrees
+            ? new(run, progressPath is null ? null : new ProgressFile(progressPath), say) : null;
         study.Observe = progress is null ? null : progress.Observe;
         return progress;
     }

@@ -17,7 +17,8 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         SiteTable first = sites[0].Table;
         return targets.Length == 1 ? needs.WithLabel(needs.Outcome ?? first.Label, isRegression: first.Classes is null)
             : throw new AgreementException("the sites' own settings predict different things: "
-                + string.Join("; ", targets.Select(same => $"{Target(same.First().Table)} at {SchemaMerge.Names(same.Select(each => each.Site))}"))
+                + string.Join("; ", targets.Select(
+                    same => $"{Target(same.First().Table)} at {SchemaMerge.Names(same.Select(each => each.Site))}"))
                 + ". Set data.label and data.regression in the run file.");
     }
 
@@ -42,7 +43,8 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         foreach (StudyColumn column in columns)
         {
             bool isLabel = column.Name == label;
-            if (column.Levels is not { } levels || StudyNeeds.For(plan.Levels, column.Name) is not null || Wording.AreYesNo(levels))
+            if (column.Levels is not { } levels || StudyNeeds.For(plan.Levels, column.Name) is not null
+                || Wording.AreYesNo(levels))
             {
                 yield return column;
             }
@@ -53,12 +55,14 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
             }
             else if (levels.Count > LevelsMax)
             {
-                notes.Add($"column \"{column.Name}\" is skipped: the sites have {levels.Count} different values in it, and the limit is {LevelsMax}");
+                notes.Add($"column \"{column.Name}\" is skipped: the sites have {levels.Count} different values in it, and the "
+                    + $"limit is {LevelsMax}");
             }
             else
             {
                 // Which spelling is the most frequent depends on the sites, so the order ignores spelling.
-                yield return StudyLevels.AreNumbers(levels) ? column : column with { Levels = [.. levels.OrderBy(CategoryKey.Of, StringComparer.Ordinal)] };
+                yield return StudyLevels.AreNumbers(levels) ? column
+                    : column with { Levels = [.. levels.OrderBy(CategoryKey.Of, StringComparer.Ordinal)] };
             }
         }
     }
@@ -75,7 +79,8 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         string[] without = [.. found.Where(each => each.Column is null).Select(each => each.Site)];
         (string Site, SiteColumn? Column)[] against = [.. found.Where(each => each.Column?.PassedOver is not null)];
         string? reason = without.Length > 0
-            ? $"{SchemaMerge.Have(without)} no such column. To use it, map its name there with data.csv.spellings, or add an empty column"
+            ? $"{SchemaMerge.Have(without)} no such column. To use it, map its name there with data.csv.spellings, or add an "
+                + $"empty column"
             : against.Length == 0 ? null
             : against.Length == sites.Length ? against[0].Column!.PassedOver
             : $"at {SchemaMerge.Names(against.Select(each => each.Site))} {against[0].Column!.PassedOver}";

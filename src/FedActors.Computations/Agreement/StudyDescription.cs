@@ -11,7 +11,8 @@ internal static class StudyDescription
     public static SiteTable Of(StudyTable table, int cellMin) => new(table.Options.Label ?? "",
     [
         .. table.Columns.Select(column => Describe(table, column, cellMin)),
-        .. table.Skipped.Select(column => new SiteColumn(column.Name, ColumnKind.Category) { Words = [], PassedOver = column.Reason }),
+        .. table.Skipped.Select(
+            column => new SiteColumn(column.Name, ColumnKind.Category) { Words = [], PassedOver = column.Reason }),
     ])
     {
         // The classes themselves are the levels of the label's column.

@@ -77,7 +77,8 @@ internal sealed class StudyMerge
         string[] names = [.. columns.Select(column => column.Name)];
         if (stated?.FirstOrDefault(name => !DataRequest.Names(names, name)) is { } unused)
         {
-            throw new AgreementException((_features is null ? $"analysis.{setting} names the column \"{unused}\", which no analysis uses."
+            throw new AgreementException(
+                (_features is null ? $"analysis.{setting} names the column \"{unused}\", which no analysis uses."
                     : $"model.trees.{setting} names the column \"{unused}\", which is neither the label nor a feature.")
                 + $"{(Wording.Nearest(unused, names) is { } near ? $" Is it \"{near}\"?" : "")} Correct or remove it.")
             {

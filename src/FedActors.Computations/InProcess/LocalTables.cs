@@ -16,7 +16,8 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         {
             // The key stays available as a column, because one process has no need to hide it from other sites.
             CsvOptions csv = options.Data.Csv with { File = file, Table = options.Data.Csv.Table with { Key = null } };
-            SiteRows rows = SiteRows.OpenLocalForStudy(options.Data with { Csv = csv }, directory, needs.Columns, needs.UsesFeatures);
+            SiteRows rows = SiteRows.OpenLocalForStudy(options.Data with { Csv = csv }, directory, needs.Columns,
+                needs.UsesFeatures);
             TableProfile profile = rows.Table.Profile;
             notes.Add($"{Path.GetFileName(profile.Source)}: {profile.Rows} row{(profile.Rows == 1 ? "" : "s")}");
             notes.AddRange(profile.Notes.Concat(rows.Notes).Select(note => $"  {note}"));

@@ -23,7 +23,9 @@ internal sealed record ModelOptions
 
     public StartingModel? From { get; init; }
 
-    /// <summary>The settings of <c>model.trees</c>. The label and the other settings that all models share are not set here.</summary>
+    /// <summary>
+    /// The settings of <c>model.trees</c>. The label and the other settings that all models share are not set here.
+    /// </summary>
     public TreeOptions Trees { get; init; } = NoTrees;
 
     /// <summary>The declared levels of categories and classes for trees, by column.</summary>
@@ -90,7 +92,8 @@ internal sealed record ModelOptions
     };
 }
 
-internal enum ModelKind { Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript, Flower, Nvflare, Trees }
+internal enum ModelKind { Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript, Flower,
+    Nvflare, Trees }
 
 internal enum InitialisationKind
 {

@@ -62,7 +62,8 @@ internal static class ModelSettings
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
             "The kind of model. Built in: softmax, logistic (2 classes), linear (regression), mlp, trees (boosted trees, "
-            + "for tables), cnn and resnet18 (images), lstm (character-level text). Your own network (docs/TRAINERS.md): python, torchscript, module. An existing "
+            + "for tables), cnn and resnet18 (images), lstm (character-level text). Your own network (docs/TRAINERS.md): python, "
+            + "torchscript, module. An existing "
             + "client of another framework (docs/FLOWER-AND-NVFLARE.md): flower, nvflare. none: a flat vector with synthetic "
             + "updates, used with data.source = none.")
             .CountsAlways().In(Everywhere)

@@ -28,7 +28,8 @@ internal static class StudyReader
         if (TreeRun.IsIn(root))
         {
             throw root.Error(several.Value.Fields.Count > 0 ? Several : One,
-                "a run either computes analyses or trains trees. Remove this section; trees take levels from model.trees.levels.");
+                "a run either computes analyses or trains trees. Remove this section; trees take levels from "
+                    + "model.trees.levels.");
         }
 
         (string Name, ConfigSection Section)[] named =

@@ -60,15 +60,20 @@ internal static class TreeSettings
             ? byColumn.Select(column => ($"{setting.Key}.{column.Key}", TextsOf(column.Value!)))
             : [(setting.Key, TextsOf(setting.Value!))]);
 
-    private static IReadOnlyList<string> TextsOf(JsonNode value) => value is JsonArray list ? [.. list.Select(each => $"{each}")] : [$"{value}"];
+    private static IReadOnlyList<string> TextsOf(JsonNode value) =>
+        value is JsonArray list ? [.. list.Select(each => $"{each}")] : [$"{value}"];
 
-    private static float[] ReadEdges(ConfigSection section, string path) => [.. section.Doubles(path).Select(TreeModel.FeatureValue)];
+    private static float[] ReadEdges(ConfigSection section, string path) =>
+        [.. section.Doubles(path).Select(TreeModel.FeatureValue)];
 
-    private static SettingType<IReadOnlyDictionary<string, T>> ByColumn<T>(Func<ConfigSection, string, T> read, Func<T, JsonNode?> write)
+    private static SettingType<IReadOnlyDictionary<string, T>> ByColumn<T>(Func<ConfigSection, string, T> read,
+        Func<T, JsonNode?> write)
         where T : class
     {
-        JsonObject Json(IReadOnlyDictionary<string, T> lists) => new(lists.Select(each => KeyValuePair.Create(each.Key, write(each.Value))));
-        return new("section with a list for each column", (section, name, _) => Read(section.Section(name)), Json, lists => Json(lists).ToJsonString());
+        JsonObject Json(IReadOnlyDictionary<string, T> lists) =>
+            new(lists.Select(each => KeyValuePair.Create(each.Key, write(each.Value))));
+        return new("section with a list for each column", (section, name, _) => Read(section.Section(name)), Json,
+            lists => Json(lists).ToJsonString());
 
         SortedDictionary<string, T> Read(ConfigSection columns)
         {

@@ -11,7 +11,8 @@ internal static partial class Contradictions
             + "fedactors predict.");
         Refuse(root, options.SyntheticTraining, "training.synthetic", "trees are grown from real rows; remove it.");
         Refuse(root, options is { Validation: not null, Model.From: not null }, "validation",
-            "the trees of model.from may have been grown on the held-out rows, which would inflate the scores. Remove one of the two.");
+            "the trees of model.from may have been grown on the held-out rows, which would inflate the scores. Remove one of the "
+                + "two.");
         RefuseBestWithoutMetric(root, run);
         if (run.BestBy is { } by)
         {
@@ -20,11 +21,14 @@ internal static partial class Contradictions
             bool knowsLabel = data.IsTable || data.RequestForSites.Regression is not null;
             Refuse(root, by == ModelMeasure.Named, Name,
                 $"{found} only scripts can define their own metrics; use one of {string.Join(", ", ModelMeasures.Names)}.");
-            Refuse(root, run.BestDirection is { } direction && direction == MetricDirection.Max != MetricGoal.Of(by).IsMoreBetter, Name,
+            Refuse(root,
+                run.BestDirection is { } direction && direction == MetricDirection.Max != MetricGoal.Of(by).IsMoreBetter, Name,
                 $"{found} run.best-direction would select its worst value; remove run.best-direction.");
             Refuse(root, knowsLabel && by != ModelMeasure.Loss && by.IsOfClasses() == data.IsRegression, Name,
-                $"{found} the model predicts {(data.IsRegression ? "numbers; use loss, mean-absolute-error or r2" : "classes; use loss, accuracy, auc, precision, recall or f1")}.");
-            Refuse(root, data.TestShare == 0, Name, $"{found} there are no test rows to measure it on; set data.test-share, for example to 0.2.");
+                $"{found} the model predicts "
+                    + $"{(data.IsRegression ? "numbers; use loss, mean-absolute-error or r2" : "classes; use loss, accuracy, auc, precision, recall or f1")}.");
+            Refuse(root, data.TestShare == 0, Name,
+                $"{found} there are no test rows to measure it on; set data.test-share, for example to 0.2.");
         }
     }
 }

@@ -99,7 +99,8 @@ internal static class StudyRun
     {
         if (options.Study is { TrainsTrees: true })
         {
-            throw root.Error("model.kind", "found trees, which this command does not support. Use fedactors run, simulate, sweep or start.");
+            throw root.Error("model.kind",
+                "found trees, which this command does not support. Use fedactors run, simulate, sweep or start.");
         }
 
         if (options.Study is not null)
@@ -144,15 +145,18 @@ internal static class StudyRun
                 $"an asynchronous mode does not wait for every site, and {exact}. Remove it."),
             _ when run.Local.Compression != UpdateCompression.None || run.Download != UpdateCompression.None =>
                 ("compression", $"compression rounds values, and {exact}. Remove it."),
-            { Model.From: not null } when !isTrees => ("model.from", "a run either computes analyses or uses a model. Remove one of the two."),
+            { Model.From: not null } when !isTrees =>
+                ("model.from", "a run either computes analyses or uses a model. Remove one of the two."),
             { Data: { IsTable: false, Source: not DataSource.Declared } } => ("data.source",
                 $"found {SettingType.Kebab(options.Data.Source)}, but {needs} a table. Set csv or sql, or declared to "
                 + "use the sites' own tables."),
             { Data.Schema: not null } when isTrees =>
-                ("data.schema", "trees do not use a schema. Select features with data.columns, and declare levels in model.trees.levels."),
+                ("data.schema",
+                    "trees do not use a schema. Select features with data.columns, and declare levels in model.trees.levels."),
             { Data.Schema: not null } =>
                 ("data.schema", "a schema describes the features of a trained model. Declare categories with analysis.levels."),
-            { Data.Request.Columns: [_, ..] } when !isTrees && Needs(options) is { UsesAllColumns: false, FollowsOtherAnalyses: false } =>
+            { Data.Request.Columns: [_, ..] } when !isTrees
+                && Needs(options) is { UsesAllColumns: false, FollowsOtherAnalyses: false } =>
                 ("data.columns", "the analyses name their own columns, and no formula contains a \".\". Remove it."),
             { Validation: not null } when !isTrees && options.Study!.Analyses.All(
                 each => options.Methods.Find(each.Kind) is not (null or IPredictiveMethod)) =>

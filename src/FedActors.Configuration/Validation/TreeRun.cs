@@ -14,7 +14,8 @@ internal static class TreeRun
     [
         "model.kind", "model.trees", "model.from", "training.class-weights", "run.best-by", "run.best-direction", "run.patience",
         "run.target", "export",
-        .. new[] { Label, "regression", "test-share" }.SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
+        .. new[] { Label, "regression",
+            "test-share" }.SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
     ];
 
     public static bool IsIn(ConfigSection root) => root.Choice("model.kind", ModelKind.Softmax) == ModelKind.Trees;
@@ -60,7 +61,9 @@ internal static class TreeRun
         _ => $"model.trees.{setting}",
     };
 
-    /// <summary>Explains why a setting that analyses ignore has no effect on trees either, or returns null if it has one.</summary>
+    /// <summary>
+    /// Explains why a setting that analyses ignore has no effect on trees either, or returns null if it has one.
+    /// </summary>
     public static string? WhyIgnored(string path)
     {
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
@@ -84,17 +87,21 @@ internal static class TreeRun
         // If the sites hold the tables, their own settings decide whatever the run leaves open.
         DataRequest request = !data.IsTable ? data.RequestForSites
             : new DataRequest { Label = data.Label, Regression = data.IsRegression, TestShare = data.TestShare };
-        static IReadOnlyList<string> One(object? value) => value is null ? [] : [value is bool flag ? (flag ? "true" : "false") : $"{value}"];
+        static IReadOnlyList<string> One(object? value) =>
+            value is null ? [] : [value is bool flag ? (flag ? "true" : "false") : $"{value}"];
         (string Name, IReadOnlyList<string> Values)[] settings =
         [
             .. TreeSettings.ValuesOf(options.Model.Trees),
             (Label, One(request.Label)), ("regression", One(request.Regression)), ("test-share", One(request.TestShare)),
-            ("best-by", One(run.BestBy?.Name())), ("patience", One(run.Patience > 0 ? run.Patience : null)), ("target", One(run.Target)),
+            ("best-by", One(run.BestBy?.Name())), ("patience", One(run.Patience > 0 ? run.Patience : null)),
+                ("target", One(run.Target)),
             (From, One(options.Model.From is { } from ? EarlierTrees.PublicNameOf(from) : null)),
-            (Weights, run.Local.ClassWeights is not { } weights ? [] : weights.IsBalanced ? ["balanced"] : [.. weights.Numbers.SelectMany(weight => One(weight))]),
+            (Weights, run.Local.ClassWeights is not { } weights ? [] : weights.IsBalanced ? ["balanced"]
+                : [.. weights.Numbers.SelectMany(weight => One(weight))]),
         ];
         var values = new SortedDictionary<string, IReadOnlyList<string>>(
-            settings.Where(each => each.Values.Count > 0 || each.Name.StartsWith(TreeOptions.EdgesPrefix, StringComparison.Ordinal))
+            settings.Where(
+                each => each.Values.Count > 0 || each.Name.StartsWith(TreeOptions.EdgesPrefix, StringComparison.Ordinal))
                 .ToDictionary(), StringComparer.Ordinal);
         return new StudyPlan([new AnalysisSpec(StudyPlan.TreesKind, StudyPlan.TreesKind, values)])
         {
@@ -105,7 +112,8 @@ internal static class TreeRun
     /// <summary>Returns the declared levels. As for other models, <c>data.csv.categories</c> can order the classes.</summary>
     private static SortedDictionary<string, IReadOnlyList<string>>? LevelsOf(FederationOptions options)
     {
-        var levels = new SortedDictionary<string, IReadOnlyList<string>>(options.Model.TreeLevels.ToDictionary(), StringComparer.Ordinal);
+        var levels = new SortedDictionary<string, IReadOnlyList<string>>(options.Model.TreeLevels.ToDictionary(),
+            StringComparer.Ordinal);
         if (options.Data is { IsTable: true, IsRegression: false, Label: { } label } && StudyNeeds.For(levels, label) is null
             && StudyNeeds.For(options.Data.Csv.Table.Categories, label) is { } classes)
         {

@@ -43,22 +43,28 @@ internal sealed class SiteRows : IDisposable
 
     /// <summary>Opens the rows for a study. A study has no label, so the table's own label is an ordinary column.</summary>
     /// <param name="columns">The columns that the study names.</param>
-    /// <param name="keepsLabel">Whether the study trains a model, so that the label is resolved as for any other training.</param>
+    /// <param name="keepsLabel">
+    /// Whether the study trains a model, so that the label is resolved as for any other training.
+    /// </param>
     /// <inheritdoc cref="Open"/>
-    public static SiteRows OpenForStudy(DataOptions source, DataRequest request, IReadOnlyList<string> columns, bool keepsLabel = false)
+    public static SiteRows OpenForStudy(DataOptions source, DataRequest request, IReadOnlyList<string> columns,
+        bool keepsLabel = false)
     {
         RequireValid(request);
-        (source, request) = keepsLabel ? (source, request.With(columns)) : (WithoutLabel(source, columns), ForStudy(request, columns));
+        (source, request) = keepsLabel ? (source, request.With(columns))
+            : (WithoutLabel(source, columns), ForStudy(request, columns));
         return Select(SourceRows.Snapshot(source, isReadNext: false), source, request, isForTraining: false, keepsLabel);
     }
 
     /// <summary>Opens a local table for an immediate study, without taking a snapshot.</summary>
     /// <inheritdoc cref="OpenLocal"/>
-    public static SiteRows OpenLocalForStudy(DataOptions source, string? directory, IReadOnlyList<string> columns, bool keepsLabel = false)
+    public static SiteRows OpenLocalForStudy(DataOptions source, string? directory, IReadOnlyList<string> columns,
+        bool keepsLabel = false)
     {
         source = keepsLabel ? source with { Request = source.Request.With(columns) with { Label = source.Label } }
             : WithoutLabel(source with { Request = ForStudy(source.Request, columns) }, columns);
-        return Select(SourceRows.ForTraining(source, directory, isReadNext: false), source, DataRequest.None, isForTraining: false, keepsLabel);
+        return Select(SourceRows.ForTraining(source, directory, isReadNext: false), source, DataRequest.None,
+            isForTraining: false, keepsLabel);
     }
 
     /// <summary>
@@ -135,7 +141,8 @@ internal sealed class SiteRows : IDisposable
         },
     };
 
-    private static SiteRows Select(SourceRows source, DataOptions data, DataRequest request, bool isForTraining = true, bool needsLabel = true)
+    private static SiteRows Select(SourceRows source, DataOptions data, DataRequest request, bool isForTraining = true,
+        bool needsLabel = true)
     {
         try
         {

@@ -189,7 +189,8 @@ internal sealed class ReceiverQueue : IDisposable
     /// </summary>
     private void CatchUp(ExportedRun run, int before)
     {
-        while (run.ExportsRounds && _next < before && !_isOverdue && run.Read(_next, Math.Min(ReadMax, before - _next)) is { Count: > 0 } missed)
+        while (run.ExportsRounds && _next < before && !_isOverdue
+            && run.Read(_next, Math.Min(ReadMax, before - _next)) is { Count: > 0 } missed)
         {
             Write([.. missed.Select(record => RoundFigures.Of(run, record))]);
             _next += missed.Count;

@@ -65,7 +65,9 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStudy { get; init; }
 
-    /// <summary>The finished iterations of boosted trees; null for other runs. Loss and accuracy are then on the sites' test rows.</summary>
+    /// <summary>
+    /// The finished iterations of boosted trees; null for other runs. Loss and accuracy are then on the sites' test rows.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Trees { get; init; }
 

@@ -74,7 +74,8 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         {
             Columns = columns,
             Rows = hasRows ? study.Table.Rows + study.Table.Incomplete : null,
-            Study = new StudyRequest(summaries, required, PermissionNames.Of(StudyPolicy.Required(Needs, description.Protection.IsMasked)), study.Entry.IsBySite)
+            Study = new StudyRequest(summaries, required,
+                PermissionNames.Of(StudyPolicy.Required(Needs, description.Protection.IsMasked)), study.Entry.IsBySite)
             {
                 CompleteRows = hasRows ? study.Table.Rows : null, EarlierSites = history.EarlierSites(study.Entry),
             },

@@ -18,10 +18,12 @@ internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
     {
         lock (_gate)
         {
-            if (_block is not [var first, ..] || _block.Count == AnswersMax || (first.Run, first.Masked) != (answer.Run, answer.Masked))
+            if (_block is not [var first, ..] || _block.Count == AnswersMax
+                || (first.Run, first.Masked) != (answer.Run, answer.Masked))
             {
                 Close();
-                if (!write(answer with { Summary = $"{answer.Summary}; up to {AnswersMax - 1} more histograms follow without entries" }))
+                if (!write(answer with { Summary = $"{answer.Summary}; up to {AnswersMax - 1} more histograms follow without "
+                    + $"entries" }))
                 {
                     return false;
                 }

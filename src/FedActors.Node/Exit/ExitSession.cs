@@ -151,7 +151,8 @@ internal sealed class ExitSession(
     {
         switch (message)
         {
-            case AggregatorMessage.TaskAccepted accepted when _answered != (part, accepted.Key, null) && sum is not { IsHistogram: true }:
+            case AggregatorMessage.TaskAccepted accepted when _answered != (part, accepted.Key, null)
+                && sum is not { IsHistogram: true }:
                 _answered = (part, accepted.Key, null);
                 exit.Note(Request(part, accepted.Key, "accepted", sum is null ? "train" : "add up"));
                 return true;

@@ -21,7 +21,8 @@ internal static class StudyStep
             Explain = error => QuietAnswerer.Withhold(error, node.Log),
             Answered = (layout, answer) =>
             {
-                release.IsHistogram = trainsTrees && layout.Fields.Any(field => field.Name.EndsWith("/histograms", StringComparison.Ordinal));
+                release.IsHistogram = trainsTrees
+                    && layout.Fields.Any(field => field.Name.EndsWith("/histograms", StringComparison.Ordinal));
                 release.Values = release.IsHistogram ? null : AnswerText.Of(layout, answer);
             },
         };

@@ -84,9 +84,11 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
         }
 
         bool isTrouble = ended.Answer is UpdateAnswer.RefusedInvalid;
-        bool isRoutine = HasManyRounds && ended.Answer == UpdateAnswer.Counted && _loggedAt is { } at && time.GetElapsedTime(at) < ManyRoundsInterval;
+        bool isRoutine = HasManyRounds && ended.Answer == UpdateAnswer.Counted && _loggedAt is { } at
+            && time.GetElapsedTime(at) < ManyRoundsInterval;
         _loggedAt = isRoutine ? _loggedAt : time.GetTimestamp();
-        log.Event(isTrouble ? LogLevel.Warning : isRoutine ? LogLevel.Debug : LogLevel.Information, "task", $"round {round}: {figures}; {outcome}",
+        log.Event(isTrouble ? LogLevel.Warning : isRoutine ? LogLevel.Debug : LogLevel.Information, "task",
+            $"round {round}: {figures}; {outcome}",
             ("round", round), ("attempt", ended.Key.Attempt), ("answer", ended.Answer?.ToString()), ("detail", ended.Detail),
             ("examples", trainer?.Last?.Examples), ("loss", trainer?.Last?.Loss), ("seconds", trainer?.Last?.Took.TotalSeconds));
     }

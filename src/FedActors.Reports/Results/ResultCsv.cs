@@ -24,7 +24,8 @@ internal static class ResultCsv
         ("importance.csv", "feature,share,gain,splits",
             result => result.Training?.Importance.Select(each => (object?[])[each.Feature, each.Share, each.Gain, each.Splits])),
         ("learning-curve.csv", "measure,iteration,value",
-            result => result.Training?.Curves?.SelectMany(curve => curve.Value.Select((value, at) => (object?[])[curve.Key, at, value]))),
+            result => result.Training?.Curves?.SelectMany(
+                curve => curve.Value.Select((value, at) => (object?[])[curve.Key, at, value]))),
         ("validation.csv", "scheme,site,rows,events,measure,estimate,lower,upper,note",
             result => result.Validation?.SelectMany(Scores)),
         ("roc.csv", "scheme,false_positive_rate,true_positive_rate",

@@ -18,7 +18,9 @@ internal static class TrainingSection
             [.. shown.Select(feature => new[] { feature.Feature, $"{feature.Share:0.0%}", StudyNumbers.Count(feature.Splits) })])
         {
             Note = "The gain of a split is the reduction of the training loss."
-                + (others == 0 ? "" : $" Not shown: {Figures.Count(others, "feature")} with {training.Importance.Skip(shown.Length).Sum(each => each.Share):0.0%} of the gain."),
+                + (others == 0 ? ""
+                    : $" Not shown: {Figures.Count(others, "feature")} with "
+                    + $"{training.Importance.Skip(shown.Length).Sum(each => each.Share):0.0%} of the gain."),
         };
     }
 
@@ -33,10 +35,12 @@ internal static class TrainingSection
 
         if (training.Curves is { } curves)
         {
-            IEnumerable<string> panels = new[] { "loss", training.BestBy ?? "loss" }.Distinct().Select(name => Curve(name, curves[name], training));
+            IEnumerable<string> panels = new[] { "loss", training.BestBy ?? "loss" }.Distinct()
+                .Select(name => Curve(name, curves[name], training));
             page.Figure(
                 $"Learning curve on {Figures.Count(training.TestRows, "test row")}."
-                    + (training.BestBy is null ? "" : $" The vertical line marks the {training.Kept} iterations that the model keeps."),
+                    + (training.BestBy is null ? ""
+                        : $" The vertical line marks the {training.Kept} iterations that the model keeps."),
                 $"<div class=\"panels\">\n{string.Concat(panels)}</div>\n");
         }
     }
@@ -55,7 +59,8 @@ internal static class TrainingSection
     {
         Axis along = new(0, 100, 0, Math.Max(1, values.Length - 1), 5, isWhole: true, isTight: true);
         Axis across = new(100, 0, values.Min(), values.Max(), 5);
-        var plot = new FluidPlot("wide", $"Test {metric} by iteration, from {StudyNumbers.Value(values[0])} to {StudyNumbers.Value(values[^1])}");
+        var plot = new FluidPlot("wide",
+            $"Test {metric} by iteration, from {StudyNumbers.Value(values[0])} to {StudyNumbers.Value(values[^1])}");
         plot.Axes(FluidPlot.TicksOf(along), FluidPlot.TicksOf(across), "Iteration");
         int step = 1 + (values.Length / PointsMax);
         plot.Path(values.Index().Where(point => point.Index % step == 0 || point.Index == values.Length - 1)

@@ -26,7 +26,8 @@ internal static class StudyText
             .. Paragraph(references.Length > 0 ? $"Reference levels: {references}" : null),
             .. Paragraph(statistics),
             .. (analysis.Tables ?? []).SelectMany(table => Lines(table, analysis.Title)),
-            .. analysis.Training is { } training && TrainingSection.ImportanceOf(training) is { } importance ? Lines(importance, "") : [],
+            .. analysis.Training is { } training && TrainingSection.ImportanceOf(training) is { } importance
+                ? Lines(importance, "") : [],
             .. ValidationText.Lines(analysis.Validation ?? []),
             .. (analysis.Warnings ?? []).SelectMany(warning => Paragraph($"warning: {warning}")),
         ];

@@ -5,7 +5,8 @@ namespace FedActors.Reports.Studies;
 
 /// <summary>The figures of boosted trees that the summary of any trained model has.</summary>
 /// <param name="Validation">The cross-validation, without the scores on the test rows.</param>
-internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, HeldOutScores? Test, ValidationResult[] Validation)
+internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, HeldOutScores? Test,
+    ValidationResult[] Validation)
 {
     /// <summary>Returns the summary, or null if the run did not train trees.</summary>
     public static TreeSummary? Of(StudyResult result)
@@ -25,7 +26,8 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
 
     /// <summary>Returns the iteration that the model ends with.</summary>
     public IterationReport Final(int iterationsMax) =>
-        new(Training.Kept, iterationsMax, Training.Curves?.ToDictionary(curve => curve.Key, curve => curve.Value[Training.Kept]) ?? []);
+        new(Training.Kept, iterationsMax,
+            Training.Curves?.ToDictionary(curve => curve.Key, curve => curve.Value[Training.Kept]) ?? []);
 
     public BestRound? Best => Training.BestBy is { } by ? new(by, Training.Kept, $"{Model}", ValueOf(by)!.Value) : null;
 
@@ -37,7 +39,9 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
         R2 = ValueOf("r2"),
     };
 
-    /// <summary>Returns a test metric of the final model by its name in <c>run.best-by</c>, or null if it was not measured.</summary>
+    /// <summary>
+    /// Returns a test metric of the final model by its name in <c>run.best-by</c>, or null if it was not measured.
+    /// </summary>
     public double? ValueOf(string metric) =>
         (metric == "auc" ? Test?.Auc?.Estimate : null) ?? Training.Curves?.GetValueOrDefault(metric)?[Training.Kept];
 }

@@ -79,7 +79,8 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
 
         IRoundJournal journal = runs.Journal();
         return runs.Store.JournalRuns().Any(run => journal.Last(run) is { } last && QueryBlob.IsOfComputation(last)
-            && (last.ServerVectors == blob || (QueryBlob.IsResult(last) && last.NextModel == blob) || runs.Find(run)?.StartingWeights == blob));
+            && (last.ServerVectors == blob || (QueryBlob.IsResult(last) && last.NextModel == blob)
+                || runs.Find(run)?.StartingWeights == blob));
     }
 
     /// <summary>

@@ -6,7 +6,9 @@ internal static class StoredEnds
     public const string StoppedDetail = "an operator stopped the run", ComputedDetail = "its analyses are computed";
     public const string GrownDetail = "its trees are grown";
 
-    /// <summary>Returns the summary of a finished run of trees, or null for any other run or if the store is unavailable.</summary>
+    /// <summary>
+    /// Returns the summary of a finished run of trees, or null for any other run or if the store is unavailable.
+    /// </summary>
     public static TreeSummary? TreesOf(FederationStore store, FederationOptions options, RunEnd end)
     {
         try

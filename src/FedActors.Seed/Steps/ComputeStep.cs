@@ -21,7 +21,8 @@ internal sealed class ComputeStep : IRunStep
         return rounds.RunAsync(async () =>
         {
             lines = new StudyLines(run, cohort);
-            AggregatorHostOptions options = rounds.Observed(run.Aggregator.OptionsFor(run.Options, source, cohort), lines.Observe);
+            AggregatorHostOptions options = rounds.Observed(run.Aggregator.OptionsFor(run.Options, source, cohort),
+                lines.Observe);
             AggregatorHost host = run.Aggregator.Start(options);
             run.Brief(new RunBrief(run.Name, RunStage.Compute) { Sites = study.Sites, IsMasked = study.IsMasked });
             RunEnd end = await host.Result.WaitAsync(cancellation);

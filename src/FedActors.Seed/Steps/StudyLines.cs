@@ -58,7 +58,8 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 
     private void LogRound(RoundRecord record)
     {
-        bool isRoutine = run.Options.Study!.TrainsTrees && _loggedAt is { } at && TimeProvider.System.GetElapsedTime(at) < TreesInterval;
+        bool isRoutine = run.Options.Study!.TrainsTrees && _loggedAt is { } at
+            && TimeProvider.System.GetElapsedTime(at) < TreesInterval;
         _loggedAt = isRoutine ? _loggedAt : TimeProvider.System.GetTimestamp();
         double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
         run.Log.Event(isRoutine ? LogLevel.Debug : LogLevel.Information, "round",

@@ -67,7 +67,8 @@ internal static class StudyRequestSummary
             + (request.Description.Protection.IsMasked ? ", masked" : "");
         if (request.Description.Study!.TrainsTrees)
         {
-            yield return "those sums are histograms of each feature, for every node of every tree, and a bin can hold a single row";
+            yield return "those sums are histograms of each feature, for every node of every tree, and a bin can hold a single "
+                + "row";
         }
 
         if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })
@@ -76,7 +77,8 @@ internal static class StudyRequestSummary
                 + "leaves one site out";
         }
 
-        if (request.Description.Study is { Validation: not null } or { TrainsTrees: true } && request.Allowed.HasFlag(SiteMetrics.TestScores))
+        if (request.Description.Study is { Validation: not null } or { TrainsTrees: true }
+            && request.Allowed.HasFlag(SiteMetrics.TestScores))
         {
             yield return "scores of held-out predictions, including this site's own scores if node.policy.metrics allows them";
         }

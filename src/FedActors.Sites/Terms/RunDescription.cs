@@ -34,7 +34,8 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
 
         // The plan of a study describes its model. Nodes of earlier releases could not read the model kind of trees.
         var method = new RunMethod(
-            ModelTerms.Of(options.Study is null ? options.Model : new ModelOptions()), run.IsEvaluation ? EvaluationOnly.Terms.Name : options.Strategy.Name, run.RoundsMax,
+            ModelTerms.Of(options.Study is null ? options.Model : new ModelOptions()),
+                run.IsEvaluation ? EvaluationOnly.Terms.Name : options.Strategy.Name, run.RoundsMax,
             run.Local.Epochs, run.Local.BatchSize, run.Local.GradientOnly)
         {
             Script = ScriptInputs.Of(options.Model),

@@ -50,7 +50,8 @@ internal static class StudyPolicy
         if (rules.ExampleBudget is not null || rules.Policy is { PrivacyRequired: not PrivacyUnit.None }
             or { EpsilonMax: not null } or { TotalEpsilonMax: not null } or { NoiseMin: not null })
         {
-            return ("privacy-required", $"{(plan.TrainsTrees ? "trees" : "analyses")} are exact, but the site requires differential privacy in "
+            return ("privacy-required",
+                $"{(plan.TrainsTrees ? "trees" : "analyses")} are exact, but the site requires differential privacy in "
                 + (rules.ExampleBudget is null ? "node.policy.privacy" : "node.example-privacy"));
         }
 
@@ -61,7 +62,9 @@ internal static class StudyPolicy
 
         if (!rules.Metrics.Allows(Needed))
         {
-            return ("metrics", $"{(plan.TrainsTrees ? "trees" : "analyses")} disclose column names and row counts, so the site must add columns and examples to "
+            return ("metrics",
+                $"{(plan.TrainsTrees ? "trees" : "analyses")} disclose column names and row counts, so the site must add columns "
+                + $"and examples to "
                 + "node.policy.metrics");
         }
 

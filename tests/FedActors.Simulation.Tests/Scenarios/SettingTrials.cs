@@ -47,7 +47,7 @@ internal sealed class SettingTrials : IDisposable
         "model.kind = module", "data.source = none, model.kind = flower", "data.source = none, model.kind = nvflare",
         "data { source = csv, csv { file = a.xlsx, label = y } }",
         "data { source = sql, sql { driver = sqlite, query = q, label = y } }",
-        "analysis.kind = describe, data.source = declared",
+        "analysis.kind = describe, data.source = declared", "model.kind = trees, data.source = declared",
     ];
 
     private static readonly Dictionary<string, string[]> Examples = new()
@@ -58,6 +58,7 @@ internal sealed class SettingTrials : IDisposable
         ["analysis.kind"] = ["describe, data.source = declared"],
         ["analyses"] = ["{ one.kind = describe }, data.source = declared"],
         ["analysis.reference"] = ["{ z = up }"], ["analysis.levels"] = ["{ z = [up, down] }"],
+        ["model.trees.edges"] = ["{ a = [0, 1] }"], ["model.trees.levels"] = ["{ z = [up, down] }"],
         ["data.csv.file"] = ["other.csv"], ["data.where"] = ["\"a > 0\""], ["data.declared.picture"] = ["[1, 4, 4]"],
         ["training.parameters"] = ["[\"*.bias\"]"], ["training.class-weights"] = ["[1, 2, 3, 4]"], ["strategy.name"] = ["fedadam"],
         ["data.regression"] = ["true"], ["data.csv.header"] = ["false"], ["compression.error-feedback"] = ["true"], ["privacy.accountant"] = ["pld", "rdp"],

@@ -1,0 +1,110 @@
+using System.Text.Json;
+
+namespace FedActors.Cli.Tests;
+
+/// <summary><c>run</c>, <c>simulate</c> and <c>sweep</c> with boosted trees.</summary>
+public sealed class TreeRunTests : IDisposable
+{
+    private const string Trees = """
+        model { kind = trees, trees { count = 6, depth = 3, learning-rate = 0.3 } }
+        data { label = y, csv { file = all.csv, ignored = [bank] } }
+        """;
+
+    private readonly WorkDirectory _directory = new();
+
+    public TreeRunTests()
+    {
+        var random = new Random(3);
+        File.WriteAllLines(_directory["all.csv"], Enumerable.Range(0, 900).Select(row =>
+        {
+            (int debt, int age, int home) = (random.Next(100) + (row % 3 * 20), random.Next(18, 80), random.Next(4));
+            bool fails = (debt > 80 && home != 1) || (age < 25 && random.Next(2) == 0) || random.Next(15) == 0;
+            return $"b{row % 3},{(row % 11 == 0 ? "" : debt)},{age},{"wxyz"[home]},{(fails ? "yes" : "no")}";
+        }).Prepend("bank,debt,age,home,y"));
+    }
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("run", "data.csv.key = bank", true)]
+    [InlineData("simulate", "data.centres = 9, cluster.regions = 3", true)]
+    [InlineData("simulate", "data.centres = 2, partition.kind = pathological, partition.classes-per-centre = 1", false)]
+    [InlineData("simulate", """
+        data.csv.key = bank, cluster.seeds = 2, faults.script = [
+          { at = 2 s, kind = centre-crash, centre = 1, duration = 20 s }, { at = 26 s, kind = aggregator-crash, duration = 5 s }]
+        """, true)]
+    public void Any_division_of_the_rows_and_any_crash_give_the_pooled_model(string command, string settings, bool isMasked)
+    {
+        JsonElement pooled = Json("run", ""), divided = Json(command, settings);
+
+        Assert.Equal(pooled.GetProperty("modelDigest").GetString(), divided.GetProperty("modelDigest").GetString());
+        Assert.Equal(pooled.GetProperty("loss").GetDouble(), divided.GetProperty("loss").GetDouble());
+        Assert.Equal(isMasked, divided.GetProperty("study").GetProperty("isMasked").GetBoolean());
+        Assert.Equal(settings.Contains("crash"),
+            divided.GetProperty("committedRounds").GetInt32() > pooled.GetProperty("committedRounds").GetInt32());
+    }
+
+    [Fact]
+    public void A_run_writes_its_model_progress_and_a_report_without_the_encoded_trees()
+    {
+        JsonElement result = Json("run", "data.csv.key = bank, run { best-by = auc, patience = 50 }", "--progress",
+            "progress.jsonl");
+
+        Assert.InRange(result.GetProperty("metrics").GetProperty("auc").GetDouble(), 0.75, 0.99);
+        Assert.Equal("auc", result.GetProperty("best").GetProperty("by").GetString());
+        Assert.Equal([1, 2, 3, 4, 5, 6],
+            File.ReadLines(_directory["progress.jsonl"]).Select(line => JsonElement.Parse(line).GetProperty("round").GetInt32()));
+        Assert.StartsWith("trees,debt,", File.ReadLines(_directory["runs/trees/report/importance.csv"]).ElementAt(1));
+        Assert.All(["Feature importance", "Learning curve", "ROC curve", result.GetProperty("modelDigest").GetString()!],
+            text => Assert.Contains(text, File.ReadAllText(_directory["runs/trees/report/index.html"])));
+        Assert.All(Directory.GetFiles(_directory["runs/trees"], "*.json", SearchOption.AllDirectories).Select(File.ReadAllText)
+            .Append($"{result}"),
+            text => Assert.DoesNotContain("baseMargins", text));
+        Assert.Equal(0, CliProcess.Run(_directory.Path, "verify", "--store", "sqlite:runs/trees").Code);
+    }
+
+    [Fact]
+    public void Continuing_from_a_model_equals_training_all_trees_at_once()
+    {
+        Json("run", "model.trees.count = 2", "--out", "first");
+
+        JsonElement continued = Json("run", "model { from = first/model.safetensors, trees.count = 4 }, data.csv.key = bank");
+
+        Assert.Equal(Json("run", "").GetProperty("modelDigest").GetString(), continued.GetProperty("modelDigest").GetString());
+    }
+
+    [Fact]
+    public void A_sweep_ranks_its_trials_by_the_scores_that_run_gives()
+    {
+        JsonElement sweep = Json("sweep", "", "--try", "model.trees.depth=1,3", "--by", "auc");
+
+        Assert.Equal(Json("run", "").GetProperty("metrics").GetProperty("auc").GetDouble(),
+            sweep.GetProperty("runs")[1].GetProperty("value").GetDouble());
+        Assert.Equal(2, sweep.GetProperty("best").GetInt32());
+    }
+
+    [Theory]
+    [InlineData("model.trees.increasing = [home]", "trees.conf:3:26: model.trees.increasing: \"home\" is a category")]
+    [InlineData("training.class-weights = [1, 2, 3]", "trees.conf:3:26: training.class-weights: expected 2 weights")]
+    [InlineData("model.trees.levels.hmoe = [w, x]", "Is it \"home\"?")]
+    public void A_setting_that_does_not_fit_the_table_is_refused_at_its_place(string setting, string message)
+    {
+        CliOutcome outcome = Run("run", setting);
+
+        Assert.Contains(message, outcome.Errors);
+        Assert.Equal((2, false), (outcome.Code, Directory.Exists(_directory["runs/trees"])));
+    }
+
+    private JsonElement Json(string command, string settings, params string[] more)
+    {
+        CliOutcome outcome = Run(command, settings, ["--json", .. more]);
+        Assert.True(outcome.Code == 0, outcome.Errors);
+        return JsonElement.Parse(outcome.Output);
+    }
+
+    private CliOutcome Run(string command, string settings, params string[] more)
+    {
+        File.WriteAllText(_directory["trees.conf"], $"{Trees}\n{settings}");
+        return CliProcess.Run(_directory.Path, [command, "trees.conf", .. more]);
+    }
+}

@@ -1,0 +1,126 @@
+using System.Text.Json;
+using Contracts.Postgres;
+using FedActors.Core.Identity;
+using FedActors.Network.Client;
+using FedActors.Network.Identity;
+using FedActors.Sites.Records;
+using FedActors.Storage;
+using FedActors.Storage.Audit;
+
+namespace FedActors.EndToEnd.Tests;
+
+/// <summary>Boosted trees on a cluster of three made-up banks with different customers.</summary>
+public sealed class TreeClusterTests
+{
+    private const int Banks = 3;
+    private const string Run = """
+        name = loans
+        data.label = defaulted
+        model.kind = trees
+        model.trees = { count = 30, depth = 4, min-rows = 5, increasing = [late_payments] }
+        """;
+
+    [Fact]
+    public void Masked_banks_get_the_pooled_model_bit_for_bit_although_the_leader_is_killed()
+    {
+        PostgresServer.Require();
+        string store = PostgresServer.Shared.Address($"trees_{Environment.ProcessId}");
+        using var cluster = new Cluster("", new ClusterShape { Seeds = 2, Store = store, IsProxied = true });
+        string[] run = [.. Run.Split('\n'), $"run.members-min={Banks}"];
+        cluster.Proxy(1).Delay = TimeSpan.FromMilliseconds(50);
+        HostProcess first = cluster.SeedOf(1, run);
+        first.Until("leads");
+        HostProcess second = cluster.SeedOf(2, run);
+        second.Until("follows");
+        StartBanks(cluster);
+
+        first.Until("round", line => line.GetProperty("round").GetInt32() > 15);
+        first.Kill();
+        cluster.Proxy(1).Close();
+        second.Until("run-ended");
+
+        string kit = cluster.Operator(), model = PathOf(cluster, "fetched/model.safetensors");
+        JsonElement result = OperatorCommand.Ask("results", "--to", PathOf(cluster, "fetched"), "--kit", kit);
+        Assert.True(second.HasSaid("round") && result.GetProperty("study").GetProperty("isMasked").GetBoolean());
+        Assert.Equal(File.ReadAllBytes(Pooled(cluster, "pooled")), File.ReadAllBytes(model));
+        JsonElement status = OperatorCommand.Ask("status", "--kit", kit).GetProperty("run");
+        Assert.Equal((30, result.GetProperty("loss").GetDouble()),
+            (status.GetProperty("trees").GetInt32(), status.GetProperty("loss").GetDouble()));
+        using FederationStore stored = cluster.OpenStore();
+        Assert.Empty(StoreAudit.Check(stored).Findings);
+    }
+
+    [Fact]
+    public void An_operator_continues_a_model_and_the_sites_get_neither_its_statistics_nor_a_flood_of_entries()
+    {
+        using var cluster = new Cluster("");
+        Site seed = cluster.Seed("name=idle", "data { source = declared, set = none }");
+        StartBanks(cluster);
+        string kit = cluster.Operator(), half = Pooled(cluster, "half", "--set", "model.trees.count=15");
+        string[] start = ["start", PathOf(cluster, "trees.conf"), "--now", "--kit", kit, "--set",
+            "run.sites=[node-0, node-1, node-2]"];
+
+        JsonElement result =
+            OperatorCommand.Ask([.. start, "--wait", "--set", "model.trees.count=15", "--set", $"model.from=\"{half}\""]);
+
+        OperatorCommand.Ask("results", "--run", "loans", "--to", PathOf(cluster, "fetched"), "--kit", kit);
+        Assert.Equal(File.ReadAllBytes(Pooled(cluster, "pooled")),
+            File.ReadAllBytes(PathOf(cluster, "fetched/model.safetensors")));
+        Assert.InRange(SiteLog.Read(Path.Combine(cluster.KitOf("node-0"), "state")).Count(), 5,
+            result.GetProperty("rounds").GetInt32() / 2);
+        using FederationStore store = cluster.OpenStore();
+        Assert.All(
+            [store.LastEntry("loans")!.Open(store.Name).NextModel, store.Runs.Find("loans")!.StartingWeights!.Value],
+            blob => Assert.Equal(403, StatusOfDownload(cluster, blob)));
+
+        OperatorCommand.Ask([.. start, "--set", "name=open", "--set", "aggregation.encryption=none"]);
+        cluster.Log.Until("a refusal",
+            line => line.Who == seed && line.Sentence.Contains("must add unmasked-histograms to node.policy.permissions"));
+    }
+
+    private static int StatusOfDownload(Cluster cluster, Sha256Digest blob)
+    {
+        using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(cluster.KitOf("node-0"))));
+        return new SeedClient(transport, [cluster.Address(1)]).PassOnAsync(HttpMethod.Get, $"/v1/blobs/{blob}", null)
+            .GetAwaiter().GetResult().Status;
+    }
+
+    private static string PathOf(Cluster cluster, string file) => Path.Combine(Path.GetDirectoryName(cluster.RunFile)!, file);
+
+    private static void StartBanks(Cluster cluster)
+    {
+        const string Header = "income,loan,late_payments,housing,defaulted";
+        string[][] tables = [.. Enumerable.Range(0, Banks).Select(LoansOf)];
+        File.WriteAllLines(PathOf(cluster, "all.csv"),
+            tables.SelectMany(rows => rows).Order(StringComparer.Ordinal).Prepend(Header));
+        File.WriteAllText(PathOf(cluster, "trees.conf"), Run);
+        foreach ((int bank, string[] rows) in tables.Index())
+        {
+            File.WriteAllLines(PathOf(cluster, $"bank-{bank}.csv"), rows.Prepend(Header));
+            cluster.Node(bank, "data.source=csv", $"data.csv.file=\"{PathOf(cluster, $"bank-{bank}.csv")}\"");
+        }
+    }
+
+    /// <summary>Each bank has richer customers than the one before, and lacks one kind of housing.</summary>
+    private static string[] LoansOf(int bank)
+    {
+        var random = new Random(bank);
+        string[] housing = ["rents", "family", "mortgage", "owns"];
+        return [.. Enumerable.Range(0, 400 * (bank + 1)).Select(_ =>
+        {
+            (int income, int loan, int late) = (random.Next(15_000, 40_000) * (bank + 1), random.Next(2000, 40_000),
+                random.Next(5 - bank));
+            string home = housing[(bank + random.Next(3)) % 4];
+            bool defaults = random.NextDouble() < (loan > income / 2 ? 0.4 : 0.05) + (home == "rents" ? 0.1 * late : 0);
+            return $"{(random.Next(20) == 0 ? "" : income)},{loan},{late},{home},{(defaults ? "yes" : "no")}";
+        })];
+    }
+
+    /// <summary>Trains on all rows as one site, and returns the path of the model.</summary>
+    private static string Pooled(Cluster cluster, string directory, params string[] more)
+    {
+        OperatorCommand.Ask(["run", PathOf(cluster, "trees.conf"), "--set", $"data.csv.file=\"{PathOf(cluster, "all.csv")}\"",
+            "--out", PathOf(cluster, directory), .. more]);
+        return PathOf(cluster, $"{directory}/model.safetensors");
+    }
+}
