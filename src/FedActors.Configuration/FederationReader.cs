@@ -69,8 +69,8 @@ internal static class FederationReader
         // A node's file may include the run file, but a node always receives its analyses and trees from the seed nodes.
         options = options.Model.Kind != ModelKind.Trees ? options : options with
         {
-            Model = usual.Model, Run = options.Run with { BestBy = null, BestDirection = null, Patience = 0, Target = null,
-                Local = usual.Run.Local },
+            Model = usual.Model,
+            Run = options.Run with { BestBy = null, BestDirection = null, Patience = 0, Target = null, Local = usual.Run.Local },
         };
         options = options with { Study = null, Validation = isNode ? null : options.Validation };
         options = isNode ? options : WithCohort(root, StartedFrom(options));

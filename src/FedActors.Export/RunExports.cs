@@ -174,9 +174,9 @@ internal sealed class RunExports : IDisposable
             Judge(trees.Training.Kept, metrics);
         }
 
-        End(end.Reason switch { RunEndReason.Failed => RunOutcome.Failed, RunEndReason.Stopped => RunOutcome.Stopped,
-            _ => RunOutcome.Done },
-            $"{trees?.Model ?? end.Model}");
+        RunOutcome outcome = end.Reason == RunEndReason.Failed ? RunOutcome.Failed
+            : end.Reason == RunEndReason.Stopped ? RunOutcome.Stopped : RunOutcome.Done;
+        End(outcome, $"{trees?.Model ?? end.Model}");
     }
 
     /// <summary>Returns a task's W3C trace context, or null if the task is not traced.</summary>

@@ -12,9 +12,10 @@ internal sealed record StudyResult(Study Study, Participants Participants, IRead
     /// <summary>
     /// Returns the result as people and exports get it: without the encoded trees, which have a file of their own.
     /// </summary>
-    public StudyResult WithoutTrees() =>
-        this with { Analyses = [.. Analyses.Select(each => each.Kind == StudyPlan.TreesKind ? each with { Model = null }
-            : each)] };
+    public StudyResult WithoutTrees() => this with
+    {
+        Analyses = [.. Analyses.Select(each => each.Kind == StudyPlan.TreesKind ? each with { Model = null } : each)],
+    };
 }
 
 /// <summary>

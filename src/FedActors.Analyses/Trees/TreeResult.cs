@@ -56,6 +56,8 @@ internal static class TreeResult
     {
         TreeOptions options = problem.Options;
         int earlier = (outcome.Model.Trees.Count / problem.Outputs) - outcome.Kept;
+        IEnumerable<string> weights =
+            options.ClassWeights.Zip(problem.Label.Levels ?? [], (weight, level) => $"{weight} for {level}");
         string?[] sentences =
         [
             "Gradient-boosted trees predict " + problem.Label.Levels switch
@@ -71,8 +73,7 @@ internal static class TreeResult
             options is { RowShare: 1, ColumnShare: 1 } ? null
                 : $"Each tree used {options.RowShare:0.#%} of the rows and {options.ColumnShare:0.#%} of the features.",
             options.BalancesClasses ? "The classes were weighted to equal totals." : options.ClassWeights.Count == 0 ? null
-                : $"The class weights were "
-                    + $"{string.Join(", ", options.ClassWeights.Zip(problem.Label.Levels!, (weight, level) => $"{weight} for {level}"))}.",
+                : $"The class weights were {string.Join(", ", weights)}.",
             options.Increasing.Count == 0 ? null
                 : $"The prediction never falls as one of these features rises: {string.Join(", ", options.Increasing)}.",
             options.Decreasing.Count == 0 ? null
@@ -98,8 +99,8 @@ internal static class TreeResult
         if (problem.LeafRowsMin > problem.Options.MinRows)
         {
             yield return $"Each leaf has at least {problem.LeafRowsMin} rows, because that is the sites' highest "
-                + $"node.policy.cell-min. "
-                + $"To get the same model from fedactors run, set model.trees.min-rows = {problem.LeafRowsMin}.";
+                + "node.policy.cell-min. To get the same model from fedactors run, set "
+                + $"model.trees.min-rows = {problem.LeafRowsMin}.";
         }
 
         if (test is null && problem.Options.TestShare > 0)
@@ -117,8 +118,7 @@ internal static class TreeResult
         if ((test?.Auc ?? test?.R2)?.Estimate >= LeakScoreMin && training.Importance is [{ Share: >= LeakShareMin } first, _, ..])
         {
             yield return $"The test scores are nearly perfect and rest on the column \"{first.Feature}\". If it is known only "
-                + $"after "
-                + "the outcome, add it to data.ignored.";
+                + "after the outcome, add it to data.ignored.";
         }
     }
 }

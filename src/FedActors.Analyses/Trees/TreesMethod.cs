@@ -19,12 +19,8 @@ internal sealed class TreesMethod : IPredictiveMethod
     public AnalysisNeeds Needs(AnalysisSettings settings)
     {
         var options = TreeOptions.Read(settings.Has("label") ? settings : settings.With("label", ""));
-        var needs = new AnalysisNeeds(
-            $"boosted trees that predict {(options.Label is "" ? "the data set's label" : options.Label)} from the other "
-                + $"columns", [])
-        {
-            UsesFeatures = true,
-        };
+        string label = options.Label is "" ? "the data set's label" : options.Label;
+        var needs = new AnalysisNeeds($"boosted trees that predict {label} from the other columns", []) { UsesFeatures = true };
         return options.Label is "" ? needs : needs.WithLabel(options.Label, options.IsRegression || !settings.Has("regression"));
     }
 

@@ -14,8 +14,7 @@ internal static class RunCommand
         Option<bool> resume = Options.Flag("--resume", "Resume after the last committed round in --out.");
         Option<string?> progress = Options.Text(
             "--progress", "FILE",
-                "Write one line of JSON to this file for each committed round or tree, for programs that follow the "
-                + "run.");
+            "Write one line of JSON to this file for each committed round or tree, for programs that follow the run.");
         var changes = new ChangeOptions("Override the random seed.");
         return new DocumentedCommand("run", "Train a model or compute analyses in real time, with all sites in one process.",
             "fedactors run hocon/scenarios/quickstart.conf --report runs/quickstart-report",

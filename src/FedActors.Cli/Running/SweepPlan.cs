@@ -15,8 +15,8 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
     public string Unit => IsOfTrees ? "tree" : "round";
 
     /// <exception cref="UsageException">A setting cannot be swept, or the metric does not apply.</exception>
-    public static SweepPlan Of(string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials,
-        ModelMeasure? by,
+    public static SweepPlan Of(
+        string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials, ModelMeasure? by,
         bool isOnCluster = false)
     {
         bool isOfTrees = TreeRun.IsIn(ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides)));

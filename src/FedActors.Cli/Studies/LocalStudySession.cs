@@ -50,7 +50,7 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
             .. StudyFiles.Write(directory.Path, result, facts, ReportDirectory, options.Data.Csv.Table.MissingWords)
                 .Select(path => $"wrote {path}"),
             .. options.Study!.TrainsTrees
-                ? [$"predict each row of a table: "
+                ? ["predict each row of a table: "
                 + $"{CommandText.Of("predict", "--model", directory.ModelPath, "--data", "FILE")}"] : (string[])[],
             $"check its {facts.Rounds} rounds: {CommandText.Of("verify", "--store", $"{directory.Store}")}",
         ]);

@@ -14,8 +14,7 @@ internal abstract class StudySession : Session
         {
             throw new UsageException(
                 "--contributions measures model updates, and a run of analyses or trees has none. Use validation.folds to "
-                    + "compare the "
-                + "sites.");
+                    + "compare the sites.");
         }
     }
 

@@ -80,7 +80,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         (string Site, SiteColumn? Column)[] against = [.. found.Where(each => each.Column?.PassedOver is not null)];
         string? reason = without.Length > 0
             ? $"{SchemaMerge.Have(without)} no such column. To use it, map its name there with data.csv.spellings, or add an "
-                + $"empty column"
+                + "empty column"
             : against.Length == 0 ? null
             : against.Length == sites.Length ? against[0].Column!.PassedOver
             : $"at {SchemaMerge.Names(against.Select(each => each.Site))} {against[0].Column!.PassedOver}";

@@ -45,6 +45,6 @@ internal static class EarlierTrees
             : TreeModelFile.Open(from.Path) is { } trees ? Encoding.UTF8.GetBytes(trees.Model.ToJson().GetRawText())
             : throw new MalformedInputException("model.from",
                 $"{from.Path} does not contain boosted trees. Name the model.safetensors of an earlier run with model.kind = "
-                    + $"trees.");
+                    + "trees.");
     }
 }

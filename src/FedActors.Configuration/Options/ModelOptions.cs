@@ -92,8 +92,10 @@ internal sealed record ModelOptions
     };
 }
 
-internal enum ModelKind { Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript, Flower,
-    Nvflare, Trees }
+internal enum ModelKind
+{
+    Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript, Flower, Nvflare, Trees,
+}
 
 internal enum InitialisationKind
 {

@@ -151,10 +151,9 @@ internal static class RunSettings
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),
             (o, _) => o.Sites.Count == 0 ? [] : new() { ["sites"] = Texts.Json(o.Sites) },
             () => [new("sites",
-                "The sites of a run of analyses or trees, by the names of their kits. The run waits for all of them and accepts "
-                    + "no "
-                + "others. If it is not set, members-min gives the number of sites to wait for. If neither is set, \"fedactors "
-                + "start\" lists all sites that the seed node knows.", "list of texts, or null", "null", [])])
+                "The sites of a run of analyses or trees, by the names of their kits. The run waits for all of them and "
+                + "accepts no others. If it is not set, members-min gives the number of sites to wait for. If neither is set, "
+                + "\"fedactors start\" lists all sites that the seed node knows.", "list of texts, or null", "null", [])])
             .In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & When("analyses or model.kind = trees",
                 o => o.Study is not null))
         .Set("target-accuracy", Number(above: 0, max: 1).OrNull(1), o => o.TargetAccuracy,

@@ -25,8 +25,8 @@ internal static partial class Contradictions
                 run.BestDirection is { } direction && direction == MetricDirection.Max != MetricGoal.Of(by).IsMoreBetter, Name,
                 $"{found} run.best-direction would select its worst value; remove run.best-direction.");
             Refuse(root, knowsLabel && by != ModelMeasure.Loss && by.IsOfClasses() == data.IsRegression, Name,
-                $"{found} the model predicts "
-                    + $"{(data.IsRegression ? "numbers; use loss, mean-absolute-error or r2" : "classes; use loss, accuracy, auc, precision, recall or f1")}.");
+                data.IsRegression ? $"{found} the model predicts numbers; use loss, mean-absolute-error or r2."
+                : $"{found} the model predicts classes; use loss, accuracy, auc, precision, recall or f1.");
             Refuse(root, data.TestShare == 0, Name,
                 $"{found} there are no test rows to measure it on; set data.test-share, for example to 0.2.");
         }

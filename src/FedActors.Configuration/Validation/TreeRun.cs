@@ -14,8 +14,8 @@ internal static class TreeRun
     [
         "model.kind", "model.trees", "model.from", "training.class-weights", "run.best-by", "run.best-direction", "run.patience",
         "run.target", "export",
-        .. new[] { Label, "regression",
-            "test-share" }.SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
+        .. new[] { Label, "regression", "test-share" }
+            .SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
     ];
 
     public static bool IsIn(ConfigSection root) => root.Choice("model.kind", ModelKind.Softmax) == ModelKind.Trees;
@@ -94,7 +94,7 @@ internal static class TreeRun
             .. TreeSettings.ValuesOf(options.Model.Trees),
             (Label, One(request.Label)), ("regression", One(request.Regression)), ("test-share", One(request.TestShare)),
             ("best-by", One(run.BestBy?.Name())), ("patience", One(run.Patience > 0 ? run.Patience : null)),
-                ("target", One(run.Target)),
+            ("target", One(run.Target)),
             (From, One(options.Model.From is { } from ? EarlierTrees.PublicNameOf(from) : null)),
             (Weights, run.Local.ClassWeights is not { } weights ? [] : weights.IsBalanced ? ["balanced"]
                 : [.. weights.Numbers.SelectMany(weight => One(weight))]),

@@ -95,9 +95,9 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
 
             IEnumerable<(string RunId, SeenRun Seen)> runs = isKnown ? _state.Runs : _state.Runs.Append((runId, new SeenRun(default, null))).TakeLast(RunsMax);
             runs = runs.Select(run => run.RunId == runId ? (runId, run.Seen with { Begun = round, BegunModel = model, IsLinked = run.Seen.IsLinked || isLinked }) : run);
-            bool isSaved = Change(_state with { Day = day, BegunToday = begun + (isSame ? 0 : 1), LastBegun = (runId, round),
-                Runs = [.. runs] }, mustBeSaved: perDayMax is not null,
-                mayWait: isKnown && perDayMax is null && _batched.Contains(runId));
+            bool isSaved = Change(
+                _state with { Day = day, BegunToday = begun + (isSame ? 0 : 1), LastBegun = (runId, round), Runs = [.. runs] },
+                mustBeSaved: perDayMax is not null, mayWait: isKnown && perDayMax is null && _batched.Contains(runId));
             if (!isSaved && perDayMax is not null)
             {
                 return false;

@@ -22,8 +22,8 @@ internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
                 || (first.Run, first.Masked) != (answer.Run, answer.Masked))
             {
                 Close();
-                if (!write(answer with { Summary = $"{answer.Summary}; up to {AnswersMax - 1} more histograms follow without "
-                    + $"entries" }))
+                string summary = $"{answer.Summary}; up to {AnswersMax - 1} more histograms follow without entries";
+                if (!write(answer with { Summary = summary }))
                 {
                     return false;
                 }

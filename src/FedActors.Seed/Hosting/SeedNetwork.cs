@@ -23,8 +23,10 @@ internal sealed class SeedNetwork : IDisposable
             Lanes = Router,
             Sites = store,
             Cluster = Cluster,
-            Blobs = new BlobEndpoint(store, _metrics) { IsWithheld = view.HoldsRawTotals,
-                IsWithheldFromNodes = view.IsWithheldFromSites },
+            Blobs = new BlobEndpoint(store, _metrics)
+            {
+                IsWithheld = view.HoldsRawTotals, IsWithheldFromNodes = view.IsWithheldFromSites,
+            },
             Admin = new AdminEndpoint(view) { Uploads = Path.Combine(options.State, "cache") },
             Routes = new PageEndpoint(new Page.PageSource(view, kit, time)).Map,
             Limits = options.Limits,

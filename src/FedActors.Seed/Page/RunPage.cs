@@ -244,8 +244,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
                 : new RunStatus(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, null, run.MeasuredOn == "test" ? run.Loss : null, run.MeasuredOn == "test" ? run.Accuracy : null,
                     run.Epsilon, run.EpsilonMax, run.Delta, run.DetailForSites, MeasuredOn: run.MeasuredOn == "test" ? "test" : null)
                 {
-                    IsFailing = run.IsFailing, IsStudy = run.IsStudy, Purpose = run.Purpose, Trees = run.Trees,
-                        TreesMax = run.TreesMax,
+                    IsFailing = run.IsFailing, IsStudy = run.IsStudy, Purpose = run.Purpose,
+                    Trees = run.Trees, TreesMax = run.TreesMax,
                 },
             Runs = ActiveRuns(look),
             Spent = shown.Spending?.Most(look.Members.Where(member => member.Client == who.Client?.Value)),

@@ -64,8 +64,7 @@ internal static class StudyPolicy
         {
             return ("metrics",
                 $"{(plan.TrainsTrees ? "trees" : "analyses")} disclose column names and row counts, so the site must add columns "
-                + $"and examples to "
-                + "node.policy.metrics");
+                + "and examples to node.policy.metrics");
         }
 
         SitePermissions lacking = required & ~rules.Permissions;
