@@ -63,6 +63,18 @@ public sealed class TreeRunTests : IDisposable
         Assert.Equal(0, CliProcess.Run(_directory.Path, "verify", "--store", "sqlite:runs/trees").Code);
     }
 
+    [Theory]
+    [InlineData("data { label = debt, regression = true }", "r2")]
+    [InlineData("data.label = home", "auc")]
+    [InlineData("data.test-share = 0", null)]
+    public void The_summary_has_the_metrics_that_apply_to_the_label(string settings, string? metric)
+    {
+        JsonElement result = Json("run", settings);
+
+        Assert.Equal(metric == "auc", result.GetProperty("accuracy").ValueKind == JsonValueKind.Number);
+        Assert.Equal(metric is not null, result.TryGetProperty("metrics", out JsonElement all) && all.TryGetProperty(metric!, out _));
+    }
+
     [Fact]
     public void Continuing_from_a_model_equals_training_all_trees_at_once()
     {

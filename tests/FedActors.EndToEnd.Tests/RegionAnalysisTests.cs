@@ -56,6 +56,12 @@ public sealed class RegionAnalysisTests
         OperatorCommand.Ask("start", file, "--set", "name=again", "--set", "run.members-min=3", "--kit", kit);
         seed.Until("cohort", line => line.GetProperty("run").GetString() == "again");
         Assert.Equal(Terms(flat), Terms(OperatorCommand.Ask("results", "--run", "again", "--wait", "--kit", kit)));
+
+        File.WriteAllText(file, "name = grown, data.label = outcome, model { kind = trees, trees { count = 2, min-rows = 5 } }");
+        JsonElement trees = OperatorCommand.Ask("start", file, "--set", "run.members-min=3", "--wait", "--kit", kit);
+        JsonElement pooled = OperatorCommand.Ask(
+            "run", file, "--set", $"data.csv.files=[{string.Join(", ", tables)}]", "--out", Path.Combine(directory, "pooled"));
+        Assert.Equal(pooled.GetProperty("modelDigest").GetString(), trees.GetProperty("modelDigest").GetString());
         Assert.All([top, north, south], cluster =>
         {
             using FederationStore store = cluster.OpenStore();

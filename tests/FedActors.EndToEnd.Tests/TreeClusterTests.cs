@@ -1,6 +1,8 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Contracts.Postgres;
 using FedActors.Core.Identity;
+using FedActors.Federation.Tests.Tasks;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;
 using FedActors.Sites.Records;
@@ -21,7 +23,7 @@ public sealed class TreeClusterTests
         """;
 
     [Fact]
-    public void Masked_banks_get_the_pooled_model_bit_for_bit_although_the_leader_is_killed()
+    public void Masked_banks_get_the_pooled_model_despite_a_killed_leader_and_it_explains_and_loads_in_XGBoost()
     {
         PostgresServer.Require();
         string store = PostgresServer.Shared.Address($"trees_{Environment.ProcessId}");
@@ -48,6 +50,19 @@ public sealed class TreeClusterTests
             (status.GetProperty("trees").GetInt32(), status.GetProperty("loss").GetDouble()));
         using FederationStore stored = cluster.OpenStore();
         Assert.Empty(StoreAudit.Check(stored).Findings);
+
+        string applicants = PathOf(cluster, "applicants.csv");
+        File.WriteAllText(applicants,
+            "income,loan,late_payments,housing\n16000,38000,0,owns\n110000,3000,0,rents\n,20000,4,rents\n");
+        JsonElement[] rows =
+            [.. OperatorCommand.Ask("predict", "--model", model, "--data", applicants, "--explain").GetProperty("predictions")
+                .EnumerateArray()];
+        Assert.Equal(["income", "loan"], rows[0].GetProperty("reasons").GetProperty("yes").EnumerateArray().Take(2)
+            .Select(reason => reason.GetProperty("column").GetString()).Order());
+        Assert.Equal(
+            rows.Select(row => row.GetProperty("probabilities").GetProperty("yes").GetDouble()),
+                PredictInXgboost(model, applicants),
+            (ours, theirs) => Math.Abs(ours - theirs) < 1e-5);
     }
 
     [Fact]
@@ -76,6 +91,21 @@ public sealed class TreeClusterTests
         OperatorCommand.Ask([.. start, "--set", "name=open", "--set", "aggregation.encryption=none"]);
         cluster.Log.Until("a refusal",
             line => line.Who == seed && line.Sentence.Contains("must add unmasked-histograms to node.policy.permissions"));
+    }
+
+    private static double[] PredictInXgboost(string model, string table)
+    {
+        const string Script = """
+            import sys, pandas, xgboost
+            rows = xgboost.DMatrix(pandas.read_csv(sys.argv[2], dtype={"housing": "category"}), enable_categorical=True)
+            print(xgboost.Booster(model_file=sys.argv[1]).predict(rows).tolist())
+            """;
+        string exported = Path.ChangeExtension(model, "json");
+        OperatorCommand.Ask("model", "export", "--model", model, "--to", exported);
+        var start = new ProcessStartInfo(Python.With("xgboost"),
+            ["-c", Script, exported, table]) { RedirectStandardOutput = true };
+        using Process python = Process.Start(start)!;
+        return [.. JsonElement.Parse(python.StandardOutput.ReadToEnd()).EnumerateArray().Select(value => value.GetDouble())];
     }
 
     private static int StatusOfDownload(Cluster cluster, Sha256Digest blob)

@@ -82,6 +82,9 @@ class ClusterRun(Run):
         Waits for the run to end, and then up to timeout seconds for the sites to evaluate the model.
         """
         self.wait()
+        if self._ask("status")["run"].get("isStudy"):
+            results = self.results()
+            return figures({name: results.get(name) for name in ("loss", "accuracy", "measuredOn", "metrics")})
         began = time.monotonic()
         while True:
             centres, waited = self._centres(), time.monotonic() - began

@@ -12,6 +12,10 @@ internal static class StudyComputations
         // A run may leave its label to the sites, so the label comes from the study.
         analysis = study.Label is not { } label ? analysis
             : analysis.With("label", label).With("regression", study.Column(label).Levels is null ? "true" : "false");
+
+        // A site has completed its plan with its own test share. The seed node only needs to know that test rows are expected.
+        analysis = study.Label is null || analysis.Settings.ContainsKey("test-share") ? analysis
+            : analysis.With("test-share", $"{CsvOptions.TestShareDefault}");
         return Validated.Wrap(StudyNeeds.MethodOf(analysis, methods), analysis, study, plan.Validation);
     }
 

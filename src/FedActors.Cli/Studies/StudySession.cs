@@ -101,7 +101,7 @@ internal abstract class StudySession : Session
     {
         foreach ((string name, JsonNode? value) in StudyJson.ToObject(result))
         {
-            summary[name] = value!.DeepClone();
+            summary[name] = value?.DeepClone();
         }
 
         return summary.And("resultDigest", $"{Sha256Digest.Of(bytes)}")

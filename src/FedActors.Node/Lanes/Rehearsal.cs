@@ -104,7 +104,7 @@ internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
     /// <summary>Answers the first queries of the accepted study for this site alone, and discards the answers.</summary>
     private void Analyse(StudyTable table, StudyPlan plan)
     {
-        FederationOptions options = node.Options.Federation with { Study = plan };
+        FederationOptions options = node.Options.Federation with { Study = plan, Model = new ModelOptions() };
         var study = new LocalStudy(options, StudyNeeds.Of(plan, options.Methods), [(Name, table)]);
         (IQueryAnswerer answerer, byte[] state) = (study.AnswererOf(new ClientId(0)), study.Source.Start());
         for (int round = 0; round < QueriesMax && !_ending.IsCancellationRequested && study.Source.Ask(state) is { } query; round++)

@@ -31,6 +31,7 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
                     + "sites or regions.");
         }
 
+        bool trainsTrees = description.Study!.TrainsTrees;
         RunOptions run = own.Run with
         {
             RunId = description.Run,
@@ -38,13 +39,16 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
 
             // Any site list was inherited from the parent's run file and names the parent's sites.
             Sites = [],
+            Receipts = trainsTrees && own.Run.Receipts != ReceiptDemand.Required
+                ? description.Protection.Receipts : own.Run.Receipts,
         };
         return own with
         {
             Name = description.Run,
             Description = description.Purpose ?? "",
             Study = description.Study,
-            Validation = description.Study!.Validation,
+            Validation = description.Study.Validation,
+            Model = trainsTrees ? new ModelOptions { Kind = ModelKind.Trees } : own.Study is null ? own.Model : new ModelOptions(),
             MasksByDefault = false,
             Run = RegionOptions.Of(run),
             Data = own.Data with { Request = description.Data },
