@@ -31,7 +31,7 @@ public sealed class TreeRunTests : IDisposable
     [InlineData("simulate", "data.centres = 2, partition.kind = pathological, partition.classes-per-centre = 1", false)]
     [InlineData("simulate", """
         data.csv.key = bank, cluster.seeds = 2, faults.script = [
-          { at = 2 s, kind = centre-crash, centre = 1, duration = 20 s }, { at = 26 s, kind = aggregator-crash, duration = 5 s }]
+          { at = 20 s, kind = centre-crash, centre = 1, duration = 9 s }, { at = 40 s, kind = aggregator-crash, duration = 5 s }]
         """, true)]
     public void Any_division_of_the_rows_and_any_crash_give_the_pooled_model(string command, string settings, bool isMasked)
     {

@@ -29,7 +29,7 @@ internal static class RunCommand
                 parsed.GetValue(resume), parsed.GetValue(Options.Report), parsed.GetValue(Options.Contributions));
             ConfigSection root = ConfigurationLoader.Load(request.File, request.Settings);
             return !StudyRun.IsIn(root) ? training.Execute(() => FederationJob.Load(request, root))
-                : parsed.GetValue(progress) is null || TreeRun.IsIn(root)
+                : parsed.GetValue(progress) is null || TreeSettings.AreIn(root)
                 ? new LocalStudySession(parsed, parsed.GetValue(progress)).Execute(request, root)
                 : throw new UsageException("--progress reports the scores of a training run and does not apply to a run of "
                     + "analyses. Use --json.");

@@ -83,7 +83,7 @@ internal static class SweepCommand
 
         ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(changes));
         bool isOnCluster = place == SettingPlace.Start;
-        return IneffectiveSettings.In(place, root, TreeTrials.Read(root, isOnCluster),
+        return IneffectiveSettings.In(place, root, SweepPlan.ReadTrees(root, isOnCluster),
             isOnCluster ? null : ScenarioSettings.Reference);
     }
 }

@@ -7,6 +7,8 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
 {
     public const string Grid = "grid", Drawn = "random", Halving = "halving";
 
+    public const string TreeCount = "model.trees.count";
+
     public const int TrialsUsual = 20;
 
     public bool IsOfTrees => Options.Study is not null;
@@ -19,8 +21,8 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
         string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials, ModelMeasure? by,
         bool isOnCluster = false)
     {
-        bool isOfTrees = TreeRun.IsIn(ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides)));
-        string lengthPath = isOfTrees ? TreeTrials.Count : "run.rounds";
+        bool isOfTrees = TreeSettings.AreIn(ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides)));
+        string lengthPath = isOfTrees ? TreeCount : "run.rounds";
         int LengthOf(FederationOptions run) => isOfTrees ? run.Model.Trees.Count : run.Run.RoundsMax;
         FederationOptions options = Read([]);
         try
@@ -50,7 +52,7 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
             try
             {
                 ScenarioOverrides changes = overrides with { Settings = [.. overrides.Settings, .. tried] };
-                return isOfTrees ? TreeTrials.Read(ConfigurationLoader.Load(path, Scenario.SettingsOf(changes)), isOnCluster)
+                return isOfTrees ? ReadTrees(ConfigurationLoader.Load(path, Scenario.SettingsOf(changes)), isOnCluster)
                     : Scenario.ReadOptions(path, changes).Options;
             }
             catch (HoconException error) when (tried.Count > 0)
@@ -58,6 +60,14 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
                 throw new FormatException(tried.Aggregate(error.Message, (message, setting) => message.Replace($"--set {setting}", $"--try {setting}", StringComparison.Ordinal)));
             }
         }
+    }
+
+    /// <summary>Reads a run of trees as its trials will, without opening any table.</summary>
+    public static FederationOptions ReadTrees(ConfigSection root, bool isOnCluster)
+    {
+        FederationOptions options = isOnCluster ? FederationReader.Read(root) : FederationReader.ReadLocalStudy(root);
+        HostSettings.RejectUnknown(root);
+        return options;
     }
 
     /// <summary>Makes a range with integer bounds, such as 0..1, continuous if its setting accepts fractions.</summary>

@@ -84,7 +84,7 @@ internal sealed class StudyFile
         select Place(analysis.Name, new AnalysisException(failure[start.Length..]) { Setting = setting }).Message)
         .FirstOrDefault(failure);
 
-    private HoconException Place(string analysis, AnalysisException error) => TreeRun.IsIn(Root)
+    private HoconException Place(string analysis, AnalysisException error) => TreeSettings.AreIn(Root)
         ? Root.Error(TreeRun.PathOf(Root, error.Setting), error.Message)
         : StudyReader.Place(StudyReader.SectionOf(Root, analysis), error);
 

@@ -25,7 +25,7 @@ internal static class StudyReader
             return options;
         }
 
-        if (TreeRun.IsIn(root))
+        if (TreeSettings.AreIn(root))
         {
             throw root.Error(several.Value.Fields.Count > 0 ? Several : One,
                 "a run either computes analyses or trains trees. Remove this section; trees take levels from "

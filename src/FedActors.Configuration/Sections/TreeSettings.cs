@@ -54,6 +54,8 @@ internal static class TreeSettings
             () => [new SettingEntry(Name, "Gradient-boosted trees (docs/TREES.md).", "", "", Inner.Describe(Usual))])
             .In(TheRun & Model(ModelKind.Trees));
 
+    public static bool AreIn(ConfigSection root) => root.Choice("model.kind", ModelKind.Softmax) == ModelKind.Trees;
+
     /// <summary>Returns the settings as the method reads them, including those at their defaults.</summary>
     public static IEnumerable<(string Name, IReadOnlyList<string> Values)> ValuesOf(TreeOptions trees) =>
         Growth.Write(trees, Usual.Trees, isIdentity: false).SelectMany(setting => setting.Value is JsonObject byColumn

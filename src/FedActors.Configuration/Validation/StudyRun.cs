@@ -20,7 +20,7 @@ internal static class StudyRun
         "run.time-budget", "run.started-by",
     ];
 
-    public static bool IsIn(ConfigSection root) => StudySettings.AreIn(root) || TreeRun.IsIn(root);
+    public static bool IsIn(ConfigSection root) => StudySettings.AreIn(root) || TreeSettings.AreIn(root);
 
     /// <summary>
     /// Returns the defaults. The sites hold the data, unless a single-process run names its tables in the file.
@@ -32,16 +32,16 @@ internal static class StudyRun
         bool hasKey = root.HasValue("data.csv.key") || root.HasValue("data.sql.key");
         return usual with
         {
-            Name = TreeRun.IsIn(root) ? StudyPlan.TreesKind : "study",
+            Name = TreeSettings.AreIn(root) ? StudyPlan.TreesKind : "study",
 
             // Each receipt is a file at its site, and trees take hundreds of rounds.
-            Run = TreeRun.IsIn(root) ? usual.Run with { Receipts = ReceiptDemand.Off } : usual.Run,
+            Run = TreeSettings.AreIn(root) ? usual.Run with { Receipts = ReceiptDemand.Off } : usual.Run,
             Partition = usual.Partition with { Kind = isLocal && hasKey ? PartitionKind.Natural : usual.Partition.Kind },
             Data = usual.Data with
             {
                 Source = !isLocal ? DataSource.Declared : hasFile ? DataSource.Csv
                     : root.HasValue("data.sql.query") ? DataSource.Sql : DataSource.Declared,
-                RunMayNameLabel = !TreeRun.IsIn(root),
+                RunMayNameLabel = !TreeSettings.AreIn(root),
             },
         };
     }

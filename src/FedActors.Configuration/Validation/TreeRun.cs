@@ -18,8 +18,6 @@ internal static class TreeRun
             .SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
     ];
 
-    public static bool IsIn(ConfigSection root) => root.Choice("model.kind", ModelKind.Softmax) == ModelKind.Trees;
-
     /// <summary>Completes the options that <see cref="StudyRun"/> has reset with the settings that trees use.</summary>
     /// <param name="stated">The options as the file states them.</param>
     /// <exception cref="HoconException">A setting is not supported for trees.</exception>

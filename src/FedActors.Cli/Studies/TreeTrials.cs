@@ -1,30 +1,20 @@
-namespace FedActors.Cli.Running;
+namespace FedActors.Cli.Studies;
 
 /// <summary>Runs the trials of a sweep over boosted trees. The length of a trial is its number of trees.</summary>
 /// <param name="cluster">The connection and the kit's directory, or null to simulate the trials.</param>
 internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (ClusterConnection Connection, string Kit)? cluster)
 {
-    public const string Count = "model.trees.count";
-
     // A timestamp in the run names keeps a repeated sweep from finding the runs of an earlier one.
     private readonly string _begun = cluster is null ? "trial"
         : DateTimeOffset.UtcNow.ToString("MMddHHmmss", CultureInfo.InvariantCulture);
     private readonly Dictionary<Trial, string> _runs = [];
 
-    /// <summary>Reads a run of trees as its trials will, without opening any table.</summary>
-    public static FederationOptions Read(ConfigSection root, bool isOnCluster)
-    {
-        FederationOptions options = isOnCluster ? FederationReader.Read(root) : FederationReader.ReadLocalStudy(root);
-        HostSettings.RejectUnknown(root);
-        return options;
-    }
-
     public TrialResult Train(Trial trial, int trees, ModelMeasure? by, CancellationToken stop)
     {
-        ScenarioOverrides changes = Of(trial, $"{Count}={trees}");
+        ScenarioOverrides changes = Of(trial, $"{SweepPlan.TreeCount}={trees}");
         ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(changes));
-        string name = _runs[trial] =
-            $"{Read(root, cluster is not null).Name}-{_begun}-{trial.Number}{(_runs.ContainsKey(trial) ? $"-{trees}" : "")}";
+        string name = $"{SweepPlan.ReadTrees(root, cluster is not null).Name}-{_begun}-{trial.Number}";
+        _runs[trial] = name = _runs.ContainsKey(trial) ? $"{name}-{trees}" : name;
         root = ConfigurationLoader.Load(path, [.. Scenario.SettingsOf(changes), HoconDocument.Assignment("name", name)]);
         long began = Environment.TickCount64;
         (TreeSummary? model, string? failure) = cluster is { Connection: var connection } ? Start(connection, root, stop)
@@ -42,7 +32,7 @@ internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (Clus
 
     private static (TreeSummary?, string?) Start(ClusterConnection connection, ConfigSection root, CancellationToken stop)
     {
-        string run = connection.Start(Read(root, isOnCluster: true)).RunId;
+        string run = connection.Start(SweepPlan.ReadTrees(root, isOnCluster: true)).RunId;
         try
         {
             return (TreeSummary.Of(ClusterResults.Fetch(connection, run, waits: true, stop).Result), null);
