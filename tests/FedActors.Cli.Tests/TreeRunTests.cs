@@ -29,19 +29,27 @@ public sealed class TreeRunTests : IDisposable
     [InlineData("run", "data.csv.key = bank", true)]
     [InlineData("simulate", "data.centres = 9, cluster.regions = 3", true)]
     [InlineData("simulate", "data.centres = 2, partition.kind = pathological, partition.classes-per-centre = 1", false)]
-    [InlineData("simulate", """
-        data.csv.key = bank, cluster.seeds = 2, faults.script = [
-          { at = 20 s, kind = centre-crash, centre = 1, duration = 9 s }, { at = 40 s, kind = aggregator-crash, duration = 5 s }]
-        """, true)]
-    public void Any_division_of_the_rows_and_any_crash_give_the_pooled_model(string command, string settings, bool isMasked)
+    public void Any_division_of_the_rows_gives_the_pooled_model(string command, string settings, bool isMasked)
     {
         JsonElement pooled = Json("run", ""), divided = Json(command, settings);
 
         Assert.Equal(pooled.GetProperty("modelDigest").GetString(), divided.GetProperty("modelDigest").GetString());
         Assert.Equal(pooled.GetProperty("loss").GetDouble(), divided.GetProperty("loss").GetDouble());
         Assert.Equal(isMasked, divided.GetProperty("study").GetProperty("isMasked").GetBoolean());
-        Assert.Equal(settings.Contains("crash"),
-            divided.GetProperty("committedRounds").GetInt32() > pooled.GetProperty("committedRounds").GetInt32());
+    }
+
+    [Theory]
+    [InlineData("centre-crash, centre = 1")]
+    [InlineData("aggregator-crash")]
+    public void A_simulated_crash_delays_the_run_and_changes_no_bit(string fault)
+    {
+        JsonElement calm = Json("simulate", "data.csv.key = bank");
+
+        JsonElement crashed =
+            Json("simulate", $"data.csv.key = bank, faults.script = [{{ at = 20 s, duration = 9 s, kind = {fault} }}]");
+
+        Assert.Equal(calm.GetProperty("modelDigest").GetString(), crashed.GetProperty("modelDigest").GetString());
+        Assert.True(crashed.GetProperty("virtualSeconds").GetDouble() > calm.GetProperty("virtualSeconds").GetDouble() + 1);
     }
 
     [Fact]

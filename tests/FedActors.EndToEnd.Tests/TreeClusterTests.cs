@@ -34,9 +34,14 @@ public sealed class TreeClusterTests
         first.Until("leads");
         HostProcess second = cluster.SeedOf(2, run);
         second.Until("follows");
-        StartBanks(cluster);
+        Site[] banks = StartBanks(cluster);
 
-        first.Until("round", line => line.GetProperty("round").GetInt32() > 15);
+        // A restarted node has lost its margins and needs all trees again.
+        int left = first.Until("round", line => line.GetProperty("round").GetInt32() > 12).GetProperty("round").GetInt32();
+        banks[1].Terminate();
+        banks[1].End();
+        StartBank(cluster, 1);
+        first.Until("round", line => line.GetProperty("round").GetInt32() > left + 10);
         first.Kill();
         cluster.Proxy(1).Close();
         second.Until("run-ended");
@@ -117,7 +122,7 @@ public sealed class TreeClusterTests
 
     private static string PathOf(Cluster cluster, string file) => Path.Combine(Path.GetDirectoryName(cluster.RunFile)!, file);
 
-    private static void StartBanks(Cluster cluster)
+    private static Site[] StartBanks(Cluster cluster)
     {
         const string Header = "income,loan,late_payments,housing,defaulted";
         string[][] tables = [.. Enumerable.Range(0, Banks).Select(LoansOf)];
@@ -127,9 +132,13 @@ public sealed class TreeClusterTests
         foreach ((int bank, string[] rows) in tables.Index())
         {
             File.WriteAllLines(PathOf(cluster, $"bank-{bank}.csv"), rows.Prepend(Header));
-            cluster.Node(bank, "data.source=csv", $"data.csv.file=\"{PathOf(cluster, $"bank-{bank}.csv")}\"");
         }
+
+        return [.. Enumerable.Range(0, Banks).Select(bank => StartBank(cluster, bank))];
     }
+
+    private static Site StartBank(Cluster cluster, int bank) =>
+        cluster.Node(bank, "data.source=csv", $"data.csv.file=\"{PathOf(cluster, $"bank-{bank}.csv")}\"");
 
     /// <summary>Each bank has richer customers than the one before, and lacks one kind of housing.</summary>
     private static string[] LoansOf(int bank)
