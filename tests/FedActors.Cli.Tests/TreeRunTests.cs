@@ -46,7 +46,7 @@ public sealed class TreeRunTests : IDisposable
         JsonElement calm = Json("simulate", "data.csv.key = bank");
 
         JsonElement crashed =
-            Json("simulate", $"data.csv.key = bank, faults.script = [{{ at = 20 s, duration = 9 s, kind = {fault} }}]");
+            Json("simulate", $"data.csv.key = bank, faults.script = [{{ at = 8 s, duration = 9 s, kind = {fault} }}]");
 
         Assert.Equal(calm.GetProperty("modelDigest").GetString(), crashed.GetProperty("modelDigest").GetString());
         Assert.True(crashed.GetProperty("virtualSeconds").GetDouble() > calm.GetProperty("virtualSeconds").GetDouble() + 1);

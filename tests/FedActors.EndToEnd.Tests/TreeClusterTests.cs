@@ -59,14 +59,12 @@ public sealed class TreeClusterTests
         string applicants = PathOf(cluster, "applicants.csv");
         File.WriteAllText(applicants,
             "income,loan,late_payments,housing\n16000,38000,0,owns\n110000,3000,0,rents\n,20000,4,rents\n");
-        JsonElement[] rows =
-            [.. OperatorCommand.Ask("predict", "--model", model, "--data", applicants, "--explain").GetProperty("predictions")
-                .EnumerateArray()];
-        Assert.Equal(["income", "loan"], rows[0].GetProperty("reasons").GetProperty("yes").EnumerateArray().Take(2)
-            .Select(reason => reason.GetProperty("column").GetString()).Order());
+        OperatorCommand.Run("predict", "--model", model, "--data", applicants, "--explain", "--to", PathOf(cluster, "out.csv"));
+        string[][] lines = [.. File.ReadLines(PathOf(cluster, "out.csv")).Select(line => line.Split(','))];
+        string[] Column(string name) => [.. lines.Skip(1).Select(cells => cells[Array.IndexOf(lines[0], name)])];
+        Assert.Matches(@"^(income = 16000|loan = 38000) \(\+", Column("reasons(yes)")[0]);
         Assert.Equal(
-            rows.Select(row => row.GetProperty("probabilities").GetProperty("yes").GetDouble()),
-                PredictInXgboost(model, applicants),
+            Column("P(yes)").Select(cell => double.Parse(cell, provider: null)), PredictInXgboost(model, applicants),
             (ours, theirs) => Math.Abs(ours - theirs) < 1e-5);
     }
 
