@@ -33,7 +33,9 @@ internal static class RequestSummary
         ("Columns", StudyRequestSummary.Columns(request)),
         .. StudyRequestSummary.Analyses(request),
         (ProtectionHeading, string.Join(Separator, StudyRequestSummary.Protection(request.Description.Protection))),
-        (LeavingHeading, string.Join(Separator, StudyRequestSummary.Leaving(request).Append(Threshold(request)))),
+        (LeavingHeading, string.Join(Separator, StudyRequestSummary.Leaving(request).Append(Threshold(request)
+            + (request.Description is { Study.TrainsTrees: true, Protection.IsMasked: false } && request.CellMin > 1
+                ? ", except in the histograms" : "")))),
     ];
 
     private static (string Heading, string Text)[] OfTraining(SiteRequest request)
