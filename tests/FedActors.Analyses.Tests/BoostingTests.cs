@@ -131,6 +131,33 @@ public sealed class BoostingTests
         Assert.Equal(Text(table.Train(table.Options)), Text(table.Train(table.Options with { Count = 4, From = key }, table.Study with { Pages = pages })));
     }
 
+    [Fact]
+    public void An_earlier_model_must_satisfy_the_constraints_and_treats_new_levels_as_missing()
+    {
+        var table = BoostTable.Untidy(1, 900, 2);
+        BoostTable fewer = table with
+        {
+            Columns = [.. table.Columns.Select(column => column.Name == "wide" ? column with { Levels = [.. column.Levels!.Take(200)] } : column)],
+            Values = [.. table.Values.Select((values, at) => at == 3 ? [.. values.Select(level => level < 200 ? level : double.NaN)] : values)],
+        };
+        TreeOptions constrained = table.Options with { Decreasing = ["smooth"] };
+        TreeModel free = fewer.Train(table.Options).Model, monotone = fewer.Train(constrained).Model;
+
+        Assert.Contains("monotone", Assert.Throws<AnalysisException>(() => EarlierModel.Translate(free, new(constrained, table.Study))).Message);
+        TreeModel translated = EarlierModel.Translate(monotone, new(constrained, table.Study));
+        Assert.All(Enumerable.Range(0, 900), row => Assert.Equal(BoostTable.Margin(monotone, fewer.Row(row)), BoostTable.Margin(translated, table.Row(row))));
+    }
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public void The_learning_curve_needs_three_sites_under_a_threshold(int sites, bool hasCurve)
+    {
+        var table = BoostTable.Untidy(1, 600, 2);
+        ISiteData[] divided = [.. Enumerable.Range(0, 600).Chunk(600 / sites).Select(rows => table.Site(rows))];
+        Assert.Equal(hasCurve, table.Train(table.Options with { TestShare = 0.2 }, table.Study with { CellMin = 5 }, divided).History.Length > 0);
+    }
+
     [Theory]
     [InlineData(2, "auc")]
     [InlineData(3, "loss")]

@@ -97,9 +97,9 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
     {
         (TrainingState training, SeedBooster booster) = (state.Training!, BoosterOf(state));
         int kept = training.BestValue is null ? training.Iteration : training.BestIteration;
-        var model = new TreeModel(
-            problem.Objective, problem.Label, Earlier?.Features ?? problem.Features, booster.Setup.BaseMargins,
-            booster.Ensemble(training, kept));
+        Tree[] trees = [.. booster.Ensemble(training, kept).Select((tree, index) =>
+            Earlier is { } earlier && index >= earlier.Trees.Count ? EarlierModel.Extend(tree, earlier, problem) : tree)];
+        var model = new TreeModel(problem.Objective, problem.Label, Earlier?.Features ?? problem.Features, booster.Setup.BaseMargins, trees);
         return new BoostOutcome(model, state.Labels!, training.Iteration, kept, _metrics.Names, booster.History(training));
     }
 

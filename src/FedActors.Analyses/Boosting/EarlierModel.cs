@@ -23,10 +23,37 @@ internal static class EarlierModel
             Feature = places[node.Feature].Feature,
             RightLevels = node.RightLevels?.Select(level => places[node.Feature].Levels[level]).Order().ToArray(),
         };
-        return model with
+        Dictionary<int, int[]> unknown = places.Values.ToDictionary(
+            place => place.Feature, place => Enumerable.Range(0, features[place.Feature].Levels?.Count ?? 0).Except(place.Levels).ToArray());
+        Tree[] trees = [.. model.Trees.Select(tree => AsMissing(new Tree([.. tree.Nodes.Select(Move)]), feature => unknown[feature]))];
+        Array.ForEach(trees, tree => RequireMonotone(tree, 0, problem));
+        return model with { Label = problem.Label, Features = features, Trees = trees };
+    }
+
+    /// <summary>Returns a tree of this run in which the appended levels count as missing, as they did during training.</summary>
+    public static Tree Extend(Tree tree, TreeModel earlier, TreeProblem problem) => AsMissing(tree, feature =>
+        Enumerable.Range(0, earlier.Features[feature].Levels!.Count).Skip(problem.Features[feature].Levels!.Count));
+
+    private static Tree AsMissing(Tree tree, Func<int, IEnumerable<int>> levelsOf) => new(
+    [
+        .. tree.Nodes.Select(node => node is { RightLevels: { } levels, MissingGoesLeft: false }
+            ? node with { RightLevels = [.. levels.Concat(levelsOf(node.Feature)).Order()] } : node),
+    ]);
+
+    /// <summary>Checks that the leaves on the two sides of each constrained split are in order. Returns the range of the leaves.</summary>
+    private static (float Min, float Max) RequireMonotone(Tree tree, int index, TreeProblem problem)
+    {
+        TreeNode node = tree.Nodes[index];
+        if (node.IsLeaf)
         {
-            Label = problem.Label, Features = features, Trees = [.. model.Trees.Select(tree => new Tree([.. tree.Nodes.Select(Move)]))],
-        };
+            return (node.Value, node.Value);
+        }
+
+        (float Min, float Max) left = RequireMonotone(tree, node.Left, problem), right = RequireMonotone(tree, node.Left + 1, problem);
+        return problem.Monotone[node.Feature] switch { > 0 => left.Max <= right.Min, < 0 => left.Min >= right.Max, _ => true }
+            ? (Math.Min(left.Min, right.Min), Math.Max(left.Max, right.Max))
+            : throw new AnalysisException("the earlier model was not trained with this run's monotone constraint on "
+                + $"\"{problem.Features[node.Feature].Name}\". Remove the constraint or model.from.") { Setting = "from" };
     }
 
     private static (int Feature, int[] Levels) Place(StudyColumn old, StudyColumn[] features)

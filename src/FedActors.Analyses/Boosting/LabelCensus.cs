@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Boosting;
 
 /// <summary>The result of the first round: how many rows there are, and the classes or the magnitude of their labels.</summary>
 /// <param name="Rows">The number of training rows.</param>
-/// <param name="TestRows">The number of held-out rows that are scored; 0 if they are fewer than the disclosure threshold.</param>
+/// <param name="TestRows">The number of held-out rows that are scored; 0 if their scores would disclose too much.</param>
 /// <param name="Classes">The number of training rows of each class; empty for regression.</param>
 /// <param name="LabelBound">For regression, a power of two that is at least four times the magnitude of every label.</param>
 /// <param name="MostRowsRepeat">Whether most rows have an identical row at their site, which makes test scores unreliable.</param>
@@ -18,11 +18,11 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
     public double? Mean { get; init; }
 
     public static SumLayout Layout(TreeProblem problem) =>
-        new SumLayout().Fixed("rows", 3).Fixed("labels", problem.Classes > 0 ? problem.Classes : Steps);
+        new SumLayout().Fixed("rows", 4).Fixed("labels", problem.Classes > 0 ? problem.Classes : Steps);
 
     public static void Answer(TreeProblem problem, ISiteData data, TrainingRows rows, SumWriter sum)
     {
-        ReadOnlySpan<long> sizes = [rows.Training.Length, rows.Scored.Length, rows.Repeated];
+        ReadOnlySpan<long> sizes = [rows.Training.Length, rows.Scored.Length, rows.Repeated, Math.Min(1, rows.Scored.Length)];
         sizes.CopyTo(sum.Integers("rows"));
         Span<long> counts = sum.Integers("labels");
         ReadOnlySpan<double> labels = data[problem.Label.Name];
@@ -60,8 +60,11 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
     {
         long[] sizes = total.Integers("rows"), counts = total.Integers("labels");
         int step = problem.Classes > 0 ? 0 : Array.FindLastIndex(counts, count => count > 0);
+
+        // Masks do not hide the scores of one or two sites.
+        bool isExposed = problem.Study is { IsMasked: true, CellMin: > 1 } && sizes[3] < SecAggSetting.CohortMin;
         var census = new LabelCensus(
-            sizes[0], sizes[1] < problem.Study.CellMin ? 0 : sizes[1], problem.Classes > 0 ? counts : [],
+            sizes[0], isExposed || sizes[1] < problem.Study.CellMin ? 0 : sizes[1], problem.Classes > 0 ? counts : [],
             Math.ScaleB(4, ExponentMin + ((step + 1) * StepBits)), 2 * sizes[2] > sizes[0] + sizes[1]);
         string? problemFound = step == Steps - 1
             ? $"\"{problem.Label.Name}\" has a value that is infinite or above 4.5e15 in magnitude. Correct or rescale the column."
@@ -101,8 +104,8 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
             ? $"the class \"{problem.Label.Levels![rare]}\" of \"{problem.Label.Name}\" has fewer than {cellMin} training rows at all "
                 + "sites together (node.policy.cell-min). Merge it with another class, or exclude its rows with data.where."
             : TestRows == 0 && problem.Options.BestBy is not null
-            ? "run.best-by needs test rows, but too few are held out. Raise data.csv.test-share, and check that the sites' "
-                + "policies allow test scores."
+            ? "run.best-by needs test rows, but too few are held out. Raise data.csv.test-share, and check that the "
+                + "policies of at least three sites allow test scores."
             : null;
     }
 }

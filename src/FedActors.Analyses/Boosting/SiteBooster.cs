@@ -80,6 +80,11 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
 
     private Shard[] Divide(BoostSetup setup)
     {
+        if (setup.BaseMargins.Length != problem.Outputs || setup.Edges.Length != problem.Features.Count)
+        {
+            throw new DisclosureException("the query does not match the approved label and features");
+        }
+
         var rows = TrainingRows.Of(problem, data);
         int count = Math.Clamp(rows.Training.Length / ShardRowsMin, 1, _threads.Width);
         int Start(int shard) => (int)((long)rows.Training.Length * shard / count);

@@ -25,7 +25,7 @@ internal sealed class TrainingRows
             bool[] isHeldOut = Draw(contents, FoldScheme.GroupsOf(data), options.TestShare, problem.Study.Seed);
             HeldOut = Array.FindAll(Training, row => isHeldOut[row]);
             Training = Array.FindAll(Training, row => !isHeldOut[row]);
-            (Scored, Repeated) = (data.Permits(SitePermissions.TestScores) ? HeldOut : [], repeated);
+            (Scored, Repeated) = (MayScore(problem, data, HeldOut) ? HeldOut : [], repeated);
         }
     }
 
@@ -33,7 +33,7 @@ internal sealed class TrainingRows
 
     public int[] HeldOut { get; } = [];
 
-    /// <summary>The held-out rows, or none if the site's policy does not allow test scores.</summary>
+    /// <summary>The held-out rows, or none if the site's policy or disclosure threshold does not allow test scores.</summary>
     public int[] Scored { get; } = [];
 
     /// <summary>The number of rows that equal an earlier row; 0 if no rows are held out.</summary>
@@ -45,6 +45,12 @@ internal sealed class TrainingRows
     public static TrainingRows Of(TreeProblem problem, ISiteData data) =>
         data.Cached((typeof(TrainingRows), problem.Label.Name, problem.Options.TestShare, problem.Options.RowShare),
             () => new TrainingRows(problem, data));
+
+    /// <summary>The same rule as for the final scores. Otherwise, their difference from the learning curve would expose a site.</summary>
+    private static bool MayScore(TreeProblem problem, ISiteData data, int[] rows) =>
+        data.Permits(SitePermissions.TestScores) && rows.Length >= data.CellMin
+        && (data.IsMasked || problem.Classes == 0 || data.CellMin == 1
+            || rows.CountBy(row => data[problem.Label.Name][row]).All(level => level.Value >= data.CellMin));
 
     private static bool[] Draw(ulong[] contents, int[] groups, double share, ulong seed)
     {

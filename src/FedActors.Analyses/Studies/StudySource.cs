@@ -57,7 +57,7 @@ internal sealed class StudySource : IQuerySource
     {
         StudyState state = Read(checkpoint);
         Array.ForEach(state.Pages ?? [], page => _pages.Put(page));
-        return state.Pages is null ? (checkpoint, false) : (Write(state with { Pages = null }), true);
+        return state.Pages is null ? (checkpoint, _plan.TrainsTrees) : (Write(state with { Pages = null }), true);
     }
 
     public Query Describe(byte[] query) =>

@@ -105,8 +105,8 @@ internal static class TreeResult
 
         if (test is null && problem.Options.TestShare > 0)
         {
-            yield return "There are no test scores: too few rows are held out, or the sites' node.policy.metrics lack "
-                + "test-scores.";
+            yield return "There are no test scores: too few rows are held out, or too few sites have test-scores in "
+                + "node.policy.metrics.";
         }
 
         if (test is not null && outcome.Labels.MostRowsRepeat)
