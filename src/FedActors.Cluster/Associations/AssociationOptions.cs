@@ -12,7 +12,9 @@ internal sealed record AssociationOptions
     /// <summary>How long an association survives without a route to its peer.</summary>
     public TimeSpan Hold { get; init; } = TimeSpan.FromSeconds(90);
 
-    /// <summary>How long a user message waits for space in the window without any acknowledgement before it is dropped.</summary>
+    /// <summary>
+    /// How long a user message waits for space in the window before it is dropped, if no acknowledgement arrives.
+    /// </summary>
     public TimeSpan WaitMax { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>How long an acknowledgement is delayed so that it can be piggybacked on a message.</summary>

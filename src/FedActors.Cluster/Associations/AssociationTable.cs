@@ -27,7 +27,7 @@ internal sealed class AssociationTable : IDisposable
     /// <summary>Called with the reason when an association ends without this side having closed it.</summary>
     public Action<MemberName, string>? Ended { get; set; }
 
-    /// <summary>Called with the member that refused a message from this one, and the reason.</summary>
+    /// <summary>Called when another member refuses a message from this member, with the refusing member and the reason.</summary>
     public Action<MemberName, string>? Refused { get; set; }
 
     /// <summary>Whether this member's actor system is shutting down.</summary>
@@ -37,7 +37,7 @@ internal sealed class AssociationTable : IDisposable
 
     internal TimeProvider Time { get; }
 
-    /// <summary>Handles associations that peers open; null while no actor system is listening.</summary>
+    /// <summary>Handles associations opened by peers; null while no actor system is listening.</summary>
     internal Action<Association>? Opened { get; set; }
 
     internal bool IsConnected => Volatile.Read(ref _routes).Length > 0;
@@ -87,7 +87,9 @@ internal sealed class AssociationTable : IDisposable
         Replay(null);
     }
 
-    /// <summary>Removes a route. If it was the current one, frames use the newest remaining route or wait for the next.</summary>
+    /// <summary>
+    /// Removes a route. If it was the current route, frames use the newest remaining route, or wait until a route is added.
+    /// </summary>
     internal void Disconnect(IFrameRoute route)
     {
         bool hasCarried;
@@ -153,8 +155,8 @@ internal sealed class AssociationTable : IDisposable
     }
 
     /// <summary>
-    /// Rejects an incoming frame and reports the reason to its sender. An actor message is dropped; any other frame ends the
-    /// association.
+    /// Rejects an incoming frame and reports the reason to its sender. A rejected actor message is dropped; rejecting any other
+    /// frame ends the association.
     /// </summary>
     internal void Refuse(in Frame frame, string reason)
     {

@@ -55,7 +55,7 @@ internal sealed class OrderedStream(int bytesMax)
         return isNews;
     }
 
-    /// <summary>Accepts the sequence number if it is the next one expected, and returns whether it was.</summary>
+    /// <summary>Accepts the sequence number if it is the next one expected. Returns true if it was accepted.</summary>
     /// <param name="isGap">Whether this call has detected a new gap in the sequence.</param>
     public bool Take(long number, out bool isGap)
     {

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace FedActors.Cluster.Frames;
 
 /// <summary>
-/// One frame of the cluster channel: kind, lane, association, sequence number, acknowledgement, sender, receiver and payload.
-/// Integers are little-endian, and names are length-prefixed ASCII.
+/// One frame of the cluster channel: kind, priority flag, association, sequence number, acknowledgement, sender, receiver and
+/// payload. Integers are little-endian, and names are length-prefixed ASCII.
 /// </summary>
 internal readonly record struct Frame
 {
@@ -12,21 +12,25 @@ internal readonly record struct Frame
     public const int PayloadBytesMax = 128_000;
     public const int BytesMax = PayloadBytesMax + HeadBytes + (2 * HostBytesMax);
 
-    // The header holds the kind, lane, association, sequence number, acknowledgement and the lengths of both names.
+    // The header holds the kind, priority flag, association, sequence number, acknowledgement and the lengths of both names.
     private const int HeadBytes = 2 + (3 * sizeof(long)) + 2, HostBytesMax = 80;
 
     public required FrameKind Kind { get; init; }
 
-    /// <summary>Whether the frame is in the lane for Akka's own messages, which take priority over user messages.</summary>
+    /// <summary>
+    /// Whether the frame belongs to the priority stream, which carries Akka's own messages ahead of user messages.
+    /// </summary>
     public bool IsUrgent { get; init; }
 
     /// <summary>The association's id, chosen at random by the side that opened it.</summary>
     public ulong Association { get; init; }
 
-    /// <summary>The sequence number within the lane, starting at 1; 0 if the frame has none.</summary>
+    /// <summary>The sequence number within the frame's stream, starting at 1; 0 if the frame has none.</summary>
     public long Number { get; init; }
 
-    /// <summary>The highest sequence number received without a gap in the opposite direction of the lane.</summary>
+    /// <summary>
+    /// The cumulative acknowledgement: the highest sequence number that the sender has received on this stream without a gap.
+    /// </summary>
     public long Acknowledged { get; init; }
 
     public required MemberName Sender { get; init; }
@@ -157,8 +161,8 @@ internal enum FrameKind : byte
     Refused = 8,
 
     /// <summary>
-    /// The cluster has evicted the receiver's actor system whose UID is in the payload. Sent only from a seed node to a site's
-    /// node.
+    /// The cluster has evicted the receiver's actor system. The payload is the evicted UID. Sent only from a seed node to a
+    /// site's node.
     /// </summary>
     PutOut = 9,
 }

@@ -111,7 +111,9 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
             ? Context.ActorSelection($"{seed}{Path}")
             : null;
 
-    /// <summary>The relay prevents a node from impersonating another sender, but allows it to omit the sender.</summary>
+    /// <summary>
+    /// Messages can arrive without a sender: the relay prevents impersonation, but allows a node to omit the sender.
+    /// </summary>
     private bool HasSender() => !Sender.Equals(Context.System.DeadLetters);
 
     private bool IsFromSeed() => HasSender() && MemberName.Of(Sender.Path.Address) is not { IsSeed: false };

@@ -59,7 +59,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     /// <param name="contactProcess">The UID of the seed node's own actor system; null if it did not send one.</param>
     public Task JoinAsync(MemberName contact, int? known = null, int? contactProcess = null)
     {
-        // Compare the UID now: by the time this call gets the lock, the seed node may already have admitted this member.
+        // Compare the UID before taking the lock, because the seed node may admit this member in the meantime.
         ActorSystem? forgotten = known is not null && _system is { } present && IsMember(present) && Akka.Cluster.Cluster.Get(present).SelfUniqueAddress.Uid != known ? present : null;
         return InTurnAsync(async () =>
         {
@@ -133,8 +133,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     private static bool IsMember(ActorSystem system) => Akka.Cluster.Cluster.Get(system).SelfMember.Status is not (MemberStatus.Removed or MemberStatus.Down);
 
     /// <summary>
-    /// Whether this member's cluster does not contain the given seed node. Akka ignores gossip from unknown members, even news
-    /// that they have joined.
+    /// Whether the given seed node is missing from this member's cluster. Akka ignores gossip from unknown members, even gossip
+    /// that announces their joining.
     /// </summary>
     private bool IsStranger(MemberName contact, int? process) => _system is { } system && IsMember(system) && !Akka.Cluster.Cluster.Get(system).State.Members.Any(
         member => member.Address == contact.Address && member.Status != MemberStatus.Down && (process is null || member.UniqueAddress.Uid == process));
@@ -257,7 +257,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
     private async Task InTurnAsync(Func<Task> action)
     {
-        // Leave the caller's thread, because starting an actor system takes about a second.
+        // Continue on another thread, because starting an actor system takes about a second.
         await Task.Yield();
         await _turn.WaitAsync();
         try

@@ -13,8 +13,9 @@ internal sealed class CoreDaemon(ActorSystem system)
     private readonly ActorSelection _daemon = system.ActorSelection("/system/cluster/core/daemon");
 
     /// <summary>
-    /// Excludes a member from gossip convergence, so that joins, leaves and removals no longer wait for it. Akka skips members
-    /// that have confirmed their exit, and does not change their status unless they are leaving. The exclusion is permanent.
+    /// Excludes a member from gossip convergence, so that joins, leaves and removals no longer wait for it. This uses the exit
+    /// confirmation: Akka skips confirmed members, and does not change their status unless they are leaving. The exclusion is
+    /// permanent.
     /// </summary>
     public void GoOnWithout(UniqueAddress member) => _daemon.Tell(ExitingConfirmed(member));
 

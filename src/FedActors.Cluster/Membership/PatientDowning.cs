@@ -4,9 +4,9 @@ using Akka.Cluster;
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// A downing provider that keeps an unreachable member for a long time without letting it block other members from joining or
-/// leaving. In a network partition, only the side with the lease holder changes the membership. Akka instantiates it by
-/// reflection with these parameters.
+/// A downing provider that tolerates an unreachable member for a long time, while other members can still join and leave. In a
+/// network partition, only the side with the lease holder changes the membership. Akka instantiates this class by reflection
+/// with these parameters.
 /// </summary>
 internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cluster) : IDowningProvider
 {
@@ -51,8 +51,8 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
                 _ = _here.Remove(gone) && _seen.Remove(gone);
             }
 
-            // Akka has elected a site's node as cluster leader. Seed nodes ignore its gossip, so this seed node would never be
-            // admitted. Down it so that it restarts and forms a new cluster.
+            // Akka has elected a site's node as cluster leader. Seed nodes ignore gossip from sites, so this seed node would
+            // never be admitted. Down this seed node so that it restarts and forms a new cluster.
             if (_setup.Leads && _cluster.SelfMember.Status is MemberStatus.Joining or MemberStatus.WeaklyUp && state.Leader is { } first && MemberName.Of(first) is { IsSeed: false })
             {
                 _cluster.Down(_cluster.SelfAddress);
@@ -68,8 +68,8 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
                     _daemon.GoOnWithout(member.UniqueAddress);
                 }
 
-                // Akka removes a downed member, and admits its successor, only once it is unreachable. Its connection may still
-                // be open, so mark it explicitly.
+                // Akka removes a downed member and admits its successor only after the member becomes unreachable. The
+                // connection may still be open, so mark the member as unreachable explicitly.
                 if (member.Status == MemberStatus.Down && !isAway)
                 {
                     _daemon.MarkEnded(member.UniqueAddress);

@@ -24,7 +24,7 @@ internal sealed class PromptGossip : ReceiveActor, IWithTimers
     private int _change;
     private long _changedAt, _calledAt;
 
-    /// <param name="relay">Tracks the connected members. Others are updated when they reconnect.</param>
+    /// <param name="relay">Tracks the connected members. Disconnected members are updated when they reconnect.</param>
     public PromptGossip(MemberName self, Relay relay)
     {
         (_self, _relay) = (self, relay);
@@ -82,7 +82,7 @@ internal sealed class PromptGossip : ReceiveActor, IWithTimers
             return;
         }
 
-        // Notify Up members first, because joining members are admitted only after these have converged.
+        // Notify Up members first, because joining members are admitted only after the Up members have converged.
         foreach (Member member in behind.Where(member => IsDue(member.Address, now)).OrderByDescending(member => member.Status == MemberStatus.Up).Take(1 + (RowsAtOnceMax / state.Members.Count)))
         {
             _told[member.Address] = (_change, now);

@@ -4,7 +4,7 @@ using Akka.Remote;
 
 namespace FedActors.Cluster.Membership;
 
-/// <summary>Detects this member's eviction from the cluster, and notifies other members of theirs.</summary>
+/// <summary>Detects this member's eviction from the cluster, and notifies other members when they are evicted.</summary>
 internal sealed class PutOutListener : ReceiveActor
 {
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
@@ -33,7 +33,7 @@ internal sealed class PutOutListener : ReceiveActor
         }
         else if (member.Address != _cluster.SelfAddress)
         {
-            // A seed node sends messages on its own initiative, and learns of the quarantine when it does.
+            // An evicted seed node needs no notice: it learns of the quarantine when it next sends a message.
             ((IRemoteActorRefProvider)((ExtendedActorSystem)Context.System).Provider).Quarantine(member.Address, member.UniqueAddress.Uid);
         }
     }

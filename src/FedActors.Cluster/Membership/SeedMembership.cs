@@ -41,7 +41,7 @@ internal sealed class SeedMembership : IAsyncDisposable
         }
     }
 
-    /// <summary>All members as this seed node sees them; empty if all nodes are non-member nodes.</summary>
+    /// <summary>All members as this seed node sees them; empty if no site's node joins the cluster.</summary>
     public IReadOnlyList<MemberView> Members => _member.Members;
 
     /// <summary>The peers connected to any seed node, including those that have not joined yet.</summary>
@@ -101,7 +101,7 @@ internal sealed class SeedMembership : IAsyncDisposable
 
     /// <summary>
     /// If leadership changes while the first members join, two seed nodes may each have formed a cluster. The leader's cluster
-    /// survives: the standbys and their nodes learn that it does not know them, and rejoin.
+    /// survives: the standbys and their nodes find that they are not members of it, and rejoin.
     /// </summary>
     private void OnGreeting(Greeting greeting)
     {

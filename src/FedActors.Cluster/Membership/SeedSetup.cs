@@ -38,7 +38,7 @@ internal sealed class SeedSetup(Relay relay, MemberName self, Func<MemberName?> 
 /// </summary>
 internal sealed class ConnectionDetector : PhiAccrualFailureDetector
 {
-    // Switching to another relay takes less than this. A member that is disconnected for longer is marked unreachable.
+    // The grace period for switching to another relay. A member that is disconnected for longer is marked unreachable.
     private static readonly TimeSpan ChangeMax = TimeSpan.FromSeconds(3);
     private static readonly ConditionalWeakTable<EventStream, Relay> s_relays = [];
 

@@ -78,7 +78,7 @@ internal sealed class TimerScheduler(Config config, ILoggingAdapter log) : Sched
 
         public void Wait(TimeSpan delay)
         {
-            // Change returns false if the action was cancelled or the actor system terminated meanwhile.
+            // The timer's Change method returns false if the action was cancelled or the actor system has terminated.
             if (_scheduler._isOver || !_timer.Change(delay, Timeout.InfiniteTimeSpan))
             {
                 End();

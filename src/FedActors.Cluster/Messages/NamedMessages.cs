@@ -12,7 +12,7 @@ namespace FedActors.Cluster.Messages;
 /// </summary>
 internal sealed class NamedMessages : SerializerWithStringManifest
 {
-    // Newer messages have a prefix so that they cannot collide with a name that a host program already uses.
+    // The names of newer message types have a prefix, so that they cannot collide with a host program's existing type names.
     private static readonly Dictionary<Type, string> Ours = new()
     {
         [typeof(GetRunState)] = "GetRunState",
@@ -43,7 +43,7 @@ internal sealed class NamedMessages : SerializerWithStringManifest
         }
     }
 
-    /// <summary>Akka reserves the identifiers up to 40.</summary>
+    /// <summary>Akka reserves serializer identifiers up to 40.</summary>
     public override int Identifier => 1500;
 
     public override string Manifest(object obj) => _types.GetValueOrDefault(NameOf(obj.GetType())) == obj.GetType()
@@ -68,7 +68,7 @@ internal sealed class NamedMessages : SerializerWithStringManifest
         }
         catch (Exception error)
         {
-            // This includes exceptions thrown by the type's own constructor.
+            // This also handles exceptions thrown by the message type's constructor.
             throw new SerializationException($"The message {manifest} does not match the type registered here: {error.Message}");
         }
     }

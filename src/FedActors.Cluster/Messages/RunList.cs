@@ -1,6 +1,6 @@
 namespace FedActors.Cluster.Messages;
 
-/// <summary>Asks the aggregator for the cluster's runs; <see cref="RunList"/> is the answer.</summary>
+/// <summary>Requests the cluster's runs from the aggregator, which replies with a <see cref="RunList"/>.</summary>
 public sealed record ListRuns;
 
 /// <summary>The cluster's runs.</summary>
@@ -13,7 +13,7 @@ public sealed record RunList(IReadOnlyList<ListedRun> Runs);
 /// <param name="Committed">The last committed round; 0 before the first.</param>
 public sealed record ListedRun(string Run, string Phase, int Committed)
 {
-    /// <summary>Whether its phase is ended or failed.</summary>
+    /// <summary>Whether the run's phase is ended or failed.</summary>
     [JsonIgnore]
     public bool HasEnded => Phase is "ended" or "failed";
 }

@@ -21,9 +21,9 @@ public sealed record SubscribeToRuns(IActorRef Subscriber, string? Run = null, i
 }
 
 /// <summary>Confirms that the subscription is active. The aggregator sends it once the leader has responded.</summary>
-/// <param name="Run">As in <see cref="SubscribeToRuns"/>.</param>
+/// <param name="Run">The run named in <see cref="SubscribeToRuns"/>; null for all runs.</param>
 public sealed record SubscribedToRuns(string? Run);
 
-/// <summary>Ends all of an actor's subscriptions at the actor that receives this message.</summary>
+/// <summary>Ends all subscriptions that the subscriber has with the recipient of this message.</summary>
 /// <param name="Subscriber">The actor that has subscribed.</param>
 public sealed record UnsubscribeFromRuns(IActorRef Subscriber) : INoSerializationVerificationNeeded;

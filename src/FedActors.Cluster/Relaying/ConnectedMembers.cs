@@ -1,7 +1,7 @@
 namespace FedActors.Cluster.Relaying;
 
 /// <summary>
-/// Tracks which members are connected to which seed nodes, and how long the others have been disconnected. A member that
+/// Tracks which members are connected to which seed nodes, and how long each disconnected member has been away. A member that
 /// switches seed nodes is briefly connected to both. Thread-safe.
 /// </summary>
 internal sealed class ConnectedMembers(TimeProvider time)

@@ -8,8 +8,8 @@ internal sealed class Relay : IFrameRoute
 {
     private const int LocalBytesMax = 1 << 24;
 
-    // Held while connections are added or removed. It ensures that the last one to close is detected, and that a new one misses
-    // no notice after its greeting frame.
+    // Held while connections are added or removed. It ensures that the closing of a member's last connection is detected, and
+    // that a new connection misses no notice after its greeting frame.
     private readonly Lock _changing = new();
     private readonly ConcurrentDictionary<MemberName, RelayConnection[]> _lines = new();
     private readonly ChannelQueue _local = new(LocalBytesMax);
@@ -34,7 +34,7 @@ internal sealed class Relay : IFrameRoute
     public Func<MemberName, int?> ProcessOf { get; init; } = _ => null;
 
     /// <summary>
-    /// Called with another seed node's greeting frame, which gives the UID by which that seed node's cluster knows this one.
+    /// Called with another seed node's greeting frame, which contains this seed node's UID as recorded in the sender's cluster.
     /// </summary>
     public Action<Greeting>? Greeted { get; init; }
 
@@ -197,8 +197,8 @@ internal sealed class Relay : IFrameRoute
             return;
         }
 
-        // Frames from nodes were validated on arrival. Validate those from other seed nodes too, because a compromised one must
-        // not be able to instantiate types.
+        // Frames from nodes were validated on arrival. Validate frames from other seed nodes too, because a compromised seed
+        // node must not be able to instantiate arbitrary types.
         if (frame.Sender.IsSeed && FrameGuard.Objection(frame) is { } objection)
         {
             _refused(frame.Sender, Reasons.WrongRole, objection);

@@ -4,8 +4,9 @@ using Akka.Event;
 namespace FedActors.Cluster.Subscriptions;
 
 /// <summary>
-/// The leader's side of subscriptions. It serves recent events from a ring buffer and older ones from the store. Subscribers
-/// pull, so the leader keeps no list of them and a slow one cannot exhaust its memory. It runs within <c>/user/aggregator</c>.
+/// The leader's side of subscriptions. It serves recent events from a ring buffer and older events from the store. Subscribers
+/// pull events, so the leader keeps no subscriber list and a slow subscriber cannot exhaust its memory. The feed runs within
+/// <c>/user/aggregator</c>.
 /// </summary>
 internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRef self)
 {
@@ -30,7 +31,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
 
     private long Feed => _firstFeed + history.Term.GetValueOrDefault();
 
-    /// <summary>Handles a message of the hosting actor; false if it is not for the feed.</summary>
+    /// <summary>Handles a message received by the hosting actor. Returns false if the message is not for the feed.</summary>
     public bool Receive(object message)
     {
         switch (message)
@@ -58,7 +59,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         }
         else if (request.Feed != feed || request.Position < Math.Max(0, _count - EventsKept) || request.Position > _count)
         {
-            // The position was captured before the store is read, so that no commit is missed between the two.
+            // The position is captured before the store is read, so that no commit in between is missed.
             Read(asker, () => Runs(request.Run), list => asker.Tell(new FeedReply(request.Id, feed, position, [], list), self));
         }
         else if (request.Position < _count)

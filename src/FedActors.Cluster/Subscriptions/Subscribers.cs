@@ -6,7 +6,7 @@ namespace FedActors.Cluster.Subscriptions;
 /// <param name="leader">Returns the current target for requests, or null if no leader is known.</param>
 internal sealed class Subscribers(IActorContext context, Func<ICanTell?> leader)
 {
-    // Retries slow down, because a seed node of an earlier release logs every request that it cannot read.
+    // Retries become less frequent, because a seed node of an earlier release logs every request that it cannot read.
     private const int PromptRepeatsMax = 20, TicksPerSlowRepeat = 10;
 
     private readonly Dictionary<long, Subscription> _byRequest = [];

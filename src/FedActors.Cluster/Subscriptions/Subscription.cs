@@ -77,7 +77,8 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
     }
 
     /// <summary>
-    /// Delivers commits from the journal. Commits that it lacks, for example after a restore from backup, are skipped.
+    /// Delivers commits from the journal. Commits missing from the journal, for example after a restore from backup, are
+    /// skipped.
     /// </summary>
     private void TakeFromJournal(ListedRun run, RunNotification[] commits)
     {
@@ -111,7 +112,7 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
         {
             RunEnded => _ended.Add(happened.Run),
 
-            // In an asynchronous run, a site can drop out of a task that began several versions ago.
+            // In an asynchronous run, a site can drop out of a task that began several model versions ago.
             SiteStraggled or SiteDroppedOut => true,
             _ => roundsBefore == committed,
         };
@@ -119,7 +120,7 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
         {
             if (happened is ModelCommitted)
             {
-                // A run that has ended can be resumed, and then ends again.
+                // An ended run can be resumed, so it can end more than once.
                 _committed[happened.Run] = committed + 1;
                 _ended.Remove(happened.Run);
             }

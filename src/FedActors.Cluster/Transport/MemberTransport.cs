@@ -7,8 +7,8 @@ using Google.Protobuf;
 namespace FedActors.Cluster.Transport;
 
 /// <summary>
-/// The Akka.Remote transport over a node's connection to a seed node. The topology is a star: nodes reach all seed nodes
-/// through the one they are connected to, but cannot reach each other. Akka instantiates it by reflection with these
+/// The Akka.Remote transport over a node's connection to a seed node. The topology is a star: a node reaches all seed nodes
+/// through its connected seed node, but cannot reach other nodes. Akka instantiates this class by reflection with these
 /// parameters.
 /// </summary>
 internal sealed class MemberTransport : Akka.Remote.Transport.Transport

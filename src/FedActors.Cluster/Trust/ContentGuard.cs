@@ -59,14 +59,14 @@ internal static class ContentGuard
             ? Objection(from, inner, depth + 1) : "sent a message that cannot be read";
     }
 
-    /// <summary>Whether field 1, a unique address (address and UID), belongs to the member.</summary>
+    /// <summary>Whether the unique address (address and UID) in protobuf field 1 belongs to the member.</summary>
     private static bool IsFrom(ReadOnlySpan<byte> message, MemberName from)
     {
         Span<ProtoField> fields = stackalloc ProtoField[2];
         return ProtoField.TryRead(message, fields) && IsOf(fields[1].Of(message), from);
     }
 
-    /// <summary>Whether field 1, an address, belongs to the member.</summary>
+    /// <summary>Whether the address in protobuf field 1 belongs to the member.</summary>
     private static bool IsOf(ReadOnlySpan<byte> process, MemberName from)
     {
         Span<ProtoField> fields = stackalloc ProtoField[2];
@@ -84,7 +84,7 @@ internal static class ContentGuard
         var fields = new ProtoFields(join);
         while (fields.Next())
         {
-            // Akka automatically adds the role of its own multi-DC feature, in which all members use the default.
+            // Akka automatically adds a role for its multi-data-centre feature. All members use the default data centre.
             if (fields.Number == 2 && !Ascii.Equals(fields.Bytes, from.ClusterRole) && !fields.Bytes.SequenceEqual("dc-default"u8))
             {
                 return $"tried to join with the role '{Shown(fields.Bytes)}'; its certificate allows only the role "

@@ -53,7 +53,7 @@ internal sealed class GossipState
     /// <summary>Whether this state's vector clock includes all changes of the other state.</summary>
     public bool Covers(GossipState other) => other._clock.All(entry => _clock.GetValueOrDefault(entry.Key) >= entry.Value);
 
-    /// <summary>Whether a member in the other state's vector clock has a later entry in this one.</summary>
+    /// <summary>Whether this state's vector clock has a later entry for any member in the other state's vector clock.</summary>
     public bool HasNewsFor(GossipState other) => other._clock.Any(entry => _clock.GetValueOrDefault(entry.Key) > entry.Value);
 
     /// <summary>Returns the serialised state, marked as also seen by the two actor systems.</summary>

@@ -5,8 +5,9 @@ namespace FedActors.Cluster.Trust;
 
 /// <summary>
 /// Replaces Akka.Cluster's serializer on a seed node. Akka adopts any newer state that a member gossips, so one member could
-/// evict any other. With this serializer, seed nodes trust only the gossip of other seed nodes. From a site's gossip they learn
-/// only which state it has seen and whether it is leaving. Akka instantiates it by reflection with this parameter.
+/// evict any other. With this serializer, seed nodes trust only the gossip of other seed nodes. A site's gossip is used only to
+/// learn which state the site has seen and whether it is leaving. Akka instantiates this class by reflection with this
+/// parameter.
 /// </summary>
 /// <param name="system">The seed node's actor system.</param>
 internal sealed class SeedSerializer(ExtendedActorSystem system) : ClusterMessageSerializer(system)

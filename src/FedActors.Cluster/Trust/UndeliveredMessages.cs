@@ -5,8 +5,8 @@ using Akka.Event;
 namespace FedActors.Cluster.Trust;
 
 /// <summary>
-/// Reports messages that could not be sent or read because they are too large or have no serializer. Akka drops them and
-/// mentions this only in its own log.
+/// Reports messages that could not be sent or read because they are too large or have no serializer. Akka drops such messages
+/// and records that only in its own log.
 /// </summary>
 internal sealed class UndeliveredMessages : ReceiveActor
 {

@@ -8,12 +8,14 @@ internal static class AdminPaths
     public const string Results = "/v1/results";
 
     /// <summary>
-    /// The route for starting a concurrent run. Seed nodes of earlier releases lack it, so they cannot queue such a run by
-    /// mistake.
+    /// The route for starting a concurrent run. Seed nodes of earlier releases lack this route, so they cannot queue such a run
+    /// by mistake.
     /// </summary>
     public const string StartNow = "/v1/concurrent-runs";
 
-    /// <summary>The route from which a node gets the current run's brief, and to which it sends its table description.</summary>
+    /// <summary>
+    /// The route from which a node gets the current run's description (the brief), and to which it sends its table description.
+    /// </summary>
     public const string Brief = "/v1/brief";
 
     /// <summary>The route for uploading a run's initial weights by digest, as a safetensors file without metadata.</summary>
@@ -46,7 +48,7 @@ internal static class AdminPaths
 
     public static string Statistics(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/statistics";
 
-    /// <param name="run">The run's name; null for the newest run of analyses.</param>
+    /// <param name="run">The run's name; null for the newest analysis run.</param>
     public static string ResultOf(string? run, bool waits) =>
         $"{Results}?wait={(waits ? "true" : "false")}{(run is null ? "" : $"&run={Uri.EscapeDataString(run)}")}";
 

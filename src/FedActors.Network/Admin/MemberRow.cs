@@ -8,17 +8,17 @@ namespace FedActors.Network.Admin;
 /// <param name="Since">
 /// When the site connected or disconnected; null if it left before the responding seed node became leader.
 /// </param>
-/// <param name="Asked">
-/// The number of the run's committed rounds for which the site was selected; null if sampling is secret.
+/// <param name="Asked">The number of committed rounds for which the site was selected; null if sampling is secret.</param>
+/// <param name="Counted">The number of the site's updates that were counted; null if sampling is secret.</param>
+/// <param name="Cluster">
+/// The site's Akka.NET cluster status: joining, up, away, leaving or down. Null for a non-member node.
 /// </param>
-/// <param name="Counted">The number of its updates that were counted; null if sampling is secret.</param>
-/// <param name="Cluster">Its Akka.NET cluster status: joining, up, away, leaving or down. Null for a non-member node.</param>
 /// <param name="Refused">
-/// The number of its requests and messages that the responding seed node has refused since starting, excluding routine
+/// The number of the site's requests and messages that the responding seed node has refused since starting, excluding routine
 /// refusals; null for none.
 /// </param>
 /// <param name="RefusedFor">The reason for the last refusal; null for none.</param>
-/// <param name="Centres">The number of sites behind it if it is a region; otherwise null.</param>
+/// <param name="Centres">If the site is a region, the number of sites in the region; otherwise null.</param>
 internal sealed record MemberRow(
     int Client, string Name, long Incarnation, string State, long? Examples, string? Task, string? Software, DateTimeOffset? FirstSeen, DateTimeOffset? Since,
     int? Asked = null, int? Counted = null, string? Cluster = null, long? Refused = null, string? RefusedFor = null, int? Centres = null)

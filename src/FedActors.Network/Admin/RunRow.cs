@@ -19,12 +19,12 @@ internal sealed record RunRow(string RunId, string Wish, int Committed, DateTime
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Detail { get; init; }
 
-    /// <summary>In the response to a start request: the sites of a run of analyses, if they are known by name.</summary>
+    /// <summary>In the response to a start request: the sites of an analysis run, if they are known by name.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Sites { get; init; }
 }
 
-/// <summary>A request to restart a run of analyses without the given sites.</summary>
+/// <summary>A request to restart an analysis run without the given sites.</summary>
 internal sealed record RestartOrder(IReadOnlyList<string> Without);
 
 /// <summary>An operator's request to start a run.</summary>
@@ -32,8 +32,12 @@ internal sealed record RunOrder(string Settings);
 
 /// <summary>An operator's request to change a run's desired state.</summary>
 /// <param name="Wish">One of run, pause or stop.</param>
-/// <param name="MembersMin">With the state run: the new <c>run.members-min</c>; null to keep it.</param>
-/// <param name="UploadsMin">With the state run: the new <c>run.uploads-min</c>; null to keep it.</param>
+/// <param name="MembersMin">
+/// The new <c>run.members-min</c> if the desired state is <c>run</c>; null to keep the current value.
+/// </param>
+/// <param name="UploadsMin">
+/// The new <c>run.uploads-min</c> if the desired state is <c>run</c>; null to keep the current value.
+/// </param>
 internal sealed record WishOrder(
     string Wish,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] int? MembersMin = null,
@@ -50,7 +54,8 @@ internal sealed record RoundRow(
     double? TrainLoss, double? EvaluatedLoss, double? EvaluatedAccuracy, double UpdateNorm, string Model, string Hash, double? Epsilon = null, int? Centres = null)
 {
     /// <summary>
-    /// The scripts' metrics for this round's training, and for its model once the sites have evaluated it; null for none.
+    /// The metrics that the sites' scripts reported for this round's training and, once evaluated, for its model; null for
+    /// none.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
@@ -77,7 +82,7 @@ internal sealed record RoundRow(
 /// The <c>run.best-by</c> measure by which this is the best model; null if a specific round was requested or the run keeps no
 /// best model.
 /// </param>
-/// <param name="Value">The value of that measure; null if <paramref name="BestBy"/> is null.</param>
+/// <param name="Value">The value of the <c>run.best-by</c> measure; null if <paramref name="BestBy"/> is null.</param>
 /// <param name="LastRound">The last committed round; null if <paramref name="BestBy"/> is null.</param>
 /// <param name="IsMedian">
 /// Whether the value is the median of the sites' own values, which can differ from the value over all examples; null if

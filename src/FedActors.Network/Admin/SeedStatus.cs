@@ -8,7 +8,7 @@ namespace FedActors.Network.Admin;
 /// <param name="Members">The number of sites in the run. Only the leader reports it.</param>
 /// <param name="Alarms">Problems that need an operator's attention. Each sentence begins with the name of its log event.</param>
 /// <param name="StandingBy">The names of the standby seed nodes. Only the leader reports them.</param>
-/// <param name="Cluster">The members of the Akka.NET cluster; null if all nodes are non-member nodes.</param>
+/// <param name="Cluster">The members of the Akka.NET cluster; null if no site's node joins the cluster.</param>
 /// <param name="RegionOf">
 /// The https address of a seed node of the parent federation, if this federation is a region; otherwise null.
 /// </param>
@@ -60,13 +60,14 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     public bool IsConcurrent { get; init; }
 
     /// <summary>
-    /// Whether the run computes analyses. Their number of rounds is not known in advance, so <see cref="RoundsMax"/> is 0.
+    /// Whether the run computes analyses. The number of rounds is then not known in advance, so <see cref="RoundsMax"/> is 0.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStudy { get; init; }
 
     /// <summary>
-    /// The finished iterations of boosted trees; null for other runs. Loss and accuracy are then on the sites' test rows.
+    /// The number of completed boosting iterations; null unless the run trains boosted trees. If set, loss and accuracy are
+    /// measured on the sites' test rows.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Trees { get; init; }
@@ -79,7 +80,7 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Purpose { get; init; }
 
-    /// <summary>The sites that answer every query of the analyses; null until they are fixed.</summary>
+    /// <summary>The fixed set of sites that answer every query of the analyses; null until the set is fixed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Sites { get; init; }
 

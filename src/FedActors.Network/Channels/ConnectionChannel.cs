@@ -27,7 +27,7 @@ internal sealed record ConnectionChannel(ChannelQueue Outgoing, IChannelEnd End)
     /// </summary>
     /// <param name="isWhole">Whether the frame has already been received completely.</param>
     /// <param name="begun">The bytes of the frame that were already received.</param>
-    /// <exception cref="WireException">The frame is truncated or never ends.</exception>
+    /// <exception cref="WireException">The frame is truncated or does not terminate.</exception>
     public async ValueTask ReceiveAsync(WebSocket socket, CancellationToken cancellation, bool isWhole = false, ReadOnlyMemory<byte> begun = default)
     {
         int count = begun.Length;

@@ -3,8 +3,8 @@ namespace FedActors.Network.Client;
 
 /// <summary>
 /// Downloads the attachment that a message references and delivers the completed message. A newer message cancels the download
-/// for an older one. A failed download is not retried, because the seed node resends unanswered messages, but its partial
-/// content is kept for that. Thread-safe.
+/// for an older one. A failed download is not retried, because the seed node resends unanswered messages; the partial content
+/// is kept for the resent message. Thread-safe.
 /// </summary>
 internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions options)
 {
@@ -12,7 +12,7 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
     private (TaskKey Key, AttachmentNote Note, CancellationTokenSource Cancellation)? _underWay;
     private (Sha256Digest Digest, byte[] Text)? _last;
 
-    // The partial download. One fetch at a time takes it, and puts it back if interrupted.
+    // The partial download. One fetch at a time takes ownership of it, and returns it if interrupted.
     private Begun? _begun;
 
     /// <summary>Starts a download unless the same one is already in progress.</summary>

@@ -17,7 +17,7 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
     private readonly string _query = $"?{WirePaths.ClusterProcess}={Guid.NewGuid():N}";
     private readonly LatestTask _holding = new();
 
-    /// <summary>Called with the reason when the connection is refused for a while.</summary>
+    /// <summary>Called with the reason when the connection is temporarily refused.</summary>
     public Action<Refusal>? Refused { get; init; }
 
     /// <summary>Connects to the leader among these seed nodes, replacing any earlier connection.</summary>
@@ -44,7 +44,7 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
         }
     }
 
-    /// <summary>Connects to one seed node and stays until the connection ends.</summary>
+    /// <summary>Connects to one seed node and returns when the connection ends.</summary>
     /// <returns>The additional delay before the next attempt.</returns>
     private async Task<TimeSpan> VisitAsync(Uri seed, SeedRoute route, Func<ChannelQueue, IChannelEnd> attach, CancellationToken cancellation)
     {
@@ -75,7 +75,7 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
         {
-            // Do not log the failure here. Other users of the seed node report it.
+            // Do not log the failure here, because other connections to the seed node report it.
             route.Failed(isLate: error is OperationCanceledException);
             return TimeSpan.Zero;
         }

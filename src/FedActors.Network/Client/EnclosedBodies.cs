@@ -40,7 +40,8 @@ internal sealed class EnclosedBodies
 
     /// <summary>Stores an update so that it is sent inline with its offer.</summary>
     /// <returns>
-    /// False if the update is too large, or if the seed node missed it inline before. It must then be uploaded separately.
+    /// False if the update is too large, or if an earlier inline copy did not reach the seed node. The update must then be
+    /// uploaded separately.
     /// </returns>
     public bool TryKeep(TaskKey key, LocalUpdate.Ready update, IUpdateFile file, WelcomeTerms terms)
     {

@@ -6,7 +6,7 @@ namespace FedActors.Network.Client;
 /// <summary>A client WebSocket that exchanges protocol frames. It supports one sender and one receiver at a time.</summary>
 internal sealed class FrameSocket : IDisposable
 {
-    // Most frames fit the usual buffer. A larger frame gets a larger buffer temporarily.
+    // Most frames fit the default buffer. A larger frame gets a larger buffer temporarily.
     private const int UsualBytes = 1024, TlsRecordBytes = 1 << 14;
 
     // Caps the ping interval that a seed node can request, so that a hung seed node is eventually detected.

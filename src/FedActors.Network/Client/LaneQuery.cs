@@ -1,6 +1,6 @@
 namespace FedActors.Network.Client;
 
-/// <summary>Adds a lane's name to a request's query string.</summary>
+/// <summary>Adds the lane parameter, which selects the run queue or a concurrent run, to a request's query string.</summary>
 internal static class LaneQuery
 {
     /// <param name="lane">See <see cref="NodeLinkOptions.Lane"/>.</param>

@@ -26,7 +26,7 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
     /// <summary>Starts monitoring the given leader instead of the previous one.</summary>
     public void Follow(Uri leader, Epoch epoch) => _watching.Begin(cancellation => WatchAsync(leader, epoch, cancellation));
 
-    /// <summary>Connects to a seed node as the monitor would, then disconnects.</summary>
+    /// <summary>Connects to a seed node in the same way as the leader monitor, then disconnects.</summary>
     /// <exception cref="Exception">
     /// The seed node is unreachable, if <see cref="DialFailure.IsExpected"/> returns true.
     /// </exception>
@@ -112,7 +112,8 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
         FrameSocket.DialAsync(transport, new Uri(seed, WirePaths.Peer), cancellation);
 
     /// <summary>
-    /// A dying process closes its sockets one by one, so its port can accept connections briefly after this one broke.
+    /// A dying process closes its sockets one by one, so its port can still accept connections briefly after the monitoring
+    /// connection breaks.
     /// </summary>
     private static async Task<bool> IsSoonRefusedAsync(Uri leader, CancellationToken cancellation)
     {

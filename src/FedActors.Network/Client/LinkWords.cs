@@ -13,7 +13,8 @@ internal sealed class LinkWords(TimeProvider time)
     // The maximum number of remembered failures. Beyond it, some are logged again early.
     private const int ToldMax = 256;
 
-    // When each failure was last logged, so that seed nodes that refuse in turn do not flood the log.
+    // The time at which each failure was last logged. It prevents alternating refusals from several seed nodes from flooding
+    // the log.
     private readonly Dictionary<string, long> _told = [];
     private string? _ending;
 
@@ -29,7 +30,8 @@ internal sealed class LinkWords(TimeProvider time)
                     $"connected to {Address(connected.Seed)}: run {terms.RunId}, epoch {terms.Epoch}; this is {terms.Client}, "
                     + $"incarnation {terms.Incarnation}",
                     ("seed", Address(connected.Seed)), ("run", terms.RunId), ("epoch", terms.Epoch.Value), ("client", terms.Client.Value), ("incarnation", terms.Incarnation.Value));
-            case LinkEvent.Lost { Refusal.Reason: Reasons.RunEnded or Reasons.ScoresFirst }: return null; // For the case above, the refusal event that follows is logged instead.
+            // Not logged here, because the refusal event that follows reports it.
+            case LinkEvent.Lost { Refusal.Reason: Reasons.RunEnded or Reasons.ScoresFirst }: return null;
             case LinkEvent.Lost lost:
                 return new LinkLine(Trouble, "disconnected", $"the connection to {Address(lost.Seed)} is lost: "
                     + $"{lost.Reason.TrimEnd('.')}. Reconnecting; work continues.",

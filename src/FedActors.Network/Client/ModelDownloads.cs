@@ -9,7 +9,7 @@ internal sealed class ModelDownloads(string? directory)
 {
     private const int BufferBytes = 1 << 20;
 
-    // Downloading less than this again is faster than saving it.
+    // Smaller partial downloads are not saved, because downloading them again is faster.
     private const long KeptBytesMin = 1 << 20;
 
     private readonly Lock _lock = new();
@@ -94,7 +94,8 @@ internal sealed class ModelDownloads(string? directory)
     }
 
     /// <summary>
-    /// Loads the previous process's partial download, once. Every file is deleted, because it is either consumed or obsolete.
+    /// Loads the previous process's partial download, once. All saved files are deleted, because each is either consumed or
+    /// obsolete.
     /// </summary>
     private void TakeUp(ModelDownload download)
     {

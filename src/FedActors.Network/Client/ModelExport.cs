@@ -2,7 +2,9 @@ using System.Net;
 
 namespace FedActors.Network.Client;
 
-/// <summary>Downloads one model to a file, resuming after an interrupted try or an earlier process.</summary>
+/// <summary>
+/// Downloads one model to a file, resuming a partial download left by an interrupted attempt or an earlier process.
+/// </summary>
 internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, string path)
 {
     private static readonly TransferOptions Patience = new();

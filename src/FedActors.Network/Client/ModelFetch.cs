@@ -14,14 +14,14 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
     private long _bytes;
     private TimeSpan _took;
 
-    /// <summary>The download speed over all tries, excluding waits; null if the transfer was too short to measure.</summary>
+    /// <summary>The download speed over all attempts, excluding waits; null if the transfer was too short to measure.</summary>
     public double? BytesPerSecond => LinkSpeed.Of(_bytes, _took);
 
     /// <summary>Downloads the model.</summary>
     /// <param name="sources">
-    /// Returns the seed nodes in order of preference. It is called before each try, because the leader can change.
+    /// Returns the seed nodes in order of preference. It is called before each attempt, because the leader can change.
     /// </param>
-    /// <exception cref="TransferException">No seed node delivered the model within the allowed tries.</exception>
+    /// <exception cref="TransferException">No seed node delivered the model within the retry limit.</exception>
     public async Task<ModelVector> RunAsync(Func<IReadOnlyList<Uri>> sources, CancellationToken cancellation)
     {
         await download.Turn.WaitAsync(cancellation);
@@ -84,8 +84,8 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
         using var clock = new TransferClock(options.IdleTimeout, cancellation);
         using HttpResponseMessage response = await BlobTransfer.AskAsync(
             transport, seed, download.Digest, download, clock.Token, download.Before?.Digest, options.Lane);
-        // Try the delta only once. If it fails, the next try downloads the whole model and needs the memory of the previous
-        // one.
+        // Try the delta only once. If it fails, the next attempt downloads the whole model and needs the memory that the
+        // previous model occupies.
         (ModelVector? before, download.Before) = (download.Before?.Model, null);
         if (response.StatusCode == HttpStatusCode.IMUsed && before is not null)
         {

@@ -62,7 +62,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         }
     }
 
-    /// <summary>The terms from the current session's welcome; null while there is no session.</summary>
+    /// <summary>The terms from the current session's welcome message; null while there is no session.</summary>
     public WelcomeTerms? Terms => _session?.Terms;
 
     /// <summary>Completes when the link has given up or been disposed. It never faults.</summary>
@@ -98,7 +98,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     {
         if (_session is { } session && IsShort(update, session.Terms) && FileOf(update) is { } file && _enclosed.TryKeep(key, update, file, session.Terms))
         {
-            // The update is sent inline with the offer that the state machine makes next.
+            // The update is sent inline with the state machine's next offer message.
             _ = AnswerAsync(replyTo, new ClientInput.Uploaded(key));
             return;
         }
@@ -365,7 +365,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
 
     private async Task<ClientInput> FetchAsync(TaskKey key, Sha256Digest digest, CancellationToken cancellation)
     {
-        // Use another thread, because this may read the previous process's partial download from disk.
+        // Run on another thread, because this may read the previous process's partial download from disk.
         ModelDownload download = await Task.Run(() => _downloads.Of(digest, _shape, _options.Cache.Take), cancellation);
         var fetch = new ModelFetch(_transport, download, _options.Transfers);
         ModelVector model;
@@ -400,7 +400,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
             IsOffer = _answersQueries && update.Note == QueryWork.NoteOf(update.Note.Body),
         };
 
-        // The next task can overtake the response to an upload that was an offer. Cancelling then would close the connection.
+        // If the upload also served as the offer, the next task can arrive before the upload's response. Cancelling then would
+        // close the connection.
         using var patient = new CancellationTokenSource();
         using (cancellation.Register(() => patient.CancelAfter(TimeSpan.FromMilliseconds(250))))
         {

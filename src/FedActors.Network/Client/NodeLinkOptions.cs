@@ -10,7 +10,7 @@ internal sealed record NodeLinkOptions
     public required string Software { get; init; }
 
     /// <summary>
-    /// Identifies this process of the site. All of a node's links share the value, and a newer process supersedes an older one.
+    /// Identifies this node process. All of a node's links share the value, and a newer process supersedes an older one.
     /// </summary>
     public Guid Boot { get; init; } = Guid.NewGuid();
 
@@ -48,7 +48,7 @@ internal sealed record NodeLinkOptions
     /// <summary>This node's model design, in the format of <see cref="WelcomeTerms.Design"/>; null to accept any.</summary>
     public string? Design { get; init; }
 
-    /// <summary>Decides whether to accept each welcome; null to take part in any run.</summary>
+    /// <summary>Decides whether to join the run that a welcome message announces; null to take part in any run.</summary>
     public ISessionGate? Gate { get; init; }
 
     /// <summary>The interval between pings to the seed node.</summary>

@@ -3,14 +3,15 @@ using System.Threading.Channels;
 
 namespace FedActors.Network.Client;
 
-/// <summary>One session with the leader, from its welcome to its end.</summary>
+/// <summary>One session with the leader, from the welcome message until the connection ends.</summary>
 internal sealed class NodeSession : IDisposable
 {
     // A client normally has only a few messages in flight. More accumulate only on a stalled connection, and the state machines
     // resend dropped ones.
     private const int OutboxMax = 256;
 
-    // The acknowledgement of a task is delayed by this much, because after a short training the update makes it redundant.
+    // The acknowledgement of a task is delayed by this much, because it is redundant if training finishes quickly and the
+    // update is sent first.
     private static readonly TimeSpan AcceptedWaitMax = TimeSpan.FromMilliseconds(50);
 
     private readonly FrameSocket _socket;
@@ -137,7 +138,7 @@ internal sealed class NodeSession : IDisposable
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
         {
-            // This node's own log has the reason.
+            // The seed node may not have received the reason, but this node has logged it.
             _sent.TrySetResult();
         }
     }
@@ -217,7 +218,7 @@ internal sealed class NodeSession : IDisposable
 
     private void Wake()
     {
-        // Queue only one wake-up, because more would displace session messages.
+        // Queue only one wake-up, because additional wake-ups would displace session messages.
         if (Interlocked.Exchange(ref _isWoken, 1) == 0)
         {
             // Use another thread. Otherwise the writer would run synchronously here, and the caller may hold a lock.

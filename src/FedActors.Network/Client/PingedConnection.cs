@@ -20,7 +20,9 @@ internal sealed class PingedConnection(Stream inner, TimeSpan interval, TimeSpan
     private int _seen = -1;
     private TimeSpan _silent;
 
-    /// <summary>Whether a receive is pending. Otherwise pongs stay unread, so the timeout does not apply.</summary>
+    /// <summary>
+    /// Whether a receive is pending. Without a pending receive, pongs stay unread, so the timeout does not apply.
+    /// </summary>
     public bool IsAwaited { get => _isAwaited; set => _isAwaited = value; }
 
     /// <summary>Whether the connection was aborted because the peer stopped responding.</summary>

@@ -10,7 +10,7 @@ namespace FedActors.Network.Client;
 /// </summary>
 internal sealed class SeedClient
 {
-    // Large enough for a thousand rounds or ten thousand members.
+    // The response size limit, which is large enough for a thousand rounds or ten thousand members.
     private const int AnswerBytesMax = 1 << 24;
 
     // UploadTimeout is added for each mebibyte of the request body.
@@ -29,7 +29,9 @@ internal sealed class SeedClient
 
     public IReadOnlyList<Uri> Seeds { get; }
 
-    /// <summary>The lane whose briefs are requested. See <see cref="NodeLinkOptions.Lane"/>.</summary>
+    /// <summary>
+    /// The concurrent run or run queue for which run descriptions are requested. See <see cref="NodeLinkOptions.Lane"/>.
+    /// </summary>
     public string? Lane { get; init; }
 
     /// <summary>
@@ -79,18 +81,20 @@ internal sealed class SeedClient
     /// <summary>Returns the column statistics over all of a run's sites, deserialised as the caller's type.</summary>
     public Task<T> StatisticsAsync<T>(string run, JsonTypeInfo<T> type, CancellationToken cancellation = default) => AskAsync(AdminPaths.Statistics(run), type, cancellation);
 
-    /// <summary>Returns the result of a run of analyses, deserialised as the caller's type.</summary>
+    /// <summary>Returns the result of an analysis run, deserialised as the caller's type.</summary>
     /// <param name="waits">Whether the seed node waits briefly if the run has not ended.</param>
     public Task<T> ResultAsync<T>(string? run, bool waits, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.ResultOf(run, waits), type, cancellation);
 
-    /// <summary>Stops a run of analyses, and starts it again without some sites.</summary>
+    /// <summary>Stops an analysis run and restarts it without the given sites.</summary>
     public Task<RunRow> RestartAsync(string run, RestartOrder order, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Post, AdminPaths.Restart(run), JsonSerializer.SerializeToUtf8Bytes(order, AdminJson.Default.RestartOrder),
         AdminJson.Default.RunRow, cancellation);
 
-    /// <summary>Requests the brief from the leader, optionally sending this node's table description.</summary>
-    /// <param name="table">The JSON to send; null to only request the brief.</param>
+    /// <summary>
+    /// Requests the run's description (the brief) from the leader, optionally sending this node's table description.
+    /// </summary>
+    /// <param name="table">The table description as JSON; null to send nothing.</param>
     /// <param name="after">
     /// The version of the last response, which makes the seed node wait briefly for a newer one; -1 to return immediately.
     /// </param>

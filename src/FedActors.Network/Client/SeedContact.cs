@@ -9,7 +9,7 @@ internal sealed class SeedContact
     private Uri? _answering;
     private volatile string? _trouble = "no seed node has answered yet";
 
-    /// <summary>The reason why the node has no contact; null while it has.</summary>
+    /// <summary>The reason why the node has no contact with the leader; null while it is in contact.</summary>
     public string? Trouble => _trouble;
 
     /// <summary>Incremented each time the leader is found to be unreachable.</summary>
@@ -41,8 +41,8 @@ internal sealed class SeedContact
     {
         lock (_gate)
         {
-            // Between runs, a node tries all seed nodes in turn. The failure of another one does not affect contact with the
-            // one that responds.
+            // Between runs, a node tries all seed nodes in turn. Contact is not lost if a seed node other than the responding
+            // one fails.
             if (seed is null || _answering is null || seed == _answering)
             {
                 Misses++;

@@ -10,7 +10,7 @@ internal sealed class SeedPage(PeerTransport transport, IReadOnlyList<string> se
 {
     private volatile SeedClient _seeds = new(transport, seeds);
 
-    /// <summary>Returns the dashboard page, or a self-refreshing error page if no seed node provides it.</summary>
+    /// <summary>Returns the dashboard page, or a self-refreshing error page if no seed node serves the dashboard.</summary>
     public async Task<SeedAnswer> ShowAsync(CancellationToken cancellation)
     {
         SeedAnswer answer = await AskAsync(HttpMethod.Get, AdminPaths.Page, null, cancellation);

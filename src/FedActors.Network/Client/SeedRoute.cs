@@ -26,7 +26,7 @@ internal sealed class SeedRoute(Func<double> jitter)
     // Timeouts grow to at most eight times their default, which lets a seed node answer ten thousand simultaneous connections.
     private const int DoublingsMax = 3;
 
-    // A shorter session does not reset the backoff, which protects a seed node that crashes after every welcome.
+    // A session shorter than this does not reset the backoff, which protects a seed node that crashes after every handshake.
     private static readonly TimeSpan LastingSession = TimeSpan.FromSeconds(0.5);
 
     // How long a hung seed node is avoided. It exceeds the lease duration, so another seed node has taken over by then.
@@ -35,7 +35,7 @@ internal sealed class SeedRoute(Func<double> jitter)
     private readonly List<Uri> _seeds = [];
 
     // The seed nodes that gave a non-retryable refusal, with the reason. An entry is cleared by a retryable response or by any
-    // welcome.
+    // successful handshake.
     private readonly Dictionary<Uri, string> _against = [];
     private (Uri Seed, long Until)? _hanging;
     private Uri? _named;
@@ -106,7 +106,7 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>Records a connection attempt that ended without a welcome or a refusal.</summary>
+    /// <summary>Records a connection attempt that was neither accepted nor refused.</summary>
     /// <param name="isLate">Whether the seed node timed out, as opposed to being down.</param>
     public void Failed(bool isLate)
     {
@@ -125,9 +125,9 @@ internal sealed class SeedRoute(Func<double> jitter)
     }
 
     /// <summary>
-    /// Whether a refusal is final. One seed node can have a wrong clock, an outdated revocation list or another release, so
-    /// such a refusal is final only if all seed nodes refuse. A refusal about the certificate's validity period is never final,
-    /// because a kit can be renewed and a clock corrected.
+    /// Whether a refusal is final. One seed node can have a wrong clock, an outdated revocation list or a different release, so
+    /// a refusal with such a cause is final only if all seed nodes refuse. A refusal about the certificate's validity period is
+    /// never final, because a kit can be renewed and a clock corrected.
     /// </summary>
     public bool IsFinal(Uri seed, Refusal refusal)
     {
@@ -167,7 +167,7 @@ internal sealed class SeedRoute(Func<double> jitter)
     /// <summary>Whether a refusal concerns the certificate's validity period, by the seed node's clock.</summary>
     public static bool IsOfTime(string reason) => reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid;
 
-    /// <summary>Records a successful welcome, which clears all earlier refusals.</summary>
+    /// <summary>Records a successful handshake, which clears all earlier refusals.</summary>
     public void Welcomed()
     {
         lock (_seeds)

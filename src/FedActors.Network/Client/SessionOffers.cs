@@ -1,8 +1,8 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Remembers a node's offers in one session, so that receipts need not repeat their content. One thread writes offers and
-/// another reads receipts.
+/// Remembers the update offers that a node sent in one session, so that receipts need not repeat their content. One thread
+/// writes offers and another reads receipts.
 /// </summary>
 internal sealed class SessionOffers(WelcomeTerms terms)
 {

@@ -3,18 +3,21 @@ namespace FedActors.Network.Client;
 /// <summary>The retry limits and timeouts for transferring a model or an update.</summary>
 internal sealed record TransferOptions
 {
-    /// <summary>The lane that requests specify. <see cref="NodeLink"/> sets it from <see cref="NodeLinkOptions.Lane"/>.</summary>
+    /// <summary>
+    /// The concurrent run or run queue that requests are addressed to. <see cref="NodeLink"/> sets it from
+    /// <see cref="NodeLinkOptions.Lane"/>.
+    /// </summary>
     public string? Lane { get; init; }
 
     /// <summary>
-    /// The transfer fails after this many consecutive tries that each move less than <see cref="ProgressBytesMin"/>.
+    /// The transfer fails after this many consecutive attempts that each transfer less than <see cref="ProgressBytesMin"/>.
     /// </summary>
     public int TriesMax { get; init; } = 5;
 
-    /// <summary>A try that moves this many bytes counts as progress and resets the retry count.</summary>
+    /// <summary>An attempt that transfers this many bytes counts as progress and resets the retry count.</summary>
     public long ProgressBytesMin { get; init; } = 1 << 16;
 
-    /// <summary>The delay before the second try. It doubles for each further try, with jitter.</summary>
+    /// <summary>The delay before the first retry. It doubles for each further retry, with jitter.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(100);
 
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(2);
@@ -22,7 +25,7 @@ internal sealed record TransferOptions
     /// <summary>How long a transfer may stall before its connection is closed.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Returns the delay after the given number of tries without progress.</summary>
+    /// <summary>Returns the delay after the given number of attempts without progress.</summary>
     internal TimeSpan DelayAfter(int tries)
     {
         TimeSpan delay = RetryDelay * (1 << Math.Clamp(tries - 1, 0, 16));
@@ -56,6 +59,6 @@ internal sealed class TransferException(string message) : Exception(message)
     /// <summary>Whether every seed node reported that it does not have the requested blob.</summary>
     public bool IsGone { get; init; }
 
-    /// <summary>Whether the last try returned a file that is not a model with the expected tensors.</summary>
+    /// <summary>Whether the last attempt returned a file that is not a model with the expected tensors.</summary>
     public bool IsMalformed { get; init; }
 }

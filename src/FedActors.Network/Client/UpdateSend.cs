@@ -37,7 +37,7 @@ internal sealed class UpdateSend
     public double? BytesPerSecond => LinkSpeed.Of(_bytes, _took);
 
     /// <summary>Uploads the update, and returns when the seed node has received and verified all of it.</summary>
-    /// <exception cref="TransferException">The update was refused or could not be delivered within the allowed tries.</exception>
+    /// <exception cref="TransferException">The update was refused or could not be delivered within the retry limit.</exception>
     public async Task RunAsync(Func<Uri> leader, CancellationToken cancellation)
     {
         if (_file.Length > _terms.UploadBytesMax)

@@ -1,15 +1,17 @@
 namespace FedActors.Network.Client;
 
-/// <summary>Compares the model described in a welcome with the model that a node can train.</summary>
+/// <summary>Compares the model described in a seed node's welcome message with the model that a node can train.</summary>
 internal static class WelcomeShape
 {
     public const string OtherRest = "the node's model has other values in the tensors that the run does not train";
 
     /// <summary>Returns the reason why the models do not match, or null if they do.</summary>
-    /// <param name="terms">The seed node's welcome. It lists no tensors if they do not fit in one message.</param>
+    /// <param name="terms">
+    /// The terms from the seed node's welcome message. They list no tensors if the list does not fit in one message.
+    /// </param>
     /// <param name="own">The shape that the node trains; null if it accepts any.</param>
     /// <param name="rest">The digest of the tensors that the node does not train; null if it trains all.</param>
-    /// <param name="fit">If given, it compares the untrained tensors instead.</param>
+    /// <param name="fit">If not null, compares the untrained tensors in place of the digest check.</param>
     /// <param name="shape">The run's shape; null if neither side specifies one.</param>
     public static string? Validate(WelcomeTerms terms, ModelShape? own, Sha256Digest? rest, out ModelShape? shape, IModelFit? fit = null)
     {

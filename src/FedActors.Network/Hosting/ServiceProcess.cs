@@ -17,7 +17,7 @@ internal static class ServiceProcess
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>().AddSystemd().AddWindowsService();
 
-        // The work enforces its own shutdown timeout.
+        // The hosted task enforces its own shutdown timeout.
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = Timeout.InfiniteTimeSpan);
         Work<T>? member = null;
         builder.Services.AddSingleton<IHostedService>(services => member = new Work<T>(services.GetRequiredService<IHostApplicationLifetime>(), work, askToStop));
@@ -55,7 +55,9 @@ internal static class ServiceProcess
         protected override void AskToStop() => askToStop("the service manager requested a stop");
     }
 
-    /// <summary>Leaves signal handling to the work, which distinguishes the first signal from the second.</summary>
+    /// <summary>
+    /// Leaves signal handling to the hosted process code, which distinguishes the first signal from the second.
+    /// </summary>
     private sealed class NoLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -10,7 +10,8 @@ internal static class AuthorityFiles
     public static string Roots(AuthorityIndex index) => string.Concat(index.Trusted.Select(root => root.Certificate));
 
     /// <summary>
-    /// Writes a new index, then the derived files. The lists are signed first, so a wrong passphrase changes nothing.
+    /// Writes a new index, then the derived files. The revocation lists are signed first, so a wrong passphrase changes
+    /// nothing.
     /// </summary>
     public static void Save(string directory, AuthorityIndex index, string? passphrase, DateTimeOffset now)
     {

@@ -53,6 +53,6 @@ internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time) :
         return client;
     }
 
-    /// <summary>The holder of a slot. A renewed certificate replaces the previous one.</summary>
+    /// <summary>The site that occupies a cohort slot. A renewed certificate replaces the previous one.</summary>
     private sealed record Seat(ClientId Client, ExaminedCertificate Certificate);
 }

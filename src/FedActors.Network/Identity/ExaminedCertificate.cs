@@ -146,7 +146,7 @@ internal sealed class ExaminedCertificate
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
                 RevocationMode = X509RevocationMode.NoCheck,
                 DisableCertificateDownloads = true,
-                // Judge checks the validity period on each request instead, so that the peer can be sent the reason.
+                // The Judge method checks the validity period on each request instead, so that the peer can be sent the reason.
                 VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
             },
         };

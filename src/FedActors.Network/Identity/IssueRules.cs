@@ -6,7 +6,8 @@ namespace FedActors.Network.Identity;
 /// <summary>The rules for issuing certificates, based on those already issued.</summary>
 internal static class IssueRules
 {
-    // The maximum is the 398-day limit of browsers. Certificates must expire even though they can be revoked.
+    // The maximum lifetime is the 398-day limit that browsers enforce. Certificates must expire even though they can be
+    // revoked.
     private static readonly TimeSpan LifetimeMin = TimeSpan.FromMinutes(1), LifetimeMax = TimeSpan.FromDays(398);
 
     // Certificates are backdated by this much, so that a site with a slow clock can use its kit immediately.
@@ -78,7 +79,7 @@ internal static class IssueRules
     private static MemberTerms Terms(
         AuthorityIndex index, PeerRole role, string name, int? number, IReadOnlyList<string> hosts, TimeSpan lifetime, DateTimeOffset now)
     {
-        // Cap the expiry at the root's. Otherwise the certificate would be listed as valid but be refused.
+        // Cap the expiry at the root's expiry. Otherwise the certificate would be listed as valid but be refused.
         DateTimeOffset ends = now + lifetime < index.Current.NotAfter ? now + lifetime : index.Current.NotAfter;
         return new MemberTerms(index.Federation, role, name, number, hosts, now - ClockSlack, ends);
     }

@@ -10,7 +10,7 @@ internal static class SigningRequest
 {
     public const string FileName = "site.csr";
 
-    // Ten times the size of a request with a 16384-bit RSA key.
+    // The size limit, which is ten times the size of a request with a 16384-bit RSA key.
     private const int LengthMax = 64 << 10;
 
     /// <summary>Generates a key and a signing request for it.</summary>

@@ -5,7 +5,7 @@ namespace FedActors.Network.Identity;
 /// <summary>An immutable snapshot of the trusted roots and their revocation lists.</summary>
 internal sealed class TrustBundle
 {
-    // A roll-over needs two roots. More indicate that old ones were never retired.
+    // A roll-over needs two roots. A larger number indicates that old roots were never retired.
     private const int RootsMax = 8;
 
     private TrustBundle(string federation, IReadOnlyList<X509Certificate2> roots, IReadOnlyDictionary<string, RevocationList> lists) =>

@@ -89,7 +89,9 @@ internal sealed class AdminEndpoint(ISeedView view)
             : Malformed("The parameter round must be a round number, or 0 for the initial model.");
     }
 
-    /// <summary>Hides site-measured values from other sites, because they can disclose information about the data.</summary>
+    /// <summary>
+    /// Hides values that sites measured from other sites' nodes, because the values can disclose information about the data.
+    /// </summary>
     private static ModelPlace? PlaceFor(PeerRole reader, ModelPlace? place) =>
         reader == PeerRole.Node && place is { IsMedian: true } ? new ModelPlace(place.RunId, place.Round, place.Digest, place.Path, LastRound: place.LastRound) { Whole = place.Whole, LastCounted = place.LastCounted } : place;
 

@@ -106,7 +106,7 @@ internal sealed class AssignedTasks
                 : Stale(key, open);
         }
 
-        // A cancelled task belongs to a round that is closing, so its update is at least one round late.
+        // A cancelled task belongs to a round that is closing, so an update for the task is at least one round late.
         int lateBy = Math.Max(committed + 1 - key.Round.Value, task.IsCancelled ? 1 : 0);
         return lateBy > stalenessMax ? Stale(key, open) : null;
     }
@@ -206,7 +206,7 @@ internal sealed class AssignedTasks
         /// <summary>Whether the task is known only from the node's own report.</summary>
         public bool IsAdopted { get; init; }
 
-        /// <summary>Records the aggregator's answer. After a missing body, the same update may be uploaded again.</summary>
+        /// <summary>Records the aggregator's answer. If the body was missing, the same update may be uploaded again.</summary>
         public AskedTask Answered(UpdateAnswer answer) => answer == UpdateAnswer.BodyMissing
             ? this with { Answer = null, Receipt = null }
             : this with { Answer = answer };

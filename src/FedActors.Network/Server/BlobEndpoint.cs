@@ -27,8 +27,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     public Func<Sha256Digest, bool>? IsWithheldFromNodes { get; init; }
 
     /// <summary>
-    /// The lanes whose attachments and deltas are also served; set by the server. Any lane can answer, because blobs are
-    /// identified by digest.
+    /// The router for the run queue and concurrent runs, whose attachments and deltas are also served; set by the server. Any
+    /// run can supply a blob, because blobs are identified by digest.
     /// </summary>
     internal LaneRouter? Lanes { get; set; }
 

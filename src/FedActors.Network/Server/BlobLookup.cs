@@ -33,7 +33,7 @@ internal sealed class BlobLookup(IBlobStore blobs)
     /// Returns a task for the blob, whose result is null if the store lacks it. Returns null if too many lookups are in
     /// progress.
     /// </summary>
-    /// <param name="isAskersLimit">If null is returned, whether the caller's own limit was the cause.</param>
+    /// <param name="isAskersLimit">If null is returned, whether the per-identity limit was the cause.</param>
     public Task<FoundBlob?>? Find(Sha256Digest digest, string asker, out bool isAskersLimit)
     {
         isAskersLimit = false;

@@ -3,13 +3,13 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Serves nodes the list of concurrent runs and the brief of each lane.</summary>
+/// <summary>Serves the list of concurrent runs, and each run's description (the brief), to nodes.</summary>
 internal sealed class BriefEndpoint(LaneRouter lanes)
 {
     // A description of 60,000 columns with names of a few words takes two megabytes.
     private const int TableBytesMax = 16 << 20;
 
-    // The lane that last answered each node that does not specify a lane.
+    // For each node that does not name a run, the hub that last answered it.
     private readonly ConcurrentDictionary<ClientId, SessionHub> _lastLane = new();
 
     public async Task<Problem?> ListRuns(HttpContext context)
@@ -37,11 +37,11 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
 
         if (run is null && HasChangedLane(peer.Client, hub))
         {
-            // The node is replying to another run's brief, so discard its message.
+            // The node is replying to another run's description, so discard its message.
             (body, after) = (null, -1);
         }
 
-        // This is checked again after waiting, because a run of analyses can start in the meantime.
+        // This is checked again after waiting, because an analysis run can start in the meantime.
         Problem? Outdated() =>
             context.Request.Query.ContainsKey(WirePaths.ProtocolQuery) || hub.Tables!.RefusalOfOlder(peer.Identity) is not { } older
                 ? null : Problem.From(older);

@@ -19,7 +19,7 @@ internal sealed class ClusterEndpoint
     /// <summary>Called for a peer whose certificate was revoked while it was connected, after its connection has ended.</summary>
     public Action<PeerIdentity>? Revoked { get; set; }
 
-    /// <summary>Set by the server.</summary>
+    /// <summary>The log of refusals; set by the server.</summary>
     internal RefusalLog? Refusals { get; set; }
 
     /// <summary>Counts and logs a member's message that the cluster has refused.</summary>

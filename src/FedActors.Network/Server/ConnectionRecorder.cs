@@ -6,8 +6,8 @@ namespace FedActors.Network.Server;
 /// </summary>
 /// <remarks>
 /// A site's incarnations are numbered in the order of its connections. A node starts a new incarnation with each run and may
-/// have abandoned a connection of the previous one. If that connection were numbered last, it would count as a newer process
-/// and stop the node.
+/// have abandoned a connection of the previous incarnation. If the abandoned connection were numbered last, it would count as a
+/// newer process and stop the node.
 /// </remarks>
 internal sealed class ConnectionRecorder(ISiteRegistry sites, ServerLimits limits)
 {
@@ -17,9 +17,12 @@ internal sealed class ConnectionRecorder(ISiteRegistry sites, ServerLimits limit
     /// <summary>Returns the process's incarnation, or null if a later connection of the site is already registered.</summary>
     /// <param name="dial">The connection's <see cref="NodeSession.Dial"/>.</param>
     /// <param name="lastDials">
-    /// Each site's latest connection number in this lane. Connections in different lanes do not replace each other.
+    /// Each site's latest connection number for this run queue or concurrent run. Connections for different runs do not replace
+    /// each other.
     /// </param>
-    /// <exception cref="Core.MalformedInputException">The number belongs to another site, or the site has another number.</exception>
+    /// <exception cref="Core.MalformedInputException">
+    /// The client number belongs to another site, or the site is registered with a different number.
+    /// </exception>
     public async Task<Incarnation?> Register(
         PeerIdentity peer, Guid boot, long dial, ConcurrentDictionary<ClientId, long> lastDials, CancellationToken cancellation)
     {

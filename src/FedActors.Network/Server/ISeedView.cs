@@ -12,7 +12,7 @@ internal interface ISeedView
     /// <summary>Returns the reason why the seed node's own certificate is currently unusable, or null if it is valid.</summary>
     string? CertificateFlaw();
 
-    /// <summary>The status of any run, also of one that is queued or has ended; null if there is no such run.</summary>
+    /// <summary>Returns the status of any run, including a queued or ended run, or null if the run does not exist.</summary>
     /// <param name="problem">The reason why this seed node cannot answer; otherwise null.</param>
     RunStatus? Status(string run, out Problem? problem);
 
@@ -41,15 +41,15 @@ internal interface ISeedView
     /// <summary>Returns the column statistics over all of a run's sites as JSON, or null if none were computed.</summary>
     JsonDocument? Statistics(string run);
 
-    /// <summary>Returns the result of a run of analyses as JSON, or null if there is no such run.</summary>
-    /// <param name="run">The run's name; null for the newest run of analyses.</param>
+    /// <summary>Returns the result of an analysis run as JSON, or null if the run does not exist.</summary>
+    /// <param name="run">The run's name; null for the newest analysis run.</param>
     /// <param name="problem">The reason why the run has no result, or none yet; otherwise null.</param>
     JsonDocument? Result(string? run, out Problem? problem);
 
     /// <summary>Completes when a run that this seed node leads may have ended.</summary>
     Task RunsChanged { get; }
 
-    /// <summary>Stops a run of analyses and starts it again without those sites; null if there is no such run.</summary>
+    /// <summary>Stops an analysis run and restarts it without the given sites. Returns null if the run does not exist.</summary>
     /// <param name="problem">The reason for refusing the restart; otherwise null.</param>
     RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem);
 
@@ -71,23 +71,26 @@ internal interface ISeedView
     /// <param name="problem">The reason why an existing run cannot enter that state; otherwise null.</param>
     bool SetWish(string run, RunWish wish, string by, out Problem? problem);
 
-    /// <summary>Resumes a run with another quorum; false if there is no such run.</summary>
+    /// <summary>Resumes a run with a different quorum. Returns false if the run does not exist.</summary>
     /// <inheritdoc cref="SetWish"/>
     bool Resume(string run, QuorumChange change, string by, out Problem? problem);
 }
 
 /// <summary>
-/// Receives the nodes' table descriptions and returns the run's brief. Both are JSON that the network layer does not interpret.
+/// Receives the nodes' table descriptions and returns the run's description (the brief). Both are JSON that the network layer
+/// does not interpret.
 /// </summary>
 internal interface ITableRegistry
 {
-    /// <summary>Returns the brief for a node.</summary>
+    /// <summary>Returns the run's description for a node.</summary>
     /// <param name="node">The node's authenticated identity.</param>
-    /// <param name="said">The node's message; null if it only requests the brief.</param>
-    /// <param name="after">The version of the node's last brief. The call waits briefly for a newer one.</param>
+    /// <param name="said">The node's message; null if the node only requests the run's description.</param>
+    /// <param name="after">
+    /// The version of the last run description that the node received. The call waits briefly for a newer version.
+    /// </param>
     Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation);
 
-    /// <summary>The sites that have requested a brief within the last few seconds.</summary>
+    /// <summary>The sites that have requested the run's description within the last few seconds.</summary>
     IReadOnlyList<string> Asking { get; }
 
     /// <summary>Returns the refusal for a node that is too old to answer queries, or null if the run has no queries.</summary>

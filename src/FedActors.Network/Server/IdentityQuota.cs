@@ -19,8 +19,8 @@ internal sealed class IdentityQuota(ServerLimits limits, TimeProvider time)
     public TokenBucket UploadBytes { get; } = new(limits.UploadBytesPerSecond, limits.UploadBytesBurst, time);
 
     /// <summary>
-    /// Returns the concurrency limits for a request. Concurrent runs have a separate pool, sized as the queue's for each
-    /// possible run.
+    /// Returns the concurrency limits for a request. Concurrent runs share a separate pool, whose size is the run queue's limit
+    /// times the maximum number of runs.
     /// </summary>
     public Places PlacesFor(HttpRequest request) => LaneRouter.RunOf(request) is { Length: > 0 } ? _ofConcurrentRuns : _ofQueue;
 

@@ -3,8 +3,9 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Finds the lane that a node's request is for. <c>?run=NAME</c> names a concurrent run, and <c>?run=</c> the queue. A request
-/// without the query comes from a node that takes part in one run at a time. Thread-safe.
+/// Routes a node's request to a lane, which is either the run queue or one concurrent run. <c>?run=NAME</c> selects a
+/// concurrent run, and <c>?run=</c> selects the queue. A request without the parameter comes from a node that takes part in one
+/// run at a time. Thread-safe.
 /// </summary>
 internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 {
@@ -19,24 +20,24 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 
     public SessionHub Queue => queue;
 
-    /// <summary>The hubs of all lanes, the queue's first.</summary>
+    /// <summary>The session hubs of the run queue and all concurrent runs, in that order.</summary>
     public IEnumerable<SessionHub> Hubs => _now.Lanes.Select(lane => lane.Hub).Prepend(queue);
 
-    /// <summary>The lane that a request names: null without the query, empty for the queue.</summary>
+    /// <summary>Returns the run that a request names: null if the parameter is absent, or empty for the run queue.</summary>
     public static string? RunOf(HttpRequest request) =>
         request.QueryString.HasValue && request.Query.TryGetValue(WirePaths.RunQuery, out var run) ? run.ToString() : null;
 
     /// <summary>Marks this seed node as the leader. All active concurrent runs must have been added.</summary>
     public void Open() => Change(now => now with { NotLeading = null });
 
-    /// <summary>Adds a concurrent run's lane. It replaces that of an earlier attempt at the run.</summary>
+    /// <summary>Adds a concurrent run's session hub, replacing the hub of an earlier attempt at the run.</summary>
     public void Add(string run, SessionHub hub)
     {
         hub.Refusals = queue.Refusals;
         Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Run != run), new Lane(run, hub, Since: null)] });
     }
 
-    /// <summary>Sets whether a lane has a run that sites can take part in. Only such lanes are offered to nodes.</summary>
+    /// <summary>Sets whether a hub has a run that sites can take part in. Only such runs are offered to nodes.</summary>
     public void SetNeedsSites(SessionHub hub, bool needsSites) => Change(now =>
     {
         int? Since(int? before) => needsSites ? before ?? now.Version : null;
@@ -44,13 +45,13 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
             : now with { Lanes = [.. now.Lanes.Select(lane => lane.Hub == hub ? lane with { Since = Since(lane.Since) } : lane)] };
     });
 
-    /// <summary>Marks a run as ended, so that requests for it are refused with that reason once its lane is removed.</summary>
+    /// <summary>Marks a run as ended, so that requests for it are refused with that reason once its hub is removed.</summary>
     public void MarkEnded(string run) => _ended[run] = true;
 
     public void Remove(SessionHub hub) => Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Hub != hub)] });
 
     /// <summary>
-    /// Ends all sessions with the refusal and removes the concurrent lanes, because this seed node no longer leads.
+    /// Ends all sessions with the refusal and removes the concurrent runs, because this seed node is no longer the leader.
     /// </summary>
     public void StepDown(Refusal refusal)
     {
@@ -69,7 +70,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the hub of the lane that a request names, or the refusal if there is none.</summary>
+    /// <summary>Returns the session hub of the run that a request names, or a refusal if the run has no hub.</summary>
     /// <param name="run">See <see cref="RunOf"/>.</param>
     public (SessionHub? Hub, Refusal? Refusal) Find(string? run, ClientId node)
     {
@@ -114,8 +115,9 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     }
 
     /// <summary>
-    /// Chooses the lane for a node that names none: the lane of its session, or else the run that has needed sites the longest.
-    /// Nodes at their run limit choose in the same order, which prevents two runs from deadlocking on each other's nodes.
+    /// Chooses the hub for a node that names no run: the hub of its current session, or else that of the run that has needed
+    /// sites the longest. Nodes at their run limit choose in the same order, which prevents two runs from deadlocking on each
+    /// other's nodes.
     /// </summary>
     private SessionHub OnlyLaneOf(ClientId node, Snapshot now) => now.Lanes.Length == 0 ? queue
         : (Array.Find(now.Lanes, lane => lane.Hub.IsOnlyLaneOf(node))
@@ -148,7 +150,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         }
     }
 
-    /// <param name="Since">The version at which the lane's run started to need sites; null if it needs none.</param>
+    /// <param name="Since">The list version at which the run started to need sites; null if it needs none.</param>
     private sealed record Lane(string Run, SessionHub Hub, int? Since)
     {
         public bool NeedsSites => Since is not null;

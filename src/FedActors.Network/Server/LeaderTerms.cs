@@ -6,8 +6,8 @@ internal sealed record LeaderTerms
     public required IInbox<RunInput> Aggregator { get; init; }
 
     /// <summary>
-    /// The template for welcomes. Version, client, incarnation and heartbeat interval are set per node; the template's interval
-    /// is the minimum.
+    /// The template for welcome messages. Version, client, incarnation and heartbeat interval are set per node; the template's
+    /// interval is the minimum.
     /// </summary>
     public required WelcomeTerms Welcome { get; init; }
 

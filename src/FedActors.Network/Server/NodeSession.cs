@@ -11,7 +11,7 @@ namespace FedActors.Network.Server;
 /// <param name="frames">The underlying connection; null if frames cannot be batched.</param>
 internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer peer, ServerLimits limits, TimeProvider time) : IThreadPoolWorkItem
 {
-    // Most messages fit. The buffer grows for longer ones, up to the message size limit.
+    // The initial buffer size, which fits most messages. The buffer grows for longer messages, up to the size limit.
     private const int BufferBytes = 1024;
 
     private static readonly TimeSpan GoodbyeMax = TimeSpan.FromSeconds(2);
@@ -29,10 +29,14 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
     public Peer Peer => peer;
 
-    /// <summary>Records an offer that an upload has made, so that the node's own copy of it is not reported as late.</summary>
+    /// <summary>
+    /// Records that an upload also served as the offer, so that the node's own offer message is not reported as late.
+    /// </summary>
     public void NoteOffered(AggregatorMessage.UpdateReady offer) => Volatile.Write(ref _offered, offer);
 
-    /// <summary>Whether an upload has already made this offer. It returns true only once, so a retry gets through.</summary>
+    /// <summary>
+    /// Whether an upload has already served as this offer. Returns true only once, so that a retry is not suppressed.
+    /// </summary>
     public bool WasOffered(AggregatorMessage.UpdateReady offer) =>
         Volatile.Read(ref _offered) is { } made && made == offer && Interlocked.CompareExchange(ref _offered, null, made) == made;
 
@@ -45,15 +49,15 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     /// <summary>The connection's sequence number on this seed node, in order of arrival.</summary>
     public long Dial { get; init; }
 
-    /// <summary>The lane named in the session's request. See <see cref="LaneRouter.RunOf"/>.</summary>
+    /// <summary>The run named in the session's request. See <see cref="LaneRouter.RunOf"/>.</summary>
     public string? Run { get; init; }
 
-    /// <summary>The hub of the session's lane; null until it is known.</summary>
+    /// <summary>The hub that the session belongs to; null until it is known.</summary>
     public SessionHub? Hub { get; set; }
 
     public Incarnation Incarnation { get; set; }
 
-    /// <summary>The leader terms under which the session was welcomed; null before the welcome.</summary>
+    /// <summary>The leader terms under which the session was accepted; null before the handshake completes.</summary>
     public LeaderTerms? Terms { get; set; }
 
     public int Version { get; set; }
@@ -63,7 +67,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     /// <summary>The number of examples in the node's last heartbeat; null before the first.</summary>
     public long? Examples { get; set; }
 
-    /// <summary>The number of sites behind the node if it is a region; otherwise null.</summary>
+    /// <summary>If the node is a region, the number of sites in the region; otherwise null.</summary>
     public int? Centres { get; set; }
 
     public DateTimeOffset ConnectedAt { get; } = time.GetUtcNow();

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// The delta from one model to the next, served to nodes that have the first and request the second (HTTP delta encoding, RFC
-/// 3229).
+/// The delta from one model to the next, served to nodes that have the earlier model and request the later one (HTTP delta
+/// encoding, RFC 3229).
 /// </summary>
 internal sealed class OfferedStep(Sha256Digest before, Sha256Digest next, CodedUpdate step)
 {

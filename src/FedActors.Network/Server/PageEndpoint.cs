@@ -105,7 +105,7 @@ internal interface IPageSource
     string NextSettings(string? run);
 
     /// <summary>
-    /// Returns the report's files by name as JSON, or null unless the run is a finished run of analyses. Reads the store.
+    /// Returns the report's files by name as JSON, or null unless the run is a finished analysis run. Reads the store.
     /// </summary>
     byte[]? Report(string run);
 

@@ -44,7 +44,7 @@ internal sealed class SeedServer : IAsyncDisposable
     /// <summary>The names of the standbys that monitor this seed node.</summary>
     public IReadOnlyList<string> Watchers => _watchers.Names;
 
-    /// <summary>The number of sessions that are open or opening, across all lanes.</summary>
+    /// <summary>The number of sessions that are open or opening, across all runs.</summary>
     public int SessionCount => _sessions.Count;
 
     /// <summary>Starts listening.</summary>

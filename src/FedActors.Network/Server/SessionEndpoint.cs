@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Handles a node's session from the upgrade to its end: finds its lane, admits it, and forwards its messages to the lane's
-/// hub.
+/// Handles a node's session from the upgrade to its end: finds the hub of the requested run, admits the node, and forwards its
+/// messages to the hub.
 /// </summary>
 internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusals)
 {
@@ -21,8 +21,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
     public int Count => Volatile.Read(ref _count);
 
     /// <summary>
-    /// The expected number of sessions: the peak so far, or the number that the runs wait for. It keeps the first nodes from
-    /// getting a heartbeat rate that suits only a small federation.
+    /// The expected number of sessions: the peak so far, or the number that the runs are waiting for. It prevents the first
+    /// nodes from getting a heartbeat rate that suits only a small federation.
     /// </summary>
     private int Crowd => Math.Max(Volatile.Read(ref _most), seed.Lanes.Hubs.Sum(hub => hub.MembersMin));
 
@@ -147,7 +147,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
 
         if (await hub.TermsAsync(session.Identity, patience - _time.GetElapsedTime(began), cancellation) is not { } terms)
         {
-            // A node that names no lane must not mistake the end of the queue's last run for the end of its own run.
+            // A node that names no run must not mistake the end of the queue's last run for the end of its own run.
             bool hasOtherLane = seed.Lanes.Find(session.Run, session.Client).Hub != hub && session.Run is null;
             return (hasOtherLane ? null : hub.NotLeading) ?? SessionHub.LeaderChanges;
         }
@@ -183,7 +183,7 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
                 RetryAfterMilliseconds: 1000);
         }
 
-        // Cluster membership must outlast a concurrent run, so that run's session never carries it.
+        // Cluster membership must outlast a concurrent run, so a concurrent run's session never carries the cluster channel.
         bool isMember = string.IsNullOrEmpty(session.Run) && open.Channels?.Contains(ConnectionChannel.Name) == true
             && seed.Cluster.MemberRefusal(session.Identity) is null;
         Func<PeerIdentity, ChannelQueue, IChannelEnd>? cluster = isMember ? seed.Cluster.Attach : null;
@@ -248,8 +248,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
                 await TakeOffer(session, hub, terms, offer, node.Enclosed);
             }
 
-            // Only a full mailbox is a refusal. If the aggregator has stopped, the seed node is about to announce the next
-            // leader.
+            // Refuse the node only if the mailbox is full. If the aggregator has stopped, the seed node is about to announce
+            // the next leader.
             if (await hub.Deliver(terms,
                 new RunInput.FromClient(session.Client, session.Incarnation, node.Message)) == TellResult.Full)
             {

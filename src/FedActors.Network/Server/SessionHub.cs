@@ -3,8 +3,8 @@ using System.Net.WebSockets;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// The sessions of one lane. It admits nodes while the lane's run has an aggregator, and routes messages between them and that
-/// aggregator. A site's newest process supersedes its older ones. Thread-safe.
+/// The sessions of the run queue or of one concurrent run. The hub admits nodes while the run has an aggregator, and routes
+/// messages between the nodes and the aggregator. A site's newest process supersedes its older ones. Thread-safe.
 /// </summary>
 internal sealed class SessionHub : IClientLinks
 {
@@ -36,11 +36,12 @@ internal sealed class SessionHub : IClientLinks
     private readonly TimeProvider _time;
     private volatile Admission _admission = new(null, JustStarted);
 
-    // The sessions whose messages are held until the aggregator finishes its current step. This list is also the lock for both
-    // lists.
+    // The sessions whose messages are held until the aggregator finishes its current step. This list also serves as the lock
+    // for itself and for the list of delayed sessions.
     private readonly List<NodeSession> _held = [];
 
-    // The sessions with a message that is delayed so that it can be batched with the next one. Guarded by the same lock.
+    // The sessions with a message that is delayed so that it can be batched with the next one. Guarded by the lock on the list
+    // of held sessions.
     private readonly List<NodeSession> _patient = [];
     private readonly ITimer _patience;
     private bool _isHolding;
@@ -53,10 +54,10 @@ internal sealed class SessionHub : IClientLinks
         _patience = time.CreateTimer(_ => SendPatient(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Called for each node that tries to connect while the lane admits none.</summary>
+    /// <summary>Called for each node that tries to connect while this hub is not admitting nodes.</summary>
     public Action<PeerIdentity>? Knocked { get; set; }
 
-    /// <summary>Serves this lane's briefs; null if the server has none.</summary>
+    /// <summary>Serves the run descriptions for this hub; null if the server has none.</summary>
     public ITableRegistry? Tables { get; set; }
 
     public AssignedTasks Tasks { get; } = new();
@@ -71,7 +72,7 @@ internal sealed class SessionHub : IClientLinks
     /// </summary>
     public (long Count, string? Last) RefusedOf(ClientId client) => Refusals?.Of(client) ?? default;
 
-    /// <summary>Set by the server.</summary>
+    /// <summary>The log of refusals; set by the server.</summary>
     internal RefusalLog? Refusals { get; set; }
 
     internal EnclosedUpdates Enclosed { get; }
@@ -80,16 +81,18 @@ internal sealed class SessionHub : IClientLinks
     internal ConcurrentDictionary<ClientId, long> LastDials { get; } = new();
 
     /// <summary>
-    /// How long a welcome is delayed while there is no leader. It is longer than a failover and shorter than a node's timeout.
+    /// How long a welcome message is delayed while there is no leader. It is longer than a failover and shorter than a node's
+    /// timeout.
     /// </summary>
     internal TimeSpan UndecidedMax { get; set; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The attachments that this lane's messages reference.</summary>
+    /// <summary>The attachments that this hub's messages reference.</summary>
     internal Attachments Attachments { get; } = new();
 
     /// <summary>
-    /// How long the answer that an update was counted is delayed for batching. Nodes do not act on it, and in short rounds the
-    /// commit and the next task follow immediately, so batching halves the frames and wake-ups at the end of a round.
+    /// How long the acknowledgement of a counted update is delayed for batching. Nodes do not act on the acknowledgement, and
+    /// in short rounds the commit and the next task follow immediately, so batching halves the frames and wake-ups at the end
+    /// of a round.
     /// </summary>
     internal TimeSpan PatienceMax { get; set; } = TimeSpan.FromMilliseconds(50);
 
@@ -104,7 +107,7 @@ internal sealed class SessionHub : IClientLinks
         .Select(session => new SessionRow(session.Client, session.Identity.Name, session.Incarnation, session.Software, session.ConnectedAt, session.Examples, session.Centres) { HeardAt = session.HeardAt })
         .OrderBy(row => row.Client)];
 
-    /// <summary>The sites that have a session here or are polling for briefs.</summary>
+    /// <summary>The sites that have a session here or are polling for the run's description.</summary>
     public IEnumerable<string> ConnectedSites => _sessions.Values.Select(session => session.Identity.Name).Union(Tables?.Asking ?? []);
 
     /// <summary>Returns the name of a node that was admitted here, even after its session has ended; otherwise null.</summary>
@@ -121,7 +124,7 @@ internal sealed class SessionHub : IClientLinks
     /// <summary>The nodes that have refused a run's model and have not joined since.</summary>
     public IReadOnlyList<NodeObjection> Objections => [.. _objections.Values.OrderBy(objection => objection.Name, StringComparer.Ordinal)];
 
-    /// <summary>The refusal that nodes receive instead of a welcome; null while this seed node leads.</summary>
+    /// <summary>The refusal that connecting nodes receive; null while this seed node is the leader.</summary>
     public Refusal? NotLeading => _admission.Refusal;
 
     /// <summary>Starts admitting nodes and routing their messages to the given aggregator.</summary>
@@ -135,16 +138,15 @@ internal sealed class SessionHub : IClientLinks
     }
 
     /// <summary>
-    /// Ends all sessions with a refusal that gives the reason and the leader. It is called again whenever that information
-    /// changes.
+    /// Ends all sessions with a refusal that gives the reason and the leader. It is called again whenever either changes.
     /// </summary>
     public void StepDown(Refusal refusal) => StepDown(refusal, refusal);
 
     /// <summary>Steps down with different refusals for existing sessions and for new connections.</summary>
     /// <param name="told">The refusal for existing sessions.</param>
     /// <param name="next">
-    /// The refusal for new connections. If its reason is that there is no leader, they first wait briefly in case this seed
-    /// node leads again.
+    /// The refusal for new connections. If the reason is that there is no leader, new connections first wait briefly in case
+    /// this seed node becomes leader again.
     /// </param>
     public void StepDown(Refusal told, Refusal next) => Change(new Admission(null, next), () => { }, told);
 
@@ -226,7 +228,9 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>Offers an uploaded answer on the node's behalf. If that is not possible, the node's own offer follows anyway.</summary>
+    /// <summary>
+    /// Submits the offer for an uploaded answer on the node's behalf. If this fails, the node still sends its own offer.
+    /// </summary>
     internal void OfferAnswer(ClientId client, AggregatorMessage.UpdateReady offer)
     {
         if (_admission.Terms is { } terms && _sessions.TryGetValue(client, out NodeSession? session)
@@ -236,11 +240,12 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>Whether the node has a session here that did not name a lane.</summary>
+    /// <summary>Whether the node has a session here that did not name a run.</summary>
     internal bool IsOnlyLaneOf(ClientId node) => _sessions.TryGetValue(node, out NodeSession? session) && session.Run is null;
 
     /// <summary>
-    /// Returns the terms of this lane's aggregator, or null if it has none. If one is expected, waits for it up to the timeout.
+    /// Returns the terms of this hub's aggregator, or null if there is no aggregator. If one is expected, waits for it up to
+    /// the timeout.
     /// </summary>
     internal async Task<LeaderTerms?> TermsAsync(PeerIdentity node, TimeSpan patience, CancellationToken cancellation)
     {
@@ -262,7 +267,7 @@ internal sealed class SessionHub : IClientLinks
     }
 
     /// <summary>
-    /// Welcomes a session, replacing an older session of the same site. Returns the refusal if it is not admitted.
+    /// Admits a session, replacing an older session of the same site. Returns the refusal if it is not admitted.
     /// </summary>
     internal Refusal? Enter(NodeSession session, LeaderTerms terms, WelcomeTerms welcome)
     {
@@ -288,7 +293,7 @@ internal sealed class SessionHub : IClientLinks
             _names[session.Client] = session.Identity.Name;
             _left.TryRemove(session.Client, out _);
 
-            // Send the welcome before adding the session to the table, so that it is the first frame.
+            // Send the welcome message before adding the session to the table, so that it is the first frame.
             session.Send(frame);
             (session.Terms, session.Version) = (terms, welcome.Version);
             _sessions[session.Client] = session;
@@ -466,11 +471,11 @@ internal sealed class SessionHub : IClientLinks
 }
 
 /// <summary>A connected node in status reports.</summary>
-/// <param name="Examples">The number of examples in its last heartbeat; null before the first.</param>
-/// <param name="Centres">The number of sites behind it if it is a region; otherwise null.</param>
+/// <param name="Examples">The number of examples in the node's last heartbeat; null before the first.</param>
+/// <param name="Centres">If the node is a region, the number of sites in the region; otherwise null.</param>
 internal sealed record SessionRow(ClientId Client, string Name, Incarnation Incarnation, string Software, DateTimeOffset ConnectedAt, long? Examples, int? Centres = null)
 {
-    /// <summary>When its last frame arrived.</summary>
+    /// <summary>When the node's last frame arrived.</summary>
     public DateTimeOffset HeardAt { get; init; }
 }
 

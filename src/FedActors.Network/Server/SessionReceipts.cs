@@ -9,7 +9,7 @@ internal sealed class SessionReceipts
     private readonly SaidOnce _node = new(), _seed = new();
     private volatile ReceiptSeal? _offered;
 
-    /// <summary>Restores the certificate that the node omitted from an offer because it sent it earlier.</summary>
+    /// <summary>Restores the certificate in an offer if the node omitted it after sending it earlier in the session.</summary>
     public WireMessage Complete(WireMessage message)
     {
         if (message is not WireMessage.FromNode { Message: AggregatorMessage.UpdateReady { Note.Seal: { } seal } offer } node)

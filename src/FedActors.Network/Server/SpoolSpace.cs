@@ -1,6 +1,6 @@
 namespace FedActors.Network.Server;
 
-/// <summary>Tracks the total size of all lanes' spools against the seed node's limits. Thread-safe.</summary>
+/// <summary>Tracks the total size of all runs' spools against the seed node's limits. Thread-safe.</summary>
 internal sealed class SpoolSpace(ServerLimits limits)
 {
     private long _disk;

@@ -46,7 +46,7 @@ internal sealed class StoreQuestions(ISeedView view)
         return await asked;
     }
 
-    /// <summary>Returns the start of a sentence that says since when the store has been unreachable.</summary>
+    /// <summary>Returns the start of a sentence that states when the store became unreachable.</summary>
     public static string Silence(StoreStatus store) => $"The {store.Kind} store has not answered{(store.Since is { } moment ? $" since {moment:u}" : "")}";
 
     public static Problem Unavailable(string detail) => new(503, Reasons.StoreUnavailable, detail, Retryable: true, RetryAfterMilliseconds: 1000);
@@ -70,7 +70,7 @@ internal sealed class StoreQuestions(ISeedView view)
         }
     }
 
-    /// <summary>Nodes can receive this problem too, so the cause is available only in the status.</summary>
+    /// <summary>Nodes can receive this problem response too, so it omits the cause, which appears only in the status.</summary>
     private Problem? StoreAway() => view.Status().Store is { IsReachable: false } store
         ? Unavailable($"{Silence(store)}; the seed node's status has the reason.")
         : null;

@@ -15,10 +15,11 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
     // Larger files are hashed on a dedicated thread, so that sessions are not delayed.
     private const long HashInPlaceBytesMax = 1 << 20;
 
-    // The thread yields after this many bytes of a body.
+    // The thread yields after reading this many bytes of a request body.
     private const long TurnBytes = 1 << 20;
 
-    // An upload in progress is revalidated at this interval, so that a slow one does not hold spool space for a closed round.
+    // An upload in progress is revalidated at this interval, so that a slow upload does not hold spool space for a closed
+    // round.
     private static readonly TimeSpan JudgeAgain = TimeSpan.FromSeconds(1);
 
     private readonly SemaphoreSlim _hashing = new(Math.Max(1, Environment.ProcessorCount / 2));

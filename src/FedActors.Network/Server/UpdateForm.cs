@@ -80,7 +80,7 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
         SafetensorsException refused;
         try
         {
-            // The sum checks whether the round has room for metrics.
+            // Whether this round allows metrics is checked later, when the update is summed.
             int ring = Shape.Dimension + 1, extra = total > ((long)ring + MetricElements) * sizeof(float) ? MetricElements : 0;
             return IsMasked ? SafetensorsLayout.ReadRing(head, total, ring, IsEncrypted ? int.MaxValue : ring + extra)
                 : _plan is not null ? CodedLayout.Read(head, total, _plan)

@@ -23,7 +23,7 @@ internal sealed class UpdateSpool : IUpdateStore
     /// <summary>Opens a spool in a directory.</summary>
     /// <param name="root">The directory for all runs, used only by this seed node. It is created if missing.</param>
     /// <param name="runId">The run whose updates are kept. Those of other runs are deleted.</param>
-    /// <param name="space">The size accounting shared with other lanes' spools; null for separate accounting.</param>
+    /// <param name="space">The size accounting shared with other runs' spools; null for separate accounting.</param>
     /// <exception cref="MalformedInputException">The directory cannot be used.</exception>
     public UpdateSpool(string root, string runId, ServerLimits limits, SpoolSpace? space = null)
         : this(root, runId, limits, FilePlace.Create, space)
@@ -110,7 +110,7 @@ internal sealed class UpdateSpool : IUpdateStore
 
             lock (_lock)
             {
-                // From now on the update cannot be evicted, but it may just have been.
+                // From now on the update cannot be evicted, but it may already have been removed.
                 body.IsLent = !body.IsRemoved;
             }
 

@@ -74,7 +74,7 @@ internal static class FieldRules
         }
     }
 
-    /// <summary>Half precision has its own field, "precision". The field "compression" covers all other cases.</summary>
+    /// <summary>Half precision has its own field, "precision". The "compression" field covers all other encodings.</summary>
     private static void SayPrecision(JsonTypeInfo type)
     {
         JsonPropertyInfo compression = Named(type, "compression"), precision = type.CreateJsonPropertyInfo(typeof(ValueCode), "precision");

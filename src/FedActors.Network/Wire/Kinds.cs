@@ -1,6 +1,6 @@
 namespace FedActors.Network.Wire;
 
-/// <summary>One kind of message: the value of its field "type", and the record whose properties are the other fields.</summary>
+/// <summary>One kind of message: the value of its "type" field, and the record type that defines its other fields.</summary>
 internal sealed record Kind(string Name, Type Record);
 
 /// <summary>The message types that each side may send.</summary>

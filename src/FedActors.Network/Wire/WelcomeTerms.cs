@@ -3,7 +3,7 @@ using System.ComponentModel;
 
 namespace FedActors.Network.Wire;
 
-/// <summary>The content of the welcome that admits a node.</summary>
+/// <summary>The content of the welcome message that admits a node.</summary>
 internal sealed record WelcomeTerms
 {
     /// <summary>The protocol version of this session.</summary>
@@ -87,7 +87,7 @@ internal sealed record WelcomeTerms
     }
 }
 
-/// <summary>Lets a node derive the run's tensors from its own model, and check them.</summary>
+/// <summary>A summary from which a node can derive the run's tensors from its own model and verify them.</summary>
 /// <param name="Digest">The digest of all tensors, including the strategy's.</param>
 /// <param name="Vectors">The names of the vectors that the strategy shares in addition to the model.</param>
 /// <param name="Numbers">The names of the scalars that the strategy shares.</param>

@@ -14,7 +14,7 @@ internal static class WireLimits
     public const int ChannelsMax = 8;
     public const int SeedsMax = 64;
 
-    /// <summary>The maximum number of tensors in a welcome.</summary>
+    /// <summary>The maximum number of tensors in a welcome message.</summary>
     public const int TensorsMax = 4096;
     public const int DimensionsMax = 16;
 
@@ -32,7 +32,7 @@ internal static class WireLimits
     /// </summary>
     public const int NeighboursMax = 400;
 
-    /// <summary>The maximum size of a DER certificate in bytes. FedActors certificates have about 600.</summary>
+    /// <summary>The maximum size of a DER certificate in bytes. FedActors certificates are about 600 bytes.</summary>
     public const int CertificateBytesMax = 2048;
 
     /// <summary>The maximum size of a signature in bytes: the two integers of ECDSA on P-384.</summary>

@@ -17,10 +17,12 @@ internal static class WirePaths
     /// <summary>The query parameter of <see cref="Cluster"/> that identifies the connecting process.</summary>
     public const string ClusterProcess = "process";
 
-    /// <summary>The query parameter that names a concurrent run's lane. An empty value means the run queue.</summary>
+    /// <summary>The query parameter that names a concurrent run. An empty value means the run queue.</summary>
     public const string RunQuery = "run";
 
-    /// <summary>The query parameter for a node's protocol version in a brief request; absent before version 5.</summary>
+    /// <summary>
+    /// The query parameter for a node's protocol version when it requests a run's description; absent before version 5.
+    /// </summary>
     public const string ProtocolQuery = "protocol";
     public const string ConcurrentRuns = "/v1/concurrent-runs";
     public const string Blobs = "/v1/blobs/";
@@ -32,7 +34,7 @@ internal static class WirePaths
     /// <summary>The header with an update's total length in bytes.</summary>
     public const string UploadLength = "Upload-Length";
 
-    /// <summary>The header with which the upload of a query's answer also offers it, which saves a round trip.</summary>
+    /// <summary>The header that makes the upload of a query's answer also serve as its offer, which saves a round trip.</summary>
     public const string UploadOffers = "Upload-Offers";
 
     /// <summary>The header with which a node accepts a delta from the model that it already has (RFC 3229).</summary>

@@ -135,8 +135,8 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
     }
 
     /// <summary>
-    /// Returns the spectrum of the tail losses that this release count treats as infinite. Fewer releases allow a larger
-    /// truncated tail for each.
+    /// Returns the spectrum of the tail losses that are treated as infinite at this release count. Fewer releases allow a
+    /// larger truncated tail per release.
     /// </summary>
     private Complex[] CutOff(Kind kind, SampledReleases release, out double mass)
     {

@@ -3,7 +3,7 @@ namespace FedActors.Security.Accounting;
 /// <summary>The standard normal distribution, accurate to about 14 digits even in the far tails.</summary>
 internal static class NormalTail
 {
-    // The series is used below this many standard deviations, and the continued fraction above.
+    // The series is used below this many standard deviations, and the continued fraction is used above it.
     private const double Near = 3;
 
     public static double Below(double x) => x <= 0 ? Above(-x) : 1 - Above(x);

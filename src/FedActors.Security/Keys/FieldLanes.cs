@@ -140,7 +140,7 @@ internal struct FieldLanes
             Array.Reverse(numbers[lane]);
             if (numbers[lane].AsSpan().SequenceEqual(Prime))
             {
-                // Zero is the only value that can come out unreduced, as the prime itself.
+                // Zero is the only value that can be left unreduced, in which case it equals the prime.
                 Array.Clear(numbers[lane]);
             }
         }

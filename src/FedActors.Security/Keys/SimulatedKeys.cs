@@ -12,6 +12,6 @@ internal sealed class SimulatedKeys(ulong seed, int incarnation, int site, Known
 
     public int Site { get; } = site;
 
-    /// <summary>Counts a new key pair and returns the number generated before it.</summary>
+    /// <summary>Counts a new key pair and returns the number of pairs generated before it.</summary>
     public int CountKey() => _keys++;
 }

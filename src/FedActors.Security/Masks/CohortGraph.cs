@@ -25,8 +25,8 @@ internal sealed class CohortGraph
     /// <summary>Builds the graph for a cohort.</summary>
     /// <param name="slots">At least two distinct slots in ascending order.</param>
     /// <param name="degree">
-    /// The requested number of neighbours. It is increased by one if both it and the cohort size are odd, and capped at the
-    /// complete graph.
+    /// The requested number of neighbours. It is increased by one if both the degree and the cohort size are odd, and capped at
+    /// the degree of the complete graph.
     /// </param>
     /// <param name="seed">The digest of all advertised keys.</param>
     public static CohortGraph Build(IReadOnlyList<int> slots, int degree, Sha256Digest seed)

@@ -1,9 +1,10 @@
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// The aggregator side of one secure aggregation attempt: collects each stage's messages, adds the bodies and unmasks the sum.
-/// An invalid message causes a <see cref="SecAggException"/> and leaves the state unchanged. The host closes each stage when
-/// all clients have replied or the deadline has passed. With too few replies, the attempt is aborted and its sum discarded.
+/// The aggregator side of one secure aggregation attempt: collects each stage's messages, adds the masked updates and unmasks
+/// the sum. An invalid message causes a <see cref="SecAggException"/> and leaves the state unchanged. The host closes each
+/// stage when all clients have replied or the deadline has passed. With too few replies, the attempt is aborted and its sum
+/// discarded.
 /// </summary>
 internal abstract class CohortServer
 {
@@ -43,7 +44,7 @@ internal abstract class CohortServer
     /// <summary>The context that derived keys and encrypted shares are bound to. Set in stage 1.</summary>
     private protected CohortContext Cohort { get; private set; }
 
-    /// <summary>The slots whose bodies are in the sum, in ascending order.</summary>
+    /// <summary>The slots whose masked updates are in the sum, in ascending order.</summary>
     private protected int[] Survivors { get; private set; } = [];
 
     private protected SurvivorSignature[] Signatures { get; private set; } = [];
@@ -123,9 +124,10 @@ internal abstract class CohortServer
     }
 
     /// <summary>
-    /// Stage 2: streams a body into the sum. If reading fails, the partial addition is undone before the exception is rethrown.
+    /// Stage 2: streams a masked update into the sum. If reading fails, the partial addition is undone before the exception is
+    /// rethrown.
     /// </summary>
-    /// <param name="body">The body, transported as four-byte floats. Only their bit patterns matter.</param>
+    /// <param name="body">The masked update, transported as four-byte floats. Only their bit patterns matter.</param>
     public void Fold(int slot, IUpdateSource body)
     {
         SecAggRule.Late.Require(
@@ -140,7 +142,7 @@ internal abstract class CohortServer
         participant.Reached = SecAggStage.Signing;
     }
 
-    /// <summary>Ends stage 2 and returns the list to send to all survivors. Later bodies are rejected.</summary>
+    /// <summary>Ends stage 2 and returns the survivor list to send to all survivors. Later updates are rejected.</summary>
     public SurvivorList CloseBodies()
     {
         int[] survivors = [.. Participants.Values.Where(one => one.Reached == SecAggStage.Signing).Select(one => one.Keys.Slot)];
@@ -193,7 +195,7 @@ internal abstract class CohortServer
     /// Ends stage 4 and returns the unmasked sum over the survivors. Aborts the attempt if shares are missing or invalid, or if
     /// the total weight is out of range. Can be called only once.
     /// </summary>
-    /// <param name="runner">Provides worker threads. The sum does not depend on their number.</param>
+    /// <param name="runner">Provides worker threads. The sum does not depend on the number of threads.</param>
     public SecAggSum Unmask(IRangeRunner runner)
     {
         RequireMessage(SecAggStage.Revealing, Context);
@@ -218,8 +220,8 @@ internal abstract class CohortServer
     }
 
     /// <summary>
-    /// Adds a body whose length and sender are validated. If reading fails, the implementation restores the sum or aborts the
-    /// attempt.
+    /// Adds a masked update whose length and sender have been validated. If reading fails, the implementation restores the sum
+    /// or aborts the attempt.
     /// </summary>
     private protected abstract void AddBody(IUpdateSource body);
 

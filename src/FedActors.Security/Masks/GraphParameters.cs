@@ -50,7 +50,7 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
 
     /// <summary>
     /// Returns the number of Paillier key holders and the number needed to decrypt a sum. The threshold exceeds the number of
-    /// colluders, and there are enough holders that drop-outs fail at most one attempt in 2^10.
+    /// colluders, and there are enough holders that at most one attempt in 2^10 fails because of drop-outs.
     /// </summary>
     /// <param name="dropoutRate">The fraction of clients that may drop out, from 0 to below 1.</param>
     /// <exception cref="ArgumentException">The cohort is too small.</exception>
@@ -87,8 +87,8 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
 
     private static GraphParameters Complete(int cohort, double dropoutRate, double corruptionRate)
     {
-        // The complete graph involves no randomness. The threshold is a majority if that many survive, and otherwise the number
-        // of survivors.
+        // The complete graph involves no randomness. The threshold is a majority of the neighbours if a majority survives, and
+        // otherwise the number of survivors.
         int corrupt = Corrupt(cohort, corruptionRate), living = LivingOthers(cohort, dropoutRate);
         int least = Math.Max(2, corrupt + 1), majority = ((cohort - 1) / 2) + 1;
         if (least > living)
@@ -102,7 +102,9 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
         return new GraphParameters(cohort - 1, Math.Clamp(majority, least, living));
     }
 
-    /// <summary>The smallest threshold that corrupt neighbours do not reach.</summary>
+    /// <summary>
+    /// Returns the smallest threshold that exceeds the number of corrupt neighbours, except with probability 2^-sigma.
+    /// </summary>
     private static int SafeThreshold(int cohort, int degree, double corruptionRate, int sigma)
     {
         int corrupt = Corrupt(cohort, corruptionRate), threshold = degree + 1;

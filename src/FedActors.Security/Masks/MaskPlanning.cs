@@ -5,8 +5,8 @@ namespace FedActors.Core.SecureAggregation;
 /// </summary>
 public static class MaskPlanning
 {
-    // Noise exceeds this many standard deviations once in 10^15 draws. It then wraps around, which affects accuracy but not
-    // privacy.
+    // Noise exceeds this many standard deviations once in 10^15 draws. The sum then wraps around, which affects accuracy but
+    // not privacy.
     private const double DeviationsMax = 8;
 
     /// <summary>Plans the masked task for one attempt.</summary>

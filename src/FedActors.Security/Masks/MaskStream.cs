@@ -25,7 +25,7 @@ internal sealed class MaskStream : IDisposable
 
     private const int BlockLength = 16, BlocksPerChunk = ChunkLength / BlockLength;
 
-    // The counter blocks of the first chunk. Those of later chunks differ only in the higher bits.
+    // The counter blocks of the first chunk. The counters of later chunks differ only in the higher bits.
     private static readonly byte[] FirstCounters = Counters();
 
     private readonly Aes _aes = Aes.Create();

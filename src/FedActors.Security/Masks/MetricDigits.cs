@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// Encodes named metrics as small integers that can be summed under masks. A hash of each name selects its slot, so sites need
-/// not agree on a list. They send the names unmasked, and the seed node recomputes the placement.
+/// Encodes named metrics as small integers for secure aggregation. A hash of each name selects its slot, so sites need not
+/// agree on a list. Sites send the names unmasked, and the seed node recomputes the slots.
 /// </summary>
 internal static class MetricDigits
 {
@@ -20,7 +20,9 @@ internal static class MetricDigits
     // Ten 12-bit digits cover 2^-56 to 2^64. Their sums fit a float32 for up to 4,096 sites, and a 32-bit ring for any cohort.
     private const int Digits = SlotLength / 2, DigitBits = 12, FractionBits = 56;
 
-    /// <summary>Returns the metrics without their values. A site sends these unmasked along with its digits.</summary>
+    /// <summary>
+    /// Returns the metrics without their values. A site sends these names unmasked along with the encoded values.
+    /// </summary>
     public static IReadOnlyList<NamedMetric>? NamesOf(IReadOnlyList<NamedMetric>? metrics) =>
         metrics?.Select(metric => metric with { Total = 0, Count = 0 }).OrNull();
 
@@ -40,7 +42,7 @@ internal static class MetricDigits
     }
 
     /// <summary>Decodes the metrics from the sum of the sites' digits.</summary>
-    /// <param name="names">The metric names reported by exactly the sites that are in the sum.</param>
+    /// <param name="names">The metric names reported by each site in the sum, and by no other site.</param>
     /// <param name="problem">The reason why a metric was omitted; null if none was.</param>
     public static IReadOnlyList<NamedMetric>? Read(long[] sums, IEnumerable<IReadOnlyList<NamedMetric>?> names, out string? problem)
     {

@@ -42,7 +42,7 @@ internal sealed class PairMasks : IDisposable
     /// <summary>Digest of <see cref="List"/>.</summary>
     public Sha256Digest? Keys { get; private set; }
 
-    /// <summary>Whether the list has been verified, which is the slow part.</summary>
+    /// <summary>Whether the list of keys has been verified. Verification is the slow step.</summary>
     public bool IsAgreed => Volatile.Read(ref _secrets) is not null;
 
     public int Sites => _sites;
@@ -54,7 +54,7 @@ internal sealed class PairMasks : IDisposable
         [.. "fedactors/cohort-masks/1/context"u8, .. CohortContext.Bytes(round.Value), .. CohortContext.Bytes(attempt),
             .. CohortContext.Bytes(sites), .. Encoding.UTF8.GetBytes(runId)]);
 
-    /// <summary>Accepts the first list and ignores later ones, because a key is valid for only one cohort.</summary>
+    /// <summary>Accepts the first list of keys and ignores later ones, because a key is valid for only one cohort.</summary>
     public void Take(SecAggAsk.Share list)
     {
         if (List is null)
@@ -109,7 +109,9 @@ internal sealed class PairMasks : IDisposable
         }
     }
 
-    /// <summary>The body never holds an unmasked value, because an upload of an earlier round may still be reading it.</summary>
+    /// <summary>
+    /// The output buffer must never hold an unmasked value, because an upload of an earlier round may still be reading it.
+    /// </summary>
     private void WriteMasked(float[] answer, byte[] label, float[] body)
     {
         int chunkValues = Math.Min(answer.Length, MaskStream.ChunkValues);

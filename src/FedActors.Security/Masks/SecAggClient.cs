@@ -35,7 +35,7 @@ internal sealed class SecAggClient(
     }
 
     /// <summary>
-    /// The first half of stage 2: decrypts and stores the neighbours' shares. A client that stops here sends no body.
+    /// The first half of stage 2: decrypts and stores the neighbours' shares. A client that stops here sends no update.
     /// </summary>
     internal void AcceptShares(ShareInbox inbox)
     {

@@ -1,7 +1,7 @@
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// Adds masked bodies, then removes the masks from the sum using secrets reconstructed from the survivors' shares.
+/// Adds masked updates, then removes the masks from the sum using secrets reconstructed from the survivors' shares.
 /// </summary>
 /// <remarks>Memory use: one masked sum, plus the keys, encrypted shares and revealed shares of each client.</remarks>
 internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier) : CohortServer(setting, verifier)

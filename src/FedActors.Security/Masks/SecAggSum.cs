@@ -28,7 +28,7 @@ internal sealed class SecAggSum : IOpenedSum
         }
     }
 
-    /// <summary>The sum of the survivors' <see cref="MetricDigits"/>; null if the setting has no room for them.</summary>
+    /// <summary>The sum of the survivors' <see cref="MetricDigits"/>; null if the attempt's vector includes no metrics.</summary>
     public long[]? MetricSums { get; }
 
     public RingEncoding Encoding { get; }

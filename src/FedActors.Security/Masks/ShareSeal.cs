@@ -34,8 +34,8 @@ internal static class ShareSeal
         }
         catch (AuthenticationTagMismatchException)
         {
-            // A modified, replayed or misdirected share is invalid input from the sender or the server, so it is not an
-            // exception.
+            // A modified, replayed or misdirected share is invalid input from the sender or the server, so return false instead
+            // of throwing.
             return false;
         }
     }

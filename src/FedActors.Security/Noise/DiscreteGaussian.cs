@@ -16,7 +16,7 @@ internal sealed class DiscreteGaussian
 {
     public const double StddevMax = 1 << 24;
 
-    // Each try succeeds with a probability of more than 2/5.
+    // The retry limit for rejection sampling. Each attempt succeeds with a probability of more than 2/5.
     private const int TriesMax = 10_000;
 
     private const double TwoTo32 = 4294967296;

@@ -3,7 +3,7 @@ namespace FedActors.Security.Noise;
 /// <summary>Buffers secure random bytes and returns them as small numbers. Each byte is used once. Not thread-safe.</summary>
 internal sealed class SecretBits(ISecretRandomness randomness)
 {
-    // Large enough to amortise the system call over a thousand numbers, and small enough for the L1 cache.
+    // The buffer is large enough to amortise the system call over a thousand numbers, and small enough for the L1 cache.
     private const int Words = 1024;
 
     private readonly uint[] _words = new uint[Words];

@@ -32,7 +32,7 @@ internal sealed class TreeNoise
 
     public long Steps { get; private set; }
 
-    /// <summary>Takes a step and writes the noise of the sum of all steps since the last restart.</summary>
+    /// <summary>Advances one step and writes the noise for the sum of all steps since the last restart.</summary>
     public void Next(Span<double> destination)
     {
         if (destination.Length != _dimension)

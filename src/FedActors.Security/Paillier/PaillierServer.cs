@@ -34,11 +34,11 @@ internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifi
     }
 
     /// <summary>
-    /// Adds a body without validating it. An invalid ciphertext corrupts the sum, which the key holders detect.
+    /// Adds an encrypted update without validating it. An invalid ciphertext corrupts the sum, which the key holders detect.
     /// </summary>
     private protected override void AddBody(IUpdateSource source)
     {
-        // Bodies are short, so read the whole body before adding any of it.
+        // Encrypted updates are small, so read the whole update before adding any of it.
         Span<byte> body = new byte[Setting.BodyLength];
         source.Read(0, MemoryMarshal.Cast<byte, float>(body));
         IReadOnlyList<int> holders = Setting.Holders;

@@ -8,7 +8,7 @@ internal sealed class CentralNoiseSteps(RoundMachine round, BudgetSteps budget, 
     /// <summary>Secret sampling hides how many sites were selected, so tasks state the expected numbers.</summary>
     public RunTerms Promise(RunTerms plain) => plain with { Cohort = cohort, UploadsMin = uploadsMin, Privacy = budget.Terms };
 
-    /// <summary>Each try at closing the round draws new noise, so each is charged first.</summary>
+    /// <summary>Each attempt to close the round draws new noise, so charge the privacy budget first.</summary>
     public void Close() => budget.Charge();
 
     public void Step(RoundInput input)

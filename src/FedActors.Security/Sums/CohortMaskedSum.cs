@@ -1,8 +1,9 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// The aggregator side of masking in a fixed cohort. An attempt without keys collects one from every site and sends the list to
-/// all sites. Later attempts are plain sums, because the masks cancel. The sites verify the list, so the aggregator does not.
+/// The aggregator side of masking in a fixed cohort. If no keys have been exchanged yet, the attempt collects a key from every
+/// site and sends the list to all sites. Later attempts are plain sums, because the masks cancel. The sites verify the list, so
+/// the aggregator does not.
 /// </summary>
 internal sealed class CohortMaskedSum : ISumProtocol
 {

@@ -2,7 +2,8 @@ namespace FedActors.Security.Sums;
 
 /// <summary>
 /// The client side of secure aggregation. It exchanges keys and shares while training, then sends a masked or encrypted update.
-/// Once the update is counted, it sends its signature and reveals shares. Updates for unmasked tasks are sent as they are.
+/// Once the update is counted, the client sends its signature and reveals shares. Updates for unmasked tasks are sent
+/// unchanged.
 /// </summary>
 internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, IRevealLimit limit) : ISumClient
 {
@@ -107,7 +108,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
     {
         if (ask.Stage > SecAggStage.Masking && client.IsAt(part.Key, ClientPhase.Masking))
         {
-            // The body is still being masked on another thread, so this client cannot be among the survivors.
+            // The update is still being masked on another thread, so this client cannot be among the survivors.
             return;
         }
 
@@ -136,7 +137,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         }
         else if (_pending is not null)
         {
-            // The aggregator will ask again.
+            // The aggregator will repeat the request.
         }
         else if (part.IsSlow(stage))
         {

@@ -31,7 +31,7 @@ internal sealed class MaskedPart : IDisposable
     /// <summary>The neighbours' shares, which are required to mask the update; null until they arrive.</summary>
     public ShareInbox? Inbox { get; private set; }
 
-    /// <summary>The protocol client that masks the update. It may do so on any thread, but only once.</summary>
+    /// <summary>The protocol client that masks the update. Masking may run on any thread, but only once.</summary>
     public CohortClient Client => _client;
 
     /// <summary>
@@ -40,7 +40,7 @@ internal sealed class MaskedPart : IDisposable
     public bool IsSlow(SecAggStage stage) =>
         stage is SecAggStage.Advertising or SecAggStage.Revealing && Setting.Holders.Contains(Key.Slot);
 
-    /// <summary>The reply that was sent in that stage; null if none was.</summary>
+    /// <summary>Returns the reply that was sent in the given stage, or null if none was sent.</summary>
     public SecAggReply? SentIn(SecAggStage stage) => _sent.GetValueOrDefault(stage);
 
     public void Remember(SecAggReply reply) => _sent[reply.Stage] = reply;

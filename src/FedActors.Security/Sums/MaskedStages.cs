@@ -49,7 +49,9 @@ internal sealed class MaskedStages
     /// <summary>Returns the request sent to a slot in this stage, or null in stage 0 and for unknown slots.</summary>
     public SecAggAsk? AskOf(int slot) => _asks.GetValueOrDefault(slot);
 
-    /// <summary>Marks a reply as received. Returns false if no reply is expected from that slot in that stage.</summary>
+    /// <summary>
+    /// Marks a reply as received. Returns false if no reply is expected from the given slot in the given stage.
+    /// </summary>
     public bool StartTaking(int slot, SecAggStage stage) =>
         stage == Stage && !IsBusy && _expected.Remove(slot) && _taking.Add(slot);
 

@@ -1,9 +1,9 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// The aggregator's stages of secure aggregation in one attempt: keys and shares before the bodies, signatures and revealed
-/// shares after them. A client that misses a stage has dropped out. If too few are left, the attempt fails and nothing is
-/// revealed.
+/// The aggregator's stages of secure aggregation in one attempt: keys and shares are exchanged before the masked updates, and
+/// signatures and revealed shares after them. A client that misses a stage has dropped out. If too few clients are left, the
+/// attempt fails and nothing is revealed.
 /// </summary>
 /// <param name="budget">Null if the sites add no noise.</param>
 internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, BudgetSteps? budget) : ISumSteps
@@ -153,7 +153,7 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
 
     /// <summary>
     /// Whether to extend the stage past its timeout, up to the round's deadline. Sites unmask a round's sum at most twice, and
-    /// an attempt that fails this late uses up one of the two.
+    /// a failure at this stage would use up one of those attempts.
     /// </summary>
     private bool WaitsForMore() =>
         _stages is { IsBusy: false, HasEnough: false, Stage: SecAggStage.Signing or SecAggStage.Revealing, Expected.Count: > 0 }

@@ -11,7 +11,7 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
     private readonly SortedDictionary<int, byte[]> _certificates = [];
     private SecAggSum? _sum;
 
-    /// <summary>False if the attempt was aborted, for example because a partly added body corrupted the sum.</summary>
+    /// <summary>False if the attempt was aborted, for example because a partly added update corrupted the sum.</summary>
     public bool IsIntact => _server.Stage != SecAggStage.Aborted;
 
     /// <summary>Validates and stores a client's reply.</summary>

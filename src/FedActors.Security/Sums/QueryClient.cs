@@ -1,8 +1,8 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// The site side of a computation's sums. With masking, it sends a key if the task names no keys, waits for the list of all
-/// keys, and then masks each answer with <see cref="PairMasks"/>.
+/// The site side of summing query answers. With masking, the site sends a key if the task specifies no keys, waits for the list
+/// of all keys, and then masks each answer with <see cref="PairMasks"/>.
 /// </summary>
 /// <param name="isMasked">Whether the site approved masked answers. The aggregator cannot change this.</param>
 /// <param name="admit">

@@ -10,7 +10,7 @@ internal sealed record SecureSum(
     string RunId, int CohortSize, int UploadsMin, double ClipNorm, ClientPrivacy? Privacy,
     SecAggOptions? Encryption) : ISumProtocol
 {
-    // Paillier sums are short, so they have room for fewer named metrics than masked ones.
+    // Paillier vectors are short, so they hold fewer named metrics than masked vectors.
     private const int PaillierMetricSlots = 8;
 
     public string? ValidateCohort(int cohort, double clipNorm) =>
@@ -64,8 +64,8 @@ internal sealed record SecureSum(
         return plan with
         {
             Slots = plan.Slots.Select(slot => slot.Local is { } sized ? slot with { Local = Clipped(sized) } : slot).ToArray(),
-            // Wait for every selected site. Closing on the first arrivals would change the sampling that the accountant
-            // assumes.
+            // Wait for every selected site. Closing the round after the first arrivals would change the sampling that the
+            // accountant assumes.
             UploadsWanted = plan.Slots.Count,
             UploadsMin = Math.Min(plan.UploadsMin, plan.Slots.Count),
             Scale = SumNoise.ScaleFor(privacy, plan.Scale),

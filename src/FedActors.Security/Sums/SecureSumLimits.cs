@@ -6,7 +6,7 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
     private readonly HashSet<ClientId> _atRevealLimit = [];
     private PrivacyStanding? _budget;
 
-    // Caches the last result of Allows, which is slow to compute.
+    // Caches the last result of the Allows method, which is slow to compute.
     private (RoundOptions? Options, int Cohort, bool IsAllowed) _checked;
 
     public override string? Exhausted => privacy is null || _budget is null ? null : BudgetSpent(privacy, _budget);

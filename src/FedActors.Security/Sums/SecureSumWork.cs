@@ -40,7 +40,7 @@ internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
 
     public IClosedSum Total() => _masked?.Unmask(ports.Ranges) ?? _plain.Total();
 
-    /// <summary>Adds the noise of a private round, unless the sites have added it.</summary>
+    /// <summary>Adds the differential privacy noise to the round's sum, unless the sites have already added it.</summary>
     public double? Release(RoundPlan plan)
     {
         if (plan.Privacy is not { } privacy)

@@ -57,8 +57,8 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
     // Assigning tasks and tracking their progress.
 
     /// <summary>
-    /// Returns the idle sites and how many of them to ask. The limit keeps finished updates to those for the current and the
-    /// next masked round.
+    /// Returns the idle sites and the number of them to assign tasks to. The limit ensures that no more updates are trained
+    /// than the current and the next masked round can use.
     /// </summary>
     public int[] Idle(Roster roster, out int wanted)
     {
@@ -81,7 +81,7 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
             Terms: new RunTerms(options.RunId, versions.BufferSize, options.UploadsMin, Privacy: null, options.Receipts), IsKept: true) { After = _link }));
     }
 
-    /// <summary>Resends unacknowledged tasks, based on the latest version.</summary>
+    /// <summary>Resends unacknowledged tasks, based on the latest model version.</summary>
     public void AskUnheard(List<RoundEffect> effects)
     {
         foreach (Trainee trainee in _trainees.Values.Where(trainee => !trainee.IsAtWork).ToArray())
@@ -92,7 +92,10 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         effects.Add(new RoundEffect.SetTimer(RunTimer.Training, options.ResendInterval));
     }
 
-    /// <summary>Handles a site's message about a task whose update it keeps. Returns false for any other message.</summary>
+    /// <summary>
+    /// Handles a site's message about a task whose update the site keeps until it is requested. Returns false for any other
+    /// message.
+    /// </summary>
     public bool Hear(ClientId client, Incarnation incarnation, AggregatorMessage message, List<RoundEffect> effects)
     {
         switch (message)
@@ -128,7 +131,7 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
     {
         if (Find(client) is { } known && (known.Incarnation != incarnation || (working is null && known is { IsAtWork: true, Place: null })))
         {
-            // The site lost its task, or its refusal was lost. Remove it so that it is asked again.
+            // The site lost its task, or its refusal was lost. Remove the site so that it gets a new task.
             Remove(client);
         }
 
