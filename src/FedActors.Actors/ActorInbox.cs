@@ -3,15 +3,15 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// Sends inputs to a stand-alone <see cref="ExecutorActor{TInput}"/>, and reports whether its mailbox is full or it has
-/// stopped.
+/// Sends inputs to a stand-alone <see cref="ExecutorActor{TInput}"/>, and reports whether the actor's mailbox is full or the
+/// actor has stopped.
 /// </summary>
 public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInbox<TInput>
     where TInput : class
 {
     private readonly RunMailbox<TInput> _mailbox = seat.MailboxOf<TInput>();
 
-    /// <summary>The actor itself. Messages that are sent to it directly do not count against the limit.</summary>
+    /// <summary>The underlying actor. Messages sent directly to the actor do not count against the mailbox limit.</summary>
     public IActorRef Actor => actor;
 
     /// <summary>

@@ -1,7 +1,7 @@
 namespace FedActors.Actors;
 
-/// <summary>The resources and limits of one actor. They stay the same across its restarts.</summary>
-/// <param name="work">The pool that runs the actor's long work.</param>
+/// <summary>The resources and limits of one actor, which are preserved when the actor restarts.</summary>
+/// <param name="work">The pool that runs the actor's long-running work.</param>
 /// <param name="mailboxMax">The maximum number of queued inputs. Timers and completed work do not count.</param>
 /// <param name="failed">Receives the exception if the actor stops because of a failure.</param>
 public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception> failed)
@@ -25,7 +25,7 @@ public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception
         where TInput : class =>
             (RunMailbox<TInput>)LazyInitializer.EnsureInitialized(ref _mailbox, () => new RunMailbox<TInput>(this));
 
-    /// <summary>Reserves a place in the mailbox for one input, if there is room.</summary>
+    /// <summary>Reserves mailbox capacity for one input, unless the mailbox is full.</summary>
     internal TellResult Admit()
     {
         if (Interlocked.Increment(ref _waiting) <= mailboxMax)
@@ -37,11 +37,12 @@ public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception
         return TellResult.Full;
     }
 
-    /// <summary>Releases the place of an input that has been dequeued.</summary>
+    /// <summary>Frees the mailbox capacity used by an input that has been dequeued.</summary>
     internal void Leave() => Interlocked.Decrement(ref _waiting);
 
     /// <summary>
-    /// Counts a restart of a stand-alone actor, whose supervisor sets no limit. Returns false if the limit is exceeded.
+    /// Counts a restart of a stand-alone actor, whose supervisor does not limit restarts. Returns false if the actor has
+    /// restarted too often.
     /// </summary>
     internal bool TryRestart(TimeProvider time)
     {

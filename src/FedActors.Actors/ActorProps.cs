@@ -3,7 +3,8 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// Props from a delegate. <c>Props.Create</c> needs a public constructor, and compiles an expression for each argument.
+/// Creates Akka props from a delegate. This avoids <c>Props.Create</c>, which needs a public constructor and compiles an
+/// expression for each argument.
 /// </summary>
 internal static class ActorProps
 {

@@ -6,7 +6,7 @@ namespace FedActors.Actors;
 /// <summary>The local actor system of a process that is not a cluster member.</summary>
 public static class ActorSystems
 {
-    // Akka's logging and shutdown hooks are off, because the host programs have their own and each actor reports its own
+    // Akka's logging and shutdown hooks are disabled, because the host programs provide both and each actor reports its own
     // failure.
     private static readonly Config Settings = ConfigurationFactory.ParseString("""
         akka {
@@ -26,7 +26,8 @@ public static class ActorSystems
     private static int _count;
 
     /// <summary>
-    /// One system for all runs, started on first use. It ends with the process. A cluster member never starts it.
+    /// The actor system shared by all runs. It starts on first use and lives until the process exits. A cluster member never
+    /// starts it.
     /// </summary>
     public static ActorSystem OfProcess => Started.Value;
 

@@ -17,7 +17,7 @@ internal sealed class ActorTree
 
     private static readonly Lazy<ActorTree> s_local = new(() => new ActorTree().HostIn(ActorSystems.OfProcess));
 
-    /// <summary>The tree of a process that is not a cluster member, in a local actor system.</summary>
+    /// <summary>The actor tree of a process that is not a cluster member. It is hosted in a local actor system.</summary>
     public static ActorTree Local => s_local.Value;
 
     public SupervisedRuns Aggregators { get; } = new(AggregatorActor.Supervision);
@@ -26,7 +26,8 @@ internal sealed class ActorTree
 
     /// <summary>Starts the aggregator of a run, which resumes from the journal.</summary>
     /// <param name="run">
-    /// The run's name, which is also used during its column and score steps. Only training rounds are published.
+    /// The run's name. The run's column and scoring steps use the same name, but only the events of training rounds are
+    /// published.
     /// </param>
     public RunMailbox<RunInput> StartAggregator(
         string run, RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits limits)
@@ -55,7 +56,10 @@ internal sealed class ActorTree
         return mailbox;
     }
 
-    /// <summary>Starts both supervisors in a system without a cluster. A member's supervisors also serve subscriptions.</summary>
+    /// <summary>
+    /// Starts the aggregator and client supervisors in a non-clustered actor system. On a cluster member, the supervisors also
+    /// serve event subscriptions.
+    /// </summary>
     public ActorTree HostIn(ActorSystem system)
     {
         system.ActorOf(ActorProps.Of(() => new LocalSupervisor(Aggregators)), AggregatorName);

@@ -1,7 +1,7 @@
 namespace FedActors.Actors;
 
 /// <summary>
-/// Long work that an executor has requested. Its outcome is reported exactly once, even if it fails or is discarded.
+/// Long-running work requested by an executor. The outcome is reported exactly once, even if the work fails or is discarded.
 /// </summary>
 internal sealed class ActorWork<TResult>(Func<TResult> work, Action<WorkOutcome<TResult>> report) : IWorkItem
 {

@@ -4,8 +4,8 @@ namespace FedActors.Actors;
 
 /// <summary>
 /// Leads one run: broadcasts the model and collects the sites' updates, with a timeout for stragglers. <see cref="RunMachine"/>
-/// makes the decisions and <see cref="RoundExecutor"/> performs them. Its path is <c>/user/aggregator/RUN</c> on the seed node
-/// that holds the lease.
+/// makes the decisions and <see cref="RoundExecutor"/> carries them out. The actor's path is <c>/user/aggregator/RUN</c> on the
+/// seed node that holds the lease.
 /// </summary>
 public sealed class AggregatorActor : ExecutorActor<RunInput>
 {
@@ -18,7 +18,9 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
     internal AggregatorActor(RoundExecutor executor, RunMailbox<RunInput> mailbox)
         : base(mailbox) => _executor = executor;
 
-    /// <summary>A failed aggregator is stopped: its state may be half updated. The next one resumes from the journal.</summary>
+    /// <summary>
+    /// Stops a failed aggregator, because its state may be inconsistent. The next aggregator resumes from the journal.
+    /// </summary>
     internal static SupervisorStrategy Supervision => new OneForOneStrategy(_ => Directive.Stop);
 
     /// <summary>The props of a stand-alone aggregator.</summary>

@@ -3,9 +3,9 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// Takes part in one run for one site: fetches the model, trains and uploads the update. <see cref="ClientMachine"/> makes the
-/// decisions and <see cref="ClientExecutor"/> performs them; both survive a failed turn. Its path is <c>/user/client/RUN</c> on
-/// a node.
+/// Takes part in one run for one site: fetches the model, trains it and uploads the update. <see cref="ClientMachine"/> makes
+/// the decisions and <see cref="ClientExecutor"/> carries them out; both objects survive an actor restart. The actor's path is
+/// <c>/user/client/RUN</c> on a node.
 /// </summary>
 public sealed class ClientActor : ExecutorActor<ClientInput>
 {

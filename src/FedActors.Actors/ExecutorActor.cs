@@ -7,7 +7,8 @@ public abstract class ExecutorActor<TInput> : UntypedActor, IExecutorHost<TInput
     where TInput : class
 {
     /// <summary>
-    /// Creates a stand-alone actor, outside the tree of a seed node or node. Its queued inputs are discarded when it stops.
+    /// Creates a stand-alone actor, outside the actor tree of a seed node or node. Queued inputs are discarded when the actor
+    /// stops.
     /// </summary>
     /// <param name="seat">The resources and limits, which survive a restart.</param>
     protected ExecutorActor(ActorLimits seat)
@@ -45,7 +46,8 @@ public abstract class ExecutorActor<TInput> : UntypedActor, IExecutorHost<TInput
             case Turn or TInput when Mailbox.HasEnded: Context.Stop(Self); break;
             case Turn: Mailbox.TakeTurn(); break;
 
-            // In the tree, other members can reach the actor by its path, so inputs come through the mailbox only.
+            // Other cluster members can reach an actor in the actor tree by its path, so only a stand-alone actor accepts
+            // inputs directly.
             case TInput input when IsStandAlone: Take(input); break;
             default: Unhandled(message); break;
         }

@@ -7,7 +7,7 @@ namespace FedActors.Actors;
 /// <summary>
 /// The inputs, timers and pending work of one executor. They are kept here instead of in Akka's mailbox, so that they outlive
 /// the actor system. The actor receives only <see cref="Turn"/>, which no other cluster member can send. While the actor system
-/// is starting or restarting, turns run on the thread pool. Thread-safe.
+/// is starting or restarting, inputs are processed on the thread pool. Thread-safe.
 /// </summary>
 internal sealed class RunMailbox<TInput>(ActorLimits limits)
     : IInbox<TInput>, IExecutorHost<TInput>, IRunMailbox, IThreadPoolWorkItem
@@ -16,7 +16,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     // After this many inputs the thread returns to the pool, so that a busy run does not starve the others.
     private const int InputsPerTurnMax = 32;
 
-    // How long a failure waits for a supervisor's decision before the executor is stopped.
+    // How long to wait for a supervisor's decision after a failure. When this time expires, the executor is stopped.
     private static readonly TimeSpan UnsupervisedMax = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentQueue<(TInput? Input, Action? Callback)> _queue = new();
@@ -54,7 +54,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
         return result;
     }
 
-    /// <summary>Runs the callback during a turn, after the inputs that are waiting.</summary>
+    /// <summary>Runs the callback on the actor, after the inputs that are already queued.</summary>
     public void Post(Action callback) => Enqueue((null, callback));
 
     /// <summary>
@@ -75,20 +75,22 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
         }
     }
 
-    /// <summary>Moves the actor to the path of that run, for a client that learns its run from the seed node.</summary>
+    /// <summary>
+    /// Moves the actor to the path of the given run. Used by a client that receives its run's name from the seed node.
+    /// </summary>
     public void Rename(string run) => Registry?.Rename(this, run);
 
     /// <summary>Reports an event of this run to the subscribers, if there are any.</summary>
     public void Publish(object happened) => Registry?.Publish(this, happened);
 
-    /// <summary>Makes that actor process all further turns.</summary>
+    /// <summary>Assigns all further input processing to the given actor.</summary>
     public void Attach(IActorRef actor)
     {
         Volatile.Write(ref _actor, actor);
         Schedule();
     }
 
-    /// <summary>Called when that actor has stopped, possibly with a <see cref="Turn"/> still in its mailbox.</summary>
+    /// <summary>Called when the given actor has stopped, possibly with a <see cref="Turn"/> still in its mailbox.</summary>
     public void Detach(IActorRef actor)
     {
         Interlocked.CompareExchange(ref _actor, null, actor);
@@ -101,8 +103,8 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     }
 
     /// <summary>
-    /// Runs a turn on the actor. Rethrows any executor failure, even one from before this actor existed, so that the supervisor
-    /// sees it.
+    /// Processes a batch of inputs on the actor. Rethrows any executor failure, even one that predates this actor, so that the
+    /// supervisor can handle it.
     /// </summary>
     public void TakeTurn()
     {
@@ -139,7 +141,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
         }
     }
 
-    /// <summary>Stops the executor and reports the cause to its owner, at most once.</summary>
+    /// <summary>Stops the executor and reports the cause to the executor's owner, at most once.</summary>
     public void Fail(Exception cause)
     {
         if (TryEnd())
@@ -151,7 +153,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     public void Stop() => TryEnd();
 
     /// <remarks>
-    /// This uses a .NET timer, because Akka's scheduler stops with its system and would have to tick every 10 ms to be as
+    /// Uses a .NET timer, because Akka's scheduler stops with the actor system and would have to tick every 10 ms to be as
     /// accurate.
     /// </remarks>
     public void StartTimer(int key, TimeSpan due, TInput input)
@@ -197,7 +199,8 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     }
 
     /// <summary>
-    /// Requests a turn. An extra turn is harmless, because turns are mutually exclusive and the queue preserves the order.
+    /// Schedules processing of the queued inputs. A redundant call is harmless, because processing is never concurrent and the
+    /// queue preserves the input order.
     /// </summary>
     private void Schedule()
     {
@@ -270,7 +273,7 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
             }
         }
 
-        // The actor stops itself on its next turn.
+        // The actor stops itself the next time it is scheduled.
         Schedule();
         return true;
     }
@@ -288,7 +291,9 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
 /// <summary>The mailbox operations that a supervisor needs.</summary>
 internal interface IRunMailbox
 {
-    /// <summary>Called when the actor has stopped. If a failure caused that, the executor stops with the same failure.</summary>
+    /// <summary>
+    /// Called when the actor has stopped. If the actor stopped because of a failure, the executor stops with the same failure.
+    /// </summary>
     void EndIfFailed();
 }
 

@@ -23,7 +23,7 @@ internal sealed class RunSupervision
         switch (message)
         {
             case SupervisedRuns.Changed changed when _children.TryGetValue(changed.Name, out var child):
-                // A successor starts once this child has stopped and its name is free.
+                // The replacement actor starts once this child has stopped and its name is free.
                 if (child.Mailbox == changed.Renamed)
                 {
                     _context.Stop(child.Actor);

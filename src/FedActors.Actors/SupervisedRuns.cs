@@ -3,7 +3,9 @@ using Akka.Event;
 
 namespace FedActors.Actors;
 
-/// <summary>The runs for which one supervisor should have children. It outlives the actor system. Thread-safe.</summary>
+/// <summary>
+/// The set of runs for which one supervisor should have child actors. The set outlives the actor system. Thread-safe.
+/// </summary>
 internal sealed class SupervisedRuns(SupervisorStrategy strategy)
 {
     private readonly Dictionary<string, Entry> _byName = [];
@@ -16,7 +18,7 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
     public SupervisorStrategy Strategy => strategy;
 
     /// <summary>
-    /// Sends the matching events to that actor as <see cref="Published"/>. Without a listener, publishing costs nothing.
+    /// Sends the matching events to the given actor as <see cref="Published"/>. Without a listener, publishing costs nothing.
     /// </summary>
     public void Listen(IActorRef actor, Predicate<object> wants) => _listener = new Listener(actor, wants);
 
@@ -24,7 +26,7 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
     {
         lock (_lock)
         {
-            // Several federations in one process may each have a run of that name.
+            // Several federations in one process may each have a run with the same name.
             string name = Uri.EscapeDataString(run);
             var entry = new Entry(run, _byName.ContainsKey(name) ? $"{name}~{++_duplicates}" : name, mailbox, props);
             _byName[entry.Name] = _byMailbox[mailbox] = entry;
@@ -32,7 +34,7 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
         }
     }
 
-    /// <summary>Frees the run's name. Its current actor stops itself, and no new one is started.</summary>
+    /// <summary>Frees the run's name. The run's current actor stops itself and is not replaced.</summary>
     public void Remove(IRunMailbox mailbox)
     {
         lock (_lock)
@@ -65,7 +67,7 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
         }
     }
 
-    /// <summary>Makes that actor the supervisor, and notifies it of every run.</summary>
+    /// <summary>Makes the given actor the supervisor, and notifies it of every run.</summary>
     public void Attach(IActorRef supervisor)
     {
         lock (_lock)
@@ -99,8 +101,8 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
     /// <param name="Name">The last element of the actor's path.</param>
     internal sealed record Entry(string Run, string Name, IRunMailbox Mailbox, Props Props);
 
-    /// <summary>The name now belongs to a different run, or to none.</summary>
-    /// <param name="Renamed">The run that has moved to another name, if that is the reason.</param>
+    /// <summary>Notifies the supervisor that an actor name now belongs to a different run, or is no longer in use.</summary>
+    /// <param name="Renamed">The mailbox of the renamed run, if a rename caused the change; otherwise null.</param>
     internal sealed record Changed(string Name, IRunMailbox? Renamed = null)
         : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 

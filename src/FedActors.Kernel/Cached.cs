@@ -1,8 +1,8 @@
 namespace FedActors.Core;
 
 /// <summary>
-/// A value that an immutable record caches about itself. The cache is tied to one instance, so a copy made by <c>with</c>
-/// recomputes it. It does not affect record equality.
+/// Caches a value derived from an immutable record. The cache is tied to one record instance, so a copy made by <c>with</c>
+/// recomputes the value. The cache does not affect record equality.
 /// </summary>
 internal struct Cached<TValue> : IEquatable<Cached<TValue>>
     where TValue : class

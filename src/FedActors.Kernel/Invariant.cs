@@ -2,7 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace FedActors.Core;
 
-/// <summary>Asserts conditions that only a bug in this program can violate. They are also checked in release builds.</summary>
+/// <summary>
+/// Asserts conditions that only a bug in this program can violate. The conditions are also checked in release builds.
+/// </summary>
 internal static class Invariant
 {
     public static void Require(

@@ -3,7 +3,8 @@
 namespace FedActors.Core;
 
 /// <summary>
-/// Deliberate bugs, compiled only into the test build that verifies that chaos runs detect them. One is enabled at a time.
+/// Deliberate bugs, used to verify that chaos tests detect them. They are compiled only into a special test build, and only one
+/// is enabled at a time.
 /// </summary>
 internal enum PlantedBug
 {
@@ -15,7 +16,7 @@ internal enum PlantedBug
     /// <summary>A resumed aggregator continues from the initial model.</summary>
     ResumeForgetsModel,
 
-    /// <summary>A round closes without a quorum once all its slots have settled.</summary>
+    /// <summary>A round closes without a quorum once all its slots have a final outcome.</summary>
     QuorumOnlyAtDeadline,
 
     /// <summary>A late update is counted although the same work has been requested again, so it is counted twice.</summary>
@@ -27,7 +28,7 @@ internal enum PlantedBug
     /// <summary>A standby that takes over from a failed leader keeps that leader's epoch.</summary>
     TakeOverKeepsEpoch,
 
-    /// <summary>A new leader reads the journal without its last round.</summary>
+    /// <summary>A new leader misses the last committed round when it reads the journal.</summary>
     LeaderReadsStale,
 
     /// <summary>An aggregator keeps adding and answering updates after its seed node has stepped down.</summary>
@@ -36,25 +37,25 @@ internal enum PlantedBug
     /// <summary>A site does not offer a late update again after a failover has lost the sum that contained it.</summary>
     LentIsForgotten,
 
-    /// <summary>A site gives a finished training to every run that has a task with the same round and slot.</summary>
+    /// <summary>A site reuses one training result for every run that has a task with the same round and slot.</summary>
     TrainingsKeyedWithoutRun,
 
-    /// <summary>A seed node pauses all runs while one is paused.</summary>
+    /// <summary>A seed node pauses all runs while any one run is paused.</summary>
     PauseHoldsAllRuns,
 
-    /// <summary>A seed node stops all runs when one fails.</summary>
+    /// <summary>A seed node stops all runs when any one run fails.</summary>
     FailureStopsAllRuns,
 
-    /// <summary>The training queue starts one task more than it has slots.</summary>
+    /// <summary>The training queue starts one more task than it has slots.</summary>
     OneSlotTooMany,
 
-    /// <summary>The training queue prefers the run that has trained most.</summary>
+    /// <summary>The training queue prefers the run that has used the most training time.</summary>
     BusiestRunFirst,
 
-    /// <summary>A run starts although another run of its privacy population is in progress.</summary>
+    /// <summary>A run starts although another run that shares its privacy budget is in progress.</summary>
     PrivacyTurnsIgnored,
 
-    /// <summary>A run counts only its own entries of the population's ledger.</summary>
+    /// <summary>A run ignores other runs' entries in the population's privacy ledger.</summary>
     LedgerForgetsOtherRuns,
 }
 

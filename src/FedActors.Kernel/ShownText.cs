@@ -34,8 +34,8 @@ internal static class ShownText
         string.Concat(Shorten(text, lengthMax, " ...").Select(c => char.IsControl(c) || c is '\u2028' or '\u2029' ? instead : c));
 
     /// <summary>
-    /// Prefixes a message with a file name. Control characters in the name are escaped; they usually come from a quoted path
-    /// such as data\new.csv in a configuration file.
+    /// Prefixes a message with a file name. Control characters in the name are escaped; they usually come from a backslash in a
+    /// quoted configuration value, such as data\new.csv.
     /// </summary>
     internal static string WithSource(string source, string message)
     {

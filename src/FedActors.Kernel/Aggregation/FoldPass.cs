@@ -1,16 +1,17 @@
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// Adds one update to an integer ring in a single pass. Each partition owns an index range, which it adds and validates in
-/// chunks. If any partition finds an invalid value, all partitions subtract what they added. This rollback is exact in a ring.
+/// Adds one update to an integer ring in a single pass. Each partition validates and adds its own index range in chunks. If any
+/// partition finds an invalid value, all partitions subtract what they added. This rollback is exact in a ring.
 /// </summary>
 internal sealed unsafe class FoldPass
 {
-    // The number of values read from a source at once: 8 KiB on the stack, which is still in the L1 cache when it is added.
+    // The number of values read from a source at once. A chunk takes 8 KiB on the stack, so it is still in the L1 cache when it
+    // is added.
     private const int ChunkLength = 2048;
 
-    // Several partitions per thread keep one delayed thread from stalling the others. With 16, two threads reach 0.95 of the
-    // throughput of a plain copy-add loop; with 4, they reach 0.86 to 0.96.
+    // Using several partitions per thread keeps one delayed thread from stalling the others. With 16 partitions each, two
+    // threads reach 95% of the throughput of a plain copy-add loop; with 4 partitions, they reach 86% to 96%.
     private const int PartsPerThread = 16;
 
     private readonly Memory<long> _ring;
@@ -36,7 +37,7 @@ internal sealed unsafe class FoldPass
     /// <summary>False if a failed pass could not be rolled back. The ring then contains part of an update.</summary>
     public bool IsIntact { get; private set; } = true;
 
-    /// <summary>Marks the ring as intact again. Call it after clearing the ring.</summary>
+    /// <summary>Marks the ring as intact again. Call this method after clearing the ring.</summary>
     public void Forget() => IsIntact = true;
 
     public FoldOutcome Run(ReadOnlySpan<float> values, double factor, IRangeRunner runner)
@@ -55,7 +56,7 @@ internal sealed unsafe class FoldPass
         return Run(factor, runner);
     }
 
-    /// <summary>Adds the ring of a region's sum, element by element.</summary>
+    /// <summary>Adds a region's integer sum to the ring, element by element.</summary>
     public FoldOutcome Run(IUpdateSource body, long sizeMax, IRangeRunner runner)
     {
         (_source, _sizeMax) = (body, sizeMax);

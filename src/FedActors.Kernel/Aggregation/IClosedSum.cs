@@ -13,6 +13,6 @@ internal interface IClosedSum
     /// <param name="destination">float64: element i receives sum[offset + i] / divisor.</param>
     void MeanInto(Span<double> destination, int offset, double divisor);
 
-    /// <summary>Returns the SHA-256 digest of the sum, which a checker can recompute.</summary>
+    /// <summary>Returns the SHA-256 digest of the sum, which can be recomputed to verify the round.</summary>
     Sha256Digest Digest();
 }

@@ -1,9 +1,9 @@
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// The part of a sum that exceeds the range of its ring. A running variance of unscaled inputs can change far more than a
-/// parameter is allowed to. Such a value is split exactly into whole units, which are summed here, and a remainder, which goes
-/// into the ring.
+/// The part of a sum that exceeds the range of the integer ring. Buffer values, such as the running variance of unscaled
+/// inputs, can change far more than a parameter may. Such a value is split exactly into whole units, which are summed here, and
+/// a remainder, which is added to the ring.
 /// </summary>
 internal sealed class LargeBuffers
 {
@@ -35,7 +35,7 @@ internal sealed class LargeBuffers
         return split.Parts.Count > 0 ? split : null;
     }
 
-    /// <param name="weight">Negative to subtract the update.</param>
+    /// <param name="weight">The update's weight; a negative weight subtracts the update.</param>
     public void Add(Split split, long weight)
     {
         _unit = split.Unit;
@@ -45,7 +45,7 @@ internal sealed class LargeBuffers
         }
     }
 
-    /// <summary>Adds the whole units to a range of the mean that was computed from the ring.</summary>
+    /// <summary>Adds the mean of the whole units to a range of the mean computed from the ring.</summary>
     public void AddMeanTo(Span<double> mean, int offset, double divisor)
     {
         foreach ((int index, Int128 units) in _units)

@@ -98,7 +98,7 @@ internal sealed class ModelSum : IClosedSum
 
     /// <summary>Adds a region's sum, which must use the same scale. A refused sum leaves this sum unchanged.</summary>
     /// <param name="body">The output of <see cref="RegionBody.Write"/>.</param>
-    /// <param name="weight">The admitted total weight. It must equal the weight in the body.</param>
+    /// <param name="weight">The total weight declared when the sum was admitted. It must equal the weight in the body.</param>
     public FoldOutcome Add(IUpdateSource body, long weight, IRangeRunner? runner = null)
     {
         ThrowIfNotIntact();
@@ -150,7 +150,7 @@ internal sealed class ModelSum : IClosedSum
                 ? FoldInParts(outcome, new UpdateVector(update.ToArray()), weight, sign, runner) : outcome;
 
     /// <summary>
-    /// Writes a range of the sum divided by a given number, such as the fixed denominator of private averaging.
+    /// Writes a range of the sum divided by a given number, such as the fixed denominator used with differential privacy.
     /// </summary>
     public void MeanInto(Span<double> destination, int offset, double divisor)
     {

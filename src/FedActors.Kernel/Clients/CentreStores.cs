@@ -6,13 +6,13 @@ namespace FedActors.Core.Edges;
 /// </summary>
 public interface ICentreMemory
 {
-    /// <summary>Returns the vector last saved under that name, or null if there is none.</summary>
-    /// <param name="name">Letters, digits and hyphens.</param>
+    /// <summary>Returns the vector last saved under the given name, or null if there is none.</summary>
+    /// <param name="name">The vector's name, which consists of letters, digits and hyphens.</param>
     /// <param name="before">Only vectors from rounds before this one are considered.</param>
     float[]? Find(string name, RoundNumber before);
 
     /// <summary>Saves a vector.</summary>
-    /// <param name="name">Letters, digits and hyphens.</param>
+    /// <param name="name">The vector's name, which consists of letters, digits and hyphens.</param>
     /// <param name="round">The round that produced the vector.</param>
     /// <param name="values">The vector. The caller must not modify it afterwards.</param>
     /// <param name="isProvisional">
@@ -20,13 +20,15 @@ public interface ICentreMemory
     /// </param>
     void Save(string name, RoundNumber round, float[] values, bool isProvisional);
 
-    /// <summary>Confirms the vectors saved provisionally in that round, because its update has been counted.</summary>
+    /// <summary>
+    /// Confirms the vectors saved provisionally in the given round, once the update for that round has been counted.
+    /// </summary>
     void Settle(RoundNumber round);
 }
 
 /// <summary>
-/// Persists a site's latest finished update across node restarts, so that it need not be trained again. Losing the update costs
-/// only time. Implementations are thread-safe.
+/// Persists a site's latest finished update across node restarts, so that training need not be repeated. Losing the update
+/// costs only time. Implementations are thread-safe.
 /// </summary>
 public interface IFinishedUpdates
 {

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>An action that the client machine requests from its host. Effects are performed in order.</summary>
+/// <summary>An action that the client's state machine requests from its host. Effects are performed in order.</summary>
 public abstract record ClientEffect
 {
     private ClientEffect()
@@ -60,7 +60,7 @@ public abstract record ClientEffect
 
     /// <summary>
     /// The client has finished with the task, with or without an answer from the aggregator. If <paramref name="Settles"/> is
-    /// true, the update's provisional state is confirmed now; otherwise a later task decides.
+    /// true, the update's provisional state is confirmed now; otherwise a later task determines whether it is confirmed.
     /// </summary>
     public sealed record TaskEnded(TaskKey Key, UpdateAnswer? Answer, string Detail, bool Settles = false) : ClientEffect;
 
@@ -75,7 +75,7 @@ public enum ClientTimer
 {
     Heartbeat,
 
-    /// <summary>Retry the current step: download, upload or offer.</summary>
+    /// <summary>Retry the current step: downloading the model, uploading the update or offering it to the aggregator.</summary>
     Retry,
 
     /// <summary>Stop the current training and use its partial result.</summary>

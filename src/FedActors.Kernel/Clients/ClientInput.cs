@@ -11,14 +11,14 @@ public abstract record ClientInput
     public sealed record Start(FinishedUpdate? Finished = null) : ClientInput;
 
     /// <summary>A new session has started, possibly with a different aggregator. Earlier messages may not have arrived.</summary>
-    /// <param name="Heartbeat">The heartbeat interval that the aggregator requests; null leaves it unchanged.</param>
+    /// <param name="Heartbeat">The heartbeat interval that the aggregator requests; null keeps the current interval.</param>
     /// <param name="Run">The run that the aggregator leads; null if unchanged. Work for any other run is discarded.</param>
     public sealed record Connected(TimeSpan? Heartbeat = null, string? Run = null) : ClientInput;
 
     public sealed record FromAggregator(ClientMessage Message) : ClientInput;
 
     /// <summary>A global model has been downloaded.</summary>
-    /// <param name="Digest">The digest that was requested and that the model was verified against.</param>
+    /// <param name="Digest">The requested digest, against which the model was verified.</param>
     /// <param name="BytesPerSecond">The download speed, or null if it was not measured.</param>
     public sealed record Fetched(TaskKey Key, Sha256Digest Digest, ModelVector Model, double? BytesPerSecond = null)
         : ClientInput;
@@ -50,16 +50,17 @@ public abstract record ClientInput
     public sealed record UploadFailed(TaskKey Key, string Reason) : ClientInput;
 
     /// <summary>
-    /// Saving or deleting the finished update has completed. If saving failed, the node trains again after a restart.
+    /// The finished update has been saved or deleted, or the operation failed. If saving failed, the node repeats the training
+    /// after a restart.
     /// </summary>
     public sealed record Stored(string? Trouble) : ClientInput;
 
-    /// <summary>Saving a receipt has completed. If it failed, only the aggregator has the receipt.</summary>
+    /// <summary>A receipt has been saved, or saving failed. In the latter case, only the aggregator has the receipt.</summary>
     public sealed record ReceiptKept(string? Trouble) : ClientInput;
 
     public sealed record TimerDue(ClientTimer Timer) : ClientInput;
 
-    /// <summary>This client is a region, and its sites have changed.</summary>
+    /// <summary>The set of sites has changed in the region that this client represents.</summary>
     public sealed record Resized(long Examples, RegionSize Size) : ClientInput;
 
     /// <summary>Notify the aggregator that this client is leaving, and stop.</summary>

@@ -27,14 +27,16 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     private int _retries;
     private int _bodiesMissing;
 
-    // The last trained update, and an older update that is being offered again.
+    // The most recently trained update, and an older update that is being offered to the aggregator again.
     private FinishedUpdate? _finished;
     private FinishedUpdate? _reoffered;
 
-    // The last declined task, so that the answer can be repeated.
+    // The last declined task, kept so that the refusal can be resent.
     private (ClientMessage.TrainTask Task, string Reason, bool IsOfTraining)? _declined;
 
-    /// <summary>Whether this is a region, which joins only after <see cref="ClientInput.Resized"/>.</summary>
+    /// <summary>
+    /// Whether this client represents a region. A region joins the run only after <see cref="ClientInput.Resized"/>.
+    /// </summary>
     public bool IsRegion { get; init; }
 
     /// <summary>The source of randomness for receipts; null if this client signs no receipts.</summary>
@@ -54,8 +56,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     public TaskKey? Task => _task?.Key;
 
     /// <summary>
-    /// The key under which the current fetch, training or upload was started: that of the current task, or of an earlier one that
-    /// asked for the same training.
+    /// The task key under which the current download, training or upload was started. It identifies either the current task or
+    /// an earlier task that requested the same training.
     /// </summary>
     public TaskKey Work { get; private set; }
 
@@ -102,7 +104,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
         if (TakeUpLateOffer())
         {
-            // The heartbeat names the task, so that the aggregator expects the update.
+            // The heartbeat identifies the task, so that the aggregator expects its update.
             Greet(isFirst: false);
             Upload(_body!);
         }
@@ -135,7 +137,10 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         Greet(isFirst: true);
     }
 
-    /// <summary>Sends a heartbeat and repeats the current step immediately, because the old session may have lost it.</summary>
+    /// <summary>
+    /// Sends a heartbeat and repeats the current step immediately, because the step's messages may have been lost with the old
+    /// session.
+    /// </summary>
     private void OnConnected(ClientInput.Connected connected)
     {
         if (connected.Run is not null && _run is not null && connected.Run != _run)
@@ -147,7 +152,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         (_run, _heartbeat) = (connected.Run ?? _run, connected.Heartbeat ?? _heartbeat);
         (_retries, _bodiesMissing, _hasSeenTask) = (0, 0, false);
 
-        // A transfer that failed before may succeed now.
+        // A task that was declined because a transfer failed may succeed in the new session.
         _declined = _declined is { IsOfTraining: true } ? _declined : null;
         Rules.Reset();
         _late.OnConnected();
@@ -186,7 +191,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     // 2. Accept a task.
 
     /// <summary>
-    /// Acknowledges a repeated task again, ignores an older task, and lets a newer task replace the current one. A new
+    /// Acknowledges a repeated task again, ignores an older task, and replaces the current task with a newer one. A new
     /// aggregator restarts attempt numbers at 1, so the first task of a session is never treated as old.
     /// </summary>
     private void OnTask(ClientMessage.TrainTask task)
@@ -212,8 +217,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
         else if (Phase == ClientPhase.Training && Task == task.Key && !_task!.AsksTheSameAs(task))
         {
-            // A new aggregator requests different work under the same key. The current training could be mistaken for its
-            // result.
+            // A new aggregator has requested different work under the same key. The output of the current training could be
+            // mistaken for the result of the new task.
             Decline("still training for a different task with the same key");
         }
         else
@@ -277,7 +282,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     {
         if (fetched.Digest != _task!.TrainedFrom)
         {
-            // An earlier aggregator requested this model under the same key. The correct model is still being fetched.
+            // This download was started for an earlier aggregator's task with the same key. The correct model is still being
+            // fetched.
             return;
         }
 
@@ -315,7 +321,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     // 4. Upload the update, and offer it until the aggregator answers.
 
     /// <summary>
-    /// Passes the update to the sum protocol. If the task defers the upload, only reports that the update is ready.
+    /// Passes the update to the sum protocol. If the task defers the upload, this method only reports that the update is ready.
     /// </summary>
     internal void SendUpdate()
     {
@@ -329,7 +335,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
     }
 
-    /// <summary>Called by the sum protocol with the body to send; for a plain sum, the update itself.</summary>
+    /// <summary>Uploads the body that the sum protocol has prepared. For a plain sum, the body is the update itself.</summary>
     internal void Upload(LocalUpdate.Ready body)
     {
         if (Rules.Release(_task!) is { } refusal)
@@ -360,7 +366,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     private void SendOffer()
     {
-        // The digest of a deferred update is withheld, because it would allow guesses at the update to be verified.
+        // The digest of a deferred update is withheld, because it could be used to confirm guesses about the update's contents.
         UpdateNote note = _task!.IsKept || _body is null
             ? new UpdateNote(default, _finished!.Update.Note.Examples, _finished.Update.Note.Steps, null, null, null)
             : _body.Note with { Seal = _seal };
@@ -382,7 +388,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             case UpdateAnswer.CountedLate when (_reoffered ?? _finished) is { } sent:
                 _late.Keep(_task!, sent, isCounted: true, _effects);
                 break;
-            // The same update would be refused again, so the next task of this round trains again.
+            // The same update would be refused again, so discard it and retrain for the next task of this round.
             case UpdateAnswer.RefusedInvalid when _reoffered is null: DropFinished(); break;
         }
 
@@ -414,7 +420,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         Upload(_body);
     }
 
-    /// <summary>If the client is idle, starts offering a late update again. Returns whether it did.</summary>
+    /// <summary>
+    /// If the client is idle, offers a late update to the aggregator again. Returns true if an offer was started.
+    /// </summary>
     private bool TakeUpLateOffer()
     {
         if (Phase != ClientPhase.Idle || _task is not null || _late.TakeUncounted() is not { } offer)
@@ -458,8 +466,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             Emit(new ClientEffect.CancelTimer(ClientTimer.TrainingEnd));
         }
 
-        // A round may still fail after an update is counted. If tasks carry the last counted round, the next task confirms the
-        // update instead. A region confirms immediately, because it can undo that and gets no task after its last round.
+        // A round may still fail after an update is counted. If tasks include the last counted round, confirmation is left to
+        // the next task. A region confirms immediately, because it can undo the confirmation and gets no task after its last
+        // round.
         bool settles = answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate && (IsRegion || task.LastCounted is null);
         Emit(new ClientEffect.TaskEnded(task.Key, answer, detail, settles));
         (_task, _body, _reoffered, Phase) = (null, null, null, ClientPhase.Idle);
@@ -479,7 +488,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
     }
 
-    /// <summary>Saves a receipt. A receipt also proves that its round is committed, and identifies the record.</summary>
+    /// <summary>Saves a receipt. A receipt also proves that its round is committed, and identifies the round's record.</summary>
     private void OnReceipt(CountersignedReceipt receipt)
     {
         UpdateReceipt signed = receipt.Signed.Receipt;
@@ -527,7 +536,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         Emit(new ClientEffect.Stop(reason));
     }
 
-    // Retries.
+    // Retry handling.
 
     private void RetryLater(string reason)
     {
@@ -543,7 +552,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     private void Retry()
     {
-        // A deferred update is answered only when enough other sites have finished, so there is no retry limit.
+        // The aggregator answers a deferred update only when enough other sites have finished, so there is no retry limit.
         if (Phase == ClientPhase.Offering && ++_retries > options.RetriesMax && !_task!.IsKept)
         {
             EndTask(null, "the aggregator did not answer");
@@ -568,7 +577,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         return delay < options.RetryDelayMax ? delay : options.RetryDelayMax;
     }
 
-    // Phases and effects.
+    // Helpers for changing phase and emitting effects.
 
     /// <summary>Starts a step of the current task.</summary>
     internal void Enter(ClientPhase phase) => (Phase, Work) = (phase, _task!.Key);

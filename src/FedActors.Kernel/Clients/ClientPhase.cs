@@ -22,7 +22,7 @@ public enum ClientPhase
 
 internal static class ClientPhases
 {
-    /// <summary>Whether the host runs a cancellable transfer or computation in that phase.</summary>
+    /// <summary>Whether the host runs a cancellable transfer or computation in the given phase.</summary>
     public static bool HasWork(this ClientPhase phase) =>
         phase is ClientPhase.Fetching or ClientPhase.Training or ClientPhase.Masking or ClientPhase.Uploading;
 }

@@ -6,25 +6,26 @@ namespace FedActors.Core.Clients;
 /// </summary>
 internal interface ISiteRules
 {
-    /// <summary>Returns the number of examples that the site announces.</summary>
+    /// <summary>Returns the number of examples that the site reports to the aggregator.</summary>
     long Announce(long examples) => examples;
 
     /// <summary>Returns the reason for declining the task, which is sent to the aggregator, or null to accept it.</summary>
     string? Admit(ClientMessage.TrainTask task, List<ClientEffect> effects) => null;
 
     /// <summary>
-    /// Returns the part of the note that may leave the site. If the run protects updates, all measurements are removed.
+    /// Returns the part of the update's metadata that may leave the site. If the run protects updates, all measurements are
+    /// removed.
     /// </summary>
     UpdateNote Disclose(ClientMessage.TrainTask task, UpdateNote note) => task.MayBeTold == SiteMetrics.All ? note
         : new UpdateNote(note.Body, note.Examples, note.Steps, null, null, null, note.WithinClip) { Region = note.Region };
 
     /// <summary>
-    /// Called before every upload. Returns the reason why the update must not leave the site, or null to allow it.
+    /// Called before every upload. Returns the reason why the update must not leave the site, or null to allow the upload.
     /// </summary>
     string? Release(ClientMessage.TrainTask task) => null;
 
     /// <summary>Called when a round has been committed.</summary>
-    /// <param name="run">Null for the run of the last accepted task.</param>
+    /// <param name="run">The run's name; null for the run of the last accepted task.</param>
     void Remember(string? run, ClientMessage.RoundCommitted committed, List<ClientEffect> effects) { }
 
     /// <summary>Called when the session or the run has ended. The next task may come from a different aggregator.</summary>

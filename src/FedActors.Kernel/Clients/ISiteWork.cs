@@ -1,7 +1,7 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>
-/// The site's extension point for the work of a round: turns a task into an update. Its counterpart at the aggregator is
+/// The extension point for a site's work in a round, which turns a task into an update. The aggregator's counterpart is
 /// <see cref="IAggregation"/>.
 /// </summary>
 internal interface ISiteWork
@@ -11,7 +11,8 @@ internal interface ISiteWork
     LocalUpdate Run(TrainingTask task, ModelVector model, CancellationToken cancellation);
 
     /// <summary>
-    /// Confirms the state saved provisionally for that round, because its update has been counted. Must return quickly.
+    /// Confirms the state saved provisionally for the given round, once the update for that round has been counted. Must return
+    /// quickly.
     /// </summary>
     void Settle(RoundNumber round);
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>
-/// The client side of a sum protocol: the steps that turn a trained update into the uploaded body. It acts through its
-/// <see cref="ClientMachine"/> and must be pure as well. The defaults implement a plain sum.
+/// The client side of a sum protocol: the steps that turn a trained update into the uploaded body. Implementations must have no
+/// side effects other than calls to the <see cref="ClientMachine"/>. The defaults implement a plain sum.
 /// </summary>
 internal interface ISumClient
 {
@@ -20,12 +20,13 @@ internal interface ISumClient
     void Accept(ClientMachine client, ClientMessage.TrainTask task, bool isNewAttempt) { }
 
     /// <summary>
-    /// Called when the update is trained. Must lead to <see cref="ClientMachine.Upload"/>, immediately or after further steps.
+    /// Called when training has produced the update. The implementation must call <see cref="ClientMachine.Upload"/>,
+    /// immediately or after further steps.
     /// </summary>
     void Send(ClientMachine client, ClientMessage.TrainTask task, LocalUpdate.Ready update) => client.Upload(update);
 
     /// <summary>
-    /// Handles an input that the client machine does not recognise: a protocol request or the result of protocol work.
+    /// Handles an input that the client's state machine does not recognise: a protocol request or the result of protocol work.
     /// </summary>
     void Step(ClientMachine client, ClientInput input) { }
 

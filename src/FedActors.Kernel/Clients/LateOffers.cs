@@ -2,13 +2,13 @@ namespace FedActors.Core.Clients;
 
 /// <summary>
 /// A client's late updates whose outcome is not yet known. A late update is counted in a later round, which may never be
-/// committed. A new aggregator does not request it, because its original round is over. The client therefore keeps it until a
-/// round is committed, and offers it to each new leader.
+/// committed. A new aggregator does not request the update, because the update's original round is over. The client therefore
+/// keeps the update until a round is committed, and offers it to each new leader.
 /// </summary>
 internal sealed class LateOffers
 {
-    // Several updates are pending only if rounds are shorter than an upload. Each is as large as the model, so the oldest is
-    // dropped beyond this limit.
+    // The maximum number of pending late updates. Each is as large as the model, so the oldest is dropped beyond this limit.
+    // More than one is pending only if rounds are shorter than an upload.
     private const int KeptMax = 4;
 
     private readonly List<LateOffer> _kept = [];

@@ -2,7 +2,9 @@ namespace FedActors.Core.Clients;
 
 internal static class LinkSpeed
 {
-    /// <summary>Smaller transfers measure request latency rather than bandwidth.</summary>
+    /// <summary>
+    /// The minimum transfer size for a speed measurement. Smaller transfers measure request latency instead of bandwidth.
+    /// </summary>
     public const long BytesMin = 1 << 16;
 
     /// <summary>Returns the speed in bytes per second, or null if the transfer was too small to measure.</summary>

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>The result of a site's round: an update with its note, or the reason why there is no update.</summary>
+/// <summary>The result of a site's round: an update with its metadata, or the reason why there is no update.</summary>
 public abstract record LocalUpdate
 {
     private LocalUpdate()
@@ -10,11 +10,11 @@ public abstract record LocalUpdate
     /// <summary>An update ready to be sent.</summary>
     public sealed record Ready(float[] Values, UpdateNote Note) : LocalUpdate
     {
-        /// <summary>The compressed form in which the values are sent, or null if they are sent individually.</summary>
+        /// <summary>The compressed form in which the values are sent, or null if each value is encoded separately.</summary>
         public IEncodedUpdate? Coded { get; init; }
 
         /// <summary>
-        /// The wire encoding of individual values. The values are already rounded to it, so encoding is lossless.
+        /// The wire encoding of individual values. The values are already rounded to this precision, so encoding is lossless.
         /// </summary>
         public ValueCode Travels { get; init; }
 
@@ -37,8 +37,8 @@ public abstract record LocalUpdate
 public sealed record FinishedUpdate(RoundNumber Round, Sha256Digest Model, ulong RunSeed, LocalTraining Local, LocalUpdate.Ready Update)
 {
     /// <summary>
-    /// The run that the update was trained for, or null if the task did not name it. State saved with the update belongs to
-    /// that run.
+    /// The run that the update was trained for, or null if the task did not specify a run. State saved with the update belongs
+    /// to that run.
     /// </summary>
     public string? Run { get; init; }
 

@@ -1,10 +1,10 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>
-/// Tracks the hardware capabilities that a client reports, updates its link speeds from transfers, and detects changes that
-/// have not been sent to the aggregator.
+/// Tracks the hardware capabilities that a client reports, updates the link speeds after each transfer, and detects changes
+/// that have not been sent to the aggregator.
 /// </summary>
-/// <param name="capabilities">The initial capabilities; null to never report any.</param>
+/// <param name="capabilities">The initial capabilities; null to disable capability reporting.</param>
 internal sealed class SelfDescription(Capabilities? capabilities)
 {
     // Link speed varies between transfers. A change smaller than this factor would not affect the site's tasks.
@@ -18,8 +18,8 @@ internal sealed class SelfDescription(Capabilities? capabilities)
     public void Uploaded(double? bytesPerSecond) => _now = _now is null || bytesPerSecond is null ? _now : _now with { UploadBytesPerSecond = bytesPerSecond };
 
     /// <summary>
-    /// Returns the capabilities for the next heartbeat. They are sent in the first heartbeat of a session and after a
-    /// significant change; otherwise the result is null.
+    /// Returns the capabilities to include in the next heartbeat, or null. Capabilities are sent only in the first heartbeat of
+    /// a session and after a significant change.
     /// </summary>
     public Capabilities? Tell(bool isFirst)
     {

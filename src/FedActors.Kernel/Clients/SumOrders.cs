@@ -3,13 +3,13 @@ namespace FedActors.Core.Clients;
 /// <summary>The work that a sum protocol does on an update before the upload. It runs once, on the work pool.</summary>
 public abstract record MaskingOrder(LocalUpdate.Ready Update, long Weight)
 {
-    /// <summary>Returns the body to upload, or null if the protocol refuses.</summary>
+    /// <summary>Returns the body to upload, or null if the protocol refuses the update.</summary>
     /// <param name="refusal">The reason for the refusal.</param>
     public abstract LocalUpdate.Ready? Run(out string? refusal);
 }
 
 /// <summary>
-/// The expensive computation of a sum protocol's reply to an aggregator request. It runs once, on the work pool.
+/// The expensive work of computing a sum protocol's reply to an aggregator request. The work runs once, on the work pool.
 /// </summary>
 public abstract class StageOrder(SecAggStage stage)
 {

@@ -8,30 +8,32 @@ namespace FedActors.Core.Clients;
 public sealed record TrainingTask(ulong RunSeed, RoundNumber Round, ClientId Client, LocalTraining Local)
 {
     /// <summary>
-    /// When signalled, training stops after the current step and returns its partial result. At least one step always runs.
+    /// When this token is signalled, training stops after the current step and returns its partial result. At least one step
+    /// always runs.
     /// </summary>
     public CancellationToken Enough { get; init; }
 
     /// <summary>
-    /// The buffer tensors that the run averages, or null if there are none. At their positions, a gradient holds their changes.
+    /// The buffer tensors that the run averages, or null if there are none. For these tensors, a gradient vector holds the
+    /// change in value instead of a gradient.
     /// </summary>
     internal IReadOnlyList<TensorShape>? Buffers { get; init; }
 
     /// <summary>An additional term that training minimises along with the loss, or null if there is none.</summary>
     public LocalObjective? Objective { get; init; }
 
-    /// <summary>Selects the shuffle of the examples. Within one round, different values produce different batches.</summary>
+    /// <summary>Selects how the examples are shuffled. Within one round, different values produce different batches.</summary>
     public int Draw { get; init; }
 
     /// <summary>The store for state that a trainer keeps between rounds, or null if no state is kept.</summary>
     internal ICentreMemory? Memory { get; init; }
 
     /// <summary>
-    /// Whether this training only produces the site's personal model. It is not part of a round, so it must not change the
-    /// trainer's state.
+    /// Whether this training only produces the site's personal model. Such training is not part of a round, so it must not
+    /// change the trainer's state.
     /// </summary>
     internal bool IsPersonalising { get; init; }
 
-    /// <summary>The task for a region, whose training is one round among its sites; null for a single site.</summary>
+    /// <summary>The task for a region, which trains by running one round among its sites; null for a single site.</summary>
     internal RegionTask? Region { get; init; }
 }

@@ -1,15 +1,17 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// Steps one site's <see cref="ClientMachine"/> and performs its effects in order. It is hosted by an actor or the simulator.
+/// Passes inputs to one site's <see cref="ClientMachine"/> and performs the resulting effects in order. The executor is hosted
+/// by an actor or the simulator.
 /// </summary>
 /// <param name="machine">The state machine that makes all decisions.</param>
 /// <param name="port">The connection to the aggregator.</param>
 /// <param name="observe">
-/// An optional callback for the start of training, the end of a task, log messages and the client's stop.
+/// An optional callback, invoked when training starts, a task ends, a message is logged or the client stops.
 /// </param>
 /// <param name="keepReceipt">
-/// Accepts a receipt synchronously and returns the action that writes it on the work pool; null if receipts are not saved.
+/// Accepts a receipt synchronously and returns an action that writes the receipt on the work pool; null if receipts are not
+/// saved.
 /// </param>
 /// <param name="finished">Persists the finished update across restarts; null to keep it only in memory.</param>
 public sealed class ClientExecutor(
@@ -43,14 +45,14 @@ public sealed class ClientExecutor(
     }
 
     /// <summary>
-    /// Recovers from a failed turn. The machine survives the failure but its timers do not, so it sends a heartbeat and repeats
-    /// its current step.
+    /// Recovers from an exception during input processing. The state machine survives the failure but its timers do not, so the
+    /// client sends a heartbeat and repeats its current step.
     /// </summary>
     public void GoOnAfter(Exception cause, IExecutorHost<ClientInput> host)
     {
         if (machine is { Phase: ClientPhase.Training })
         {
-            // It is not known whether training ever began.
+            // Report the training as failed, because it may never have started.
             Take(new ClientInput.TrainingFailed(machine.Work, $"the client failed: {cause.Message}"), host);
         }
 
@@ -138,7 +140,8 @@ public sealed class ClientExecutor(
         timer switch { ClientTimer.Heartbeat => HeartbeatDue, ClientTimer.Retry => RetryDue, _ => TrainingEndDue };
 
     /// <summary>
-    /// Starts the pending write on the work pool, one at a time. A large update is slow to write and must not delay heartbeats.
+    /// Starts the pending write on the work pool, unless another write is in progress. A large update is slow to write and must
+    /// not delay heartbeats.
     /// </summary>
     private void StartStoring(IExecutorHost<ClientInput> host)
     {

@@ -4,16 +4,17 @@ namespace FedActors.Core.Execution;
 
 /// <summary>
 /// Assigns a node's next free training slot to the run that has used the least time (start-time fair queueing). Tasks are never
-/// pre-empted. The class has no lock, thread or clock, so the simulator uses it too.
+/// pre-empted. The class uses no lock, thread or clock, so the simulator can use it too.
 /// </summary>
 /// <remarks>
-/// A run has no task between two rounds. If a long task took the slot in that gap, a fast run would advance only one round per
-/// long task. The slot therefore stays reserved briefly, and the fast run is charged for that time.
+/// A run has no task between two rounds. If another run's long task took the slot in that gap, a fast run would advance only
+/// one round per long task. The slot therefore stays reserved briefly, and the fast run is charged for that time.
 /// </remarks>
 /// <param name="slots">The number of runs that may train concurrently.</param>
 internal sealed class FairQueue<T>(int slots) where T : class
 {
-    // A task waits for a reserved slot for a tenth of the duration of its run's last task, within the bounds below.
+    // A slot reserved for another run delays a task by at most a tenth of the duration of the previous task in its own run,
+    // subject to the bounds below.
     private const int TaskOverReservation = 10;
     private static readonly TimeSpan ReservationMin = TimeSpan.FromMilliseconds(10), ReservationMax = TimeSpan.FromSeconds(1);
 
@@ -22,7 +23,10 @@ internal sealed class FairQueue<T>(int slots) where T : class
     private TimeSpan _virtualTime;
     private int _busySlots;
 
-    /// <summary>When to call <see cref="TryStart"/> again if nothing else happens; null unless a reservation blocked it.</summary>
+    /// <summary>
+    /// The time at which to call <see cref="TryStart"/> again if nothing else happens; null unless a slot reservation blocked
+    /// the last call.
+    /// </summary>
     public TimeSpan? ReservedUntil { get; private set; }
 
     /// <summary>The runs that are currently training.</summary>
@@ -44,7 +48,9 @@ internal sealed class FairQueue<T>(int slots) where T : class
     /// <summary>Removes a task that has not started. Returns false if the task is not waiting.</summary>
     public bool Remove(T task) => _waiting.RemoveAll(entry => entry.Task == task) > 0;
 
-    /// <summary>Dequeues the next task that may start. After any other call, call this method until it returns false.</summary>
+    /// <summary>
+    /// Dequeues the next task that may start. After calling any other method, call this one until it returns false.
+    /// </summary>
     public bool TryStart(TimeSpan now, [NotNullWhen(true)] out T? task)
     {
         (task, ReservedUntil) = (null, null);
@@ -59,7 +65,8 @@ internal sealed class FairQueue<T>(int slots) where T : class
             next = _waiting[i].Run.Used < _waiting[next].Run.Used ? i : next;
         }
 
-        // A cancelled task may take a while to stop. The run's next task shares its slot unless another run is waiting.
+        // A cancelled task may take a while to stop. The run's next task shares the cancelled task's slot unless another run is
+        // waiting.
         Account run = _waiting[next].Run;
         bool sharesSlot = run.Running > 0 && _waiting.Count == 1;
 #if FEDACTORS_PLANTED_BUG
@@ -90,7 +97,7 @@ internal sealed class FairQueue<T>(int slots) where T : class
         }
     }
 
-    /// <summary>Removes the account of a run that has ended. Has no effect while the run has a task.</summary>
+    /// <summary>Removes the usage record of a run that has ended. Has no effect while the run has a task.</summary>
     public void Forget(string run)
     {
         if (_accounts.TryGetValue(run, out Account? account) && account.Running == 0 && !IsWaiting(account))

@@ -1,15 +1,15 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// The aggregator's extension point for the work of a round: interprets the round's sum. To the kernel, a "model" is the digest
-/// of whatever the sites fetch for a task, and an update is whatever <see cref="Sum"/> adds. Methods are called one at a time,
-/// in the order below.
+/// The aggregator's extension point for interpreting a round's sum. In the kernel, a "model" is the digest of whatever the
+/// sites fetch for a task, and an update is whatever <see cref="Sum"/> adds. Methods are called one at a time, in the order
+/// below.
 /// </summary>
 /// <remarks>
 /// A new kind of aggregation implements this interface and <see cref="ISiteWork"/>. It also extends <see cref="RoundRules"/> if
-/// it sizes tasks, records metrics or ends runs. The machines and executors do not change. Smaller changes have narrower
-/// extension points: <see cref="ISumProtocol"/> for hiding updates, Strategy for the server step of training, and IRobustRule
-/// for combining individual updates.
+/// it needs to size tasks, record metrics or end runs. The state machines and executors do not change. Smaller changes have
+/// narrower extension points: <see cref="ISumProtocol"/> for hiding updates, Strategy for the server step of training, and
+/// IRobustRule for combining individual updates.
 /// </remarks>
 internal interface IAggregation
 {
@@ -19,7 +19,7 @@ internal interface IAggregation
     /// <summary>The length of the sum; 0 before <see cref="Open"/>.</summary>
     int Dimension { get; }
 
-    /// <summary>False if state that every attempt needs is permanently lost. The aggregator then stops.</summary>
+    /// <summary>False if state required to close any attempt has been permanently lost. The aggregator then stops.</summary>
     bool CanClose => true;
 
     /// <summary>Loads the state of the last committed round, or the initial state if there is none.</summary>
@@ -35,13 +35,13 @@ internal interface IAggregation
     /// Computes and stores the starting model of the next round. The round may still fail and be closed again, so the current
     /// state must stay available.
     /// </summary>
-    /// <param name="total">Reads the sum. Call <see cref="ISumWork.Release"/> before using it.</param>
+    /// <param name="total">Returns the sum. Call <see cref="ISumWork.Release"/> before invoking this delegate.</param>
     CloseResult Close(RoundPlan plan, Func<IClosedSum> total);
 
     /// <summary>Called once the record is in the journal. Everything that the record refers to must stay in the stores.</summary>
     void Keep(RoundRecord committed);
 
-    /// <summary>Makes the result of the last <see cref="Close"/> the current state. Runs on the actor's turn.</summary>
+    /// <summary>Makes the result of the last <see cref="Close"/> the current state. Runs on the actor's thread.</summary>
     void Advance(RoundRecord committed);
 
     // The members below are needed only by schedules that define custom effects.

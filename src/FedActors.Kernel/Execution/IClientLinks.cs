@@ -3,10 +3,10 @@ namespace FedActors.Core.Execution;
 /// <summary>The aggregator's outgoing connections to its clients.</summary>
 public interface IClientLinks
 {
-    /// <summary>Sends a control message to that incarnation of a client; it may be lost.</summary>
+    /// <summary>Sends a control message to the given incarnation of a client. The message may be lost.</summary>
     void Send(ClientId client, Incarnation incarnation, ClientMessage message);
 
-    /// <summary>Sends a control message to every connected client; it may be lost.</summary>
+    /// <summary>Sends a control message to every connected client. The message may be lost.</summary>
     void SendToAll(ClientMessage message);
 
     /// <summary>

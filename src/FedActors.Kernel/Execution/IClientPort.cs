@@ -3,7 +3,7 @@ namespace FedActors.Core.Execution;
 /// <summary>A client's connection to the aggregator. Control messages use one channel; models and updates use another.</summary>
 public interface IClientPort
 {
-    /// <summary>Sends a control message; it may be lost.</summary>
+    /// <summary>Sends a control message to the aggregator. The message may be lost.</summary>
     void Send(AggregatorMessage message);
 
     /// <summary>

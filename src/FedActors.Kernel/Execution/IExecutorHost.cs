@@ -1,7 +1,8 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// The services that an executor needs from its host, which is an actor or the simulator. Called only during a turn.
+/// The services that an executor needs from its host, which is an actor or the simulator. They may be used only while the
+/// executor is processing an input.
 /// </summary>
 /// <typeparam name="TInput">The executor's input type.</typeparam>
 public interface IExecutorHost<TInput>
@@ -12,12 +13,12 @@ public interface IExecutorHost<TInput>
     /// <summary>Delivers the input once, after the due time. Replaces a pending timer with the same key.</summary>
     void StartTimer(int key, TimeSpan due, TInput input);
 
-    /// <summary>Cancels the pending timer with that key.</summary>
+    /// <summary>Cancels the pending timer with the given key.</summary>
     void CancelTimer(int key);
 
     /// <summary>
-    /// Runs long work off the actor's thread. When it ends, <paramref name="toInput"/> converts the outcome during a turn and
-    /// the result is delivered as an input, unless the executor has stopped.
+    /// Runs long-running work off the actor's thread. When the work ends, <paramref name="toInput"/> converts the outcome on
+    /// the actor's thread and the result is delivered as an input, unless the executor has stopped.
     /// </summary>
     void RunWork<TResult>(Func<TResult> work, Func<WorkOutcome<TResult>, TInput> toInput);
 

@@ -12,8 +12,8 @@ public interface ITrainingService
     void Finish(TaskKey key);
 
     /// <summary>
-    /// Confirms the state that the site saved provisionally for that round, because its update has been counted. Must return
-    /// quickly.
+    /// Confirms the state that the site saved provisionally for the given round, once the update for that round has been
+    /// counted. Must return quickly.
     /// </summary>
     void Settle(ClientId client, RoundNumber round);
 

@@ -4,14 +4,14 @@ namespace FedActors.Core.Execution;
 public interface IUpdateStore
 {
     /// <summary>
-    /// Returns the client's body with that digest, or null if it is not stored. The digest was verified when the body was
-    /// stored.
+    /// Returns the client's update body with the given digest, or null if there is none. The digest was verified when the body
+    /// was stored.
     /// </summary>
     IUpdateSource? Find(ClientId client, Sha256Digest digest);
 
     /// <summary>Deletes the body, if it is still stored.</summary>
     void Drop(ClientId client, Sha256Digest digest);
 
-    /// <summary>Deletes all bodies of that client.</summary>
+    /// <summary>Deletes all update bodies of the given client.</summary>
     void Drop(ClientId client);
 }

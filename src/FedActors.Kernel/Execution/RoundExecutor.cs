@@ -1,13 +1,13 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// Steps a run's <see cref="RunMachine"/> and performs its effects in order. Slow effects (<see cref="RoundWork"/>) run on the
-/// work pool, one at a time, and return their results as inputs, so a large model never delays a heartbeat. Only updates of
-/// small models are added inline.
+/// Passes inputs to a run's <see cref="RunMachine"/> and performs the resulting effects in order. Slow effects
+/// (<see cref="RoundWork"/>) run on the work pool, one at a time, and return their results as inputs, so a large model never
+/// delays a heartbeat. Only updates of small models are added inline.
 /// </summary>
 internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggregation aggregation)
 {
-    // A float32 in the model, and 64 bits in the exact sum.
+    // Each parameter takes a float32 in the model and an int64 in the exact sum.
     private const int BytesPerParameter = sizeof(float) + sizeof(long);
 
     private readonly RoundWork _work = new(machine.Options, ports, aggregation);
@@ -33,7 +33,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     }
 
     /// <summary>
-    /// Runs one step of the machine and performs its effects. Returns false if a test kills the aggregator between effects.
+    /// Runs one step of the state machine and performs the resulting effects. Returns false if a test kills the aggregator
+    /// between effects.
     /// </summary>
     private bool Step(RunInput message, IExecutorHost<RunInput> host)
     {
@@ -98,8 +99,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     }
 
     /// <summary>
-    /// Starts the next work item, in the order requested by the machine. Each item produces one input. For a small update,
-    /// which is added inline, that input is returned.
+    /// Starts the next work item, in the order requested by the state machine. Each item produces one input. A small update is
+    /// added inline, and the resulting input is returned.
     /// </summary>
     private RunInput.ForRound? StartWork(IExecutorHost<RunInput> host)
     {
@@ -114,7 +115,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
                 case RoundEffect.Fold { Order: var order } when aggregation.Dimension <= ports.FoldInTurnMax:
                     return new RunInput.ForRound(new RoundInput.Folded(order, FoldInTurn(order)));
                 case RoundEffect.Fold { Order: var order }:
-                    // A failure here is not caused by the update, so the client is asked to upload it again.
+                    // A failure here does not mean that the update is invalid, so the client is asked to upload the update
+                    // again.
                     Run(
                         host, () => new RoundInput.Folded(order, _work.Fold(order)),
                         end => new RoundInput.Folded(order, new AdmissionResult(AdmissionOutcome.BodyMissing, Why(end))));
@@ -153,20 +155,22 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     }
 
     /// <summary>Runs work on the pool.</summary>
-    /// <param name="otherwise">Creates the machine's input if the work does not complete.</param>
+    /// <param name="otherwise">Creates the input for the state machine if the work does not complete.</param>
     private void Run(IExecutorHost<RunInput> host, Func<RoundInput> work, Func<WorkOutcome<RoundInput>, RoundInput> otherwise)
     {
         _isWorking = true;
         host.RunWork(work, outcome => outcome.Error switch
         {
             OutOfMemoryException error => throw NoMemory(error),
-            // This is a bug. A retry would only repeat and hide it.
+            // A broken invariant is a bug. Retrying would only repeat the failure and hide the bug.
             InvariantBrokenException error => throw error,
             _ => new RunInput.ForRound(outcome.Status == WorkStatus.Completed ? outcome.Result : otherwise(outcome)),
         });
     }
 
-    /// <summary>Runs a write to the store. If the write fails, its outcome is unknown and the machine retries it.</summary>
+    /// <summary>
+    /// Runs a write to the store. If the write fails, its outcome is unknown and the state machine retries the write.
+    /// </summary>
     private void AskStore(IExecutorHost<RunInput> host, RoundNumber round, Func<RoundInput> work, Func<RoundInput> unknown) =>
         Run(host, work, end =>
     {
@@ -186,7 +190,9 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         return _work.Sum.Failed(step, reason);
     }
 
-    /// <summary>Stops the aggregator if the model is permanently lost, because no attempt could close without it.</summary>
+    /// <summary>
+    /// Stops the aggregator if the model is permanently lost, because no attempt could finish without the model.
+    /// </summary>
     private RoundInput.CloseFailed NotClosed(RoundNumber round, WorkOutcome<RoundInput> end) =>
         end.Error is MalformedInputException && !aggregation.CanClose
         ? throw end.Error
@@ -213,8 +219,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     };
 
     /// <summary>
-    /// Creates the exception that stops the aggregator, which frees the most memory. The next leader, on this or a larger
-    /// machine, resumes after the last committed round.
+    /// Creates the exception that stops the aggregator, because stopping frees the most memory. The next leader, on this
+    /// machine or a larger one, resumes after the last committed round.
     /// </summary>
     private OutOfMemoryException NoMemory(OutOfMemoryException error) => new(
         aggregation.Dimension == 0 ? "not enough memory to load the run's model"

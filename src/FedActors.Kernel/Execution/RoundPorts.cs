@@ -25,39 +25,44 @@ public record RoundPorts
     public Func<ISiteBook>? OpenBook { get; init; }
 
     /// <summary>
-    /// Returns the reason why a receipt is invalid, or null if it is valid. A host sets this if it has already verified
-    /// receipts on another thread. If it is null, the aggregator verifies receipts using <see cref="OpenBook"/>.
+    /// Returns the reason why a receipt is invalid, or null if it is valid. A host sets this callback if it has already
+    /// verified receipts on another thread. Without the callback, the aggregator verifies receipts using
+    /// <see cref="OpenBook"/>.
     /// </summary>
     public Func<SignedReceipt, string?>? ValidateReceipt { get; init; }
 
-    /// <summary>The store for receipts. If null, only their Merkle root is kept, in the record.</summary>
+    /// <summary>The store for receipts. If null, only the receipts' Merkle root is kept, in the round's record.</summary>
     public IReceiptStore? Receipts { get; init; }
 
     /// <summary>The identity with which this aggregator countersigns receipts; null if it does not countersign.</summary>
     public ISiteTrust? Identity { get; init; }
 
-    /// <summary>An optional callback that receives the last committed round, or null, before its model is read.</summary>
+    /// <summary>
+    /// An optional callback that receives the last committed record (null for a new run) before the model is read.
+    /// </summary>
     public Action<RoundRecord?>? Opened { get; init; }
 
     /// <summary>
-    /// Returns the run's desired state when the run is opened. Later changes arrive as <see cref="RunInput.SetWish"/>. If null,
-    /// the desired state is to run.
+    /// Returns the run's desired state when the run is opened. Later changes arrive as <see cref="RunInput.SetWish"/>. If this
+    /// callback is null, the run starts normally.
     /// </summary>
     public Func<RunWish>? Wish { get; init; }
 
     /// <summary>
-    /// The largest model dimension whose updates are added on the actor's turn. Adding this few values takes microseconds,
-    /// which is less than a round trip to another thread. Larger updates go to the work pool.
+    /// The largest model dimension whose updates are added on the actor's thread. Adding an update of this size takes
+    /// microseconds, which is less than a round trip to another thread. Larger updates are added on the work pool.
     /// </summary>
     public int FoldInTurnMax { get; init; } = 1 << 14;
 
-    /// <summary>Receives the run's events in order, on the actor's turn. Must return quickly.</summary>
+    /// <summary>Receives the run's events in order, on the actor's thread. Must return quickly.</summary>
     public Action<Instant, RunEvent>? Observe { get; init; }
 
     /// <summary>Called when the run has ended.</summary>
     public Action<RunEnd>? Ended { get; init; }
 
-    /// <summary>Receives each update that is added to the sum, with its body. Used by checkers; null in production.</summary>
+    /// <summary>
+    /// Receives each update that is added to the sum, with its body. Used only by simulations and in-process federations.
+    /// </summary>
     public Action<FoldOrder, IUpdateSource>? Folded { get; init; }
 
     /// <summary>Called before each effect; returns false to simulate a crash at that point. Null in production.</summary>

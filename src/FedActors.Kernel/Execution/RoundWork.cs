@@ -1,8 +1,8 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// The slow work of a run: opening the journal, validating and adding updates, and closing and committing rounds. It performs
-/// one effect of the run's machine at a time. The <see cref="IAggregation"/> interprets the sum.
+/// The slow work of a run: opening the journal, validating and adding updates, and closing and committing rounds. The effects
+/// of the run's state machine are performed one at a time. The <see cref="IAggregation"/> interprets the sum.
 /// </summary>
 internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggregation aggregation)
 {
@@ -25,7 +25,7 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
         Sha256Digest model = aggregation.StoreModel();
         PrivacyStanding? budget = Sum.Load();
 
-        // The rounds whose late updates may still count.
+        // The number of recent rounds whose late updates may still count.
         int recalled = options.RoundsRecalled;
         IReadOnlyList<RoundRecord>? recent = last is null || recalled == 0 ? null
             : ports.Journal.Read(options.RunId, Math.Max(1, last.Round.Value + 1 - recalled), recalled);
@@ -38,8 +38,8 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
     }
 
     /// <summary>
-    /// Starts an attempt. Clearing a large sum takes as long as adding an update, so it is deferred until the sum is first
-    /// needed.
+    /// Starts an attempt. Clearing a large sum takes as long as adding an update, so clearing is deferred until the sum is
+    /// first needed.
     /// </summary>
     public void Begin(RoundEffect.OpenSum attempt) => _unopened = attempt;
 
@@ -64,7 +64,7 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
         }
         catch (Exception error) when (error is not (OutOfMemoryException or InvariantBrokenException))
         {
-            // Drop the body so that the client uploads it again. Otherwise the same unreadable body would be found.
+            // Delete the body so that the client uploads it again. Otherwise a retry would find the same unreadable body.
             ports.UpdateStore.Drop(order.Client, order.Body);
             return new AdmissionResult(Sum.IsIntact ? AdmissionOutcome.BodyMissing : AdmissionOutcome.SumLost, error.Message);
         }

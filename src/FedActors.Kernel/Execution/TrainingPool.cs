@@ -7,13 +7,14 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
     private readonly WorkPool _pool;
     private readonly ConcurrentDictionary<TaskKey, Training> _open = new();
 
-    // Never disposed: a client may still request training after shutdown, and is then rejected because the count is zero.
+    // Never disposed, because a client may still request training after shutdown. Such a request is rejected because the count
+    // is zero.
     private readonly CountdownEvent _atWork = new(1);
 
     /// <summary>Creates a pool with dedicated threads.</summary>
-    /// <param name="centreOf">Returns a site's work. May be called from any thread.</param>
+    /// <param name="centreOf">Returns the object that does a given site's work. May be called from any thread.</param>
     /// <param name="threads">The number of tasks that train concurrently.</param>
-    /// <param name="waitingMax">The maximum number of queued tasks. One per client is enough.</param>
+    /// <param name="waitingMax">The maximum number of queued tasks. One task per client is enough.</param>
     public TrainingPool(Func<ClientId, ISiteWork> centreOf, int threads, int waitingMax)
     {
         _centreOf = centreOf;
@@ -67,7 +68,7 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
         _atWork.Signal();
     }
 
-    /// <summary>One client's training of one round.</summary>
+    /// <summary>One client's training task for one round.</summary>
     private sealed class Training(
         TrainingPool pool, TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo) : IWorkItem
     {
@@ -108,8 +109,8 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
             }
             catch (Exception error)
             {
-                // An exception in a trainer fails only that site's task, not the run. The node's exit matches this prefix to
-                // withhold the exception text.
+                // An exception in a trainer fails only that site's task, not the run. The node's filter for outgoing messages
+                // matches this prefix in order to withhold the exception text.
                 return new ClientInput.TrainingFailed(key, $"Training of {task.Client} in round {task.Round} broke: "
                     + $"{error.Message}");
             }

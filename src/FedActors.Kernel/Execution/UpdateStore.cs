@@ -2,7 +2,7 @@ namespace FedActors.Core.Execution;
 
 /// <summary>
 /// An in-memory store of update bodies, for federations within one process. Each client can store two bodies: one for its
-/// current task and a late one for the next attempt. A third replaces the older one, so repeated uploads cannot exhaust the
+/// current task and a late one for the next attempt. A third body replaces the oldest, so repeated uploads cannot exhaust the
 /// aggregator's memory. Thread-safe.
 /// </summary>
 internal sealed class UpdateStore : IUpdateStore
@@ -15,7 +15,7 @@ internal sealed class UpdateStore : IUpdateStore
 
     /// <summary>Stores a body.</summary>
     /// <param name="digest">The SHA-256 digest of the values, already verified.</param>
-    /// <param name="values">float32[d]. The caller must not modify the array afterwards.</param>
+    /// <param name="values">The update as float32[d]. The caller must not modify the array afterwards.</param>
     public void Put(ClientId client, Sha256Digest digest, float[] values)
     {
         _bodies.AddOrUpdate(

@@ -1,6 +1,8 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>A pool with a fixed number of dedicated threads for long work, so that such work cannot starve the actors.</summary>
+/// <summary>
+/// A pool with a fixed number of dedicated threads for long-running work, so that such work cannot starve the actors.
+/// </summary>
 internal sealed class WorkPool : IWorkPool, IDisposable
 {
     private readonly Queue<IWorkItem> _waiting = new();
@@ -71,8 +73,8 @@ internal sealed class WorkPool : IWorkPool, IDisposable
     }
 
     /// <summary>
-    /// Tries to start a thread. If that fails, the existing threads do the work. If there are none, the item is rejected and
-    /// the caller may retry.
+    /// Tries to start a thread. If that fails, the existing threads do the work. If the pool has no threads, the item is
+    /// rejected and the caller may retry.
     /// </summary>
     private bool TryStart()
     {

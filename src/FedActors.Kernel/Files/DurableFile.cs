@@ -29,7 +29,7 @@ internal static class DurableFile
         }
         catch
         {
-            // This also discards a file whose flush failed. The next attempt writes a new one.
+            // This also discards the temporary file if flushing it failed. The next attempt writes a new file.
             Discard(temporary);
             throw;
         }
@@ -40,10 +40,12 @@ internal static class DurableFile
         }
     }
 
-    /// <summary>Writes a text file atomically but without flushing. Use it for files that can be regenerated.</summary>
+    /// <summary>Writes a text file atomically but without flushing. Use this method for files that can be regenerated.</summary>
     public static void Write(string path, string text) => Replace(path, file => file.Write(Encoding.UTF8.GetBytes(text)), isDurable: false);
 
-    /// <summary>Tries to delete an unneeded file. A file that remains is removed the next time its directory is opened.</summary>
+    /// <summary>
+    /// Tries to delete an unneeded file. If deletion fails, the file is removed the next time its directory is opened.
+    /// </summary>
     public static bool Discard(string path)
     {
         try

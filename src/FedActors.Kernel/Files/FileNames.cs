@@ -17,8 +17,8 @@ internal static class FileNames
         Devices.Contains(fileName.Split('.')[0].TrimEnd(' '), StringComparer.OrdinalIgnoreCase) || fileName.EndsWith('.') || fileName.EndsWith(' ');
 
     /// <summary>
-    /// Returns a file name unique to this name: its letters, digits, hyphens and underscores, followed by a prefix of its
-    /// digest.
+    /// Returns a unique file name for the given name: the name's letters, digits, hyphens and underscores, followed by a prefix
+    /// of the name's digest.
     /// </summary>
     public static string Distinct(string name)
     {

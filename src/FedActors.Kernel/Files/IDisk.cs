@@ -9,7 +9,7 @@ internal interface IDisk
 
     /// <summary>Blocks until a file from <see cref="Create"/> is on disk.</summary>
     /// <exception cref="IOException">
-    /// The flush failed. The file's content is unknown and a second flush would not report the error, so discard the file.
+    /// The flush failed. Discard the file, because its content is unknown and a second flush would not report the error.
     /// </exception>
     void Flush(Stream file);
 

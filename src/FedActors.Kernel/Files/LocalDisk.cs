@@ -17,7 +17,7 @@ internal sealed partial class LocalDisk : IDisk
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 0 };
         if (mode is not null && !OperatingSystem.IsWindows())
         {
-            // An existing file would keep its permissions.
+            // Delete any existing file first, because overwriting it would keep its old permissions.
             File.Delete(path);
             (options.Mode, options.UnixCreateMode) = (FileMode.CreateNew, mode);
         }
@@ -39,7 +39,7 @@ internal sealed partial class LocalDisk : IDisk
         }
     }
 
-    /// <remarks>Does nothing on Windows, which has no such call and journals directory entries itself.</remarks>
+    /// <remarks>Does nothing on Windows, which cannot flush a directory and journals directory entries itself.</remarks>
     public void FlushDirectory(string directory)
     {
         if (OperatingSystem.IsWindows())

@@ -22,8 +22,8 @@ public interface ISiteSigner
 public interface ISiteBook : ISiteVerifier
 {
     /// <summary>
-    /// Registers the site of a slot. Refuses a certificate that is expired, revoked or not issued to a site by a trusted
-    /// certificate authority, and a site that already occupies another slot.
+    /// Registers a site for a slot. Refuses a certificate that is expired, revoked or not issued to a site by a trusted
+    /// certificate authority. Also refuses a site that already occupies another slot.
     /// </summary>
     /// <param name="refusal">The reason for the refusal, or null if the site was registered.</param>
     /// <returns>The site's number. Valid only if there is no refusal.</returns>

@@ -3,10 +3,10 @@ using System.ComponentModel.DataAnnotations;
 namespace FedActors.Core.Identity;
 
 /// <summary>
-/// The dense number of a site within a run's population. The roster maps it to the site's name once, so that machines and
-/// messages carry four bytes instead of a string.
+/// The compact integer identifier of a site within a run's population. The roster maps the identifier to the site's name once,
+/// so that state machines and messages carry four bytes instead of a string.
 /// </summary>
-/// <param name="Value">Zero or more.</param>
+/// <param name="Value">The site's number; zero or more.</param>
 public readonly record struct ClientId(int Value) : IComparable<ClientId>
 {
     /// <inheritdoc/>
@@ -17,9 +17,9 @@ public readonly record struct ClientId(int Value) : IComparable<ClientId>
 }
 
 /// <summary>
-/// The generation number of a node process. A restarted node has a higher incarnation, and the highest one wins.
+/// The generation number of a node process. A restarted node has a higher incarnation, which supersedes all lower ones.
 /// </summary>
-/// <param name="Value">One or more for a running process.</param>
+/// <param name="Value">The generation number; at least 1 for a running process.</param>
 public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
 {
     public int CompareTo(Incarnation other) => Value.CompareTo(other.Value);
@@ -27,10 +27,11 @@ public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
     public override string ToString() => $"#{Value}";
 }
 
-/// <summary>A site's human-readable name, and the number that machines and messages use instead.</summary>
+/// <summary>A site's human-readable name, and the number that identifies the site in state machines and messages.</summary>
 /// <param name="Name">The name in the site's certificate: 1 to 63 characters of a-z, 0-9 and hyphen.</param>
 /// <param name="Client">
-/// The site's number. It also comes from the certificate, so the same kits give the same run regardless of join order.
+/// The site's number. Like the name, it comes from the certificate, so a run's result does not depend on the order in which
+/// sites join.
 /// </param>
 public readonly record struct SiteName(string Name, ClientId Client)
 {
@@ -38,12 +39,14 @@ public readonly record struct SiteName(string Name, ClientId Client)
 }
 
 /// <summary>A site that has joined at least once.</summary>
-/// <param name="Incarnation">The number of node processes that the site has had, including the current one.</param>
+/// <param name="Incarnation">The number of times the site's node process has started, including the current process.</param>
 /// <param name="FirstSeen">The time at which the site first joined, by the store's clock.</param>
 /// <param name="LastSeen">The time at which the site's current process first connected, by the store's clock.</param>
 public sealed record RegisteredSite(SiteName Site, Incarnation Incarnation, DateTimeOffset FirstSeen, DateTimeOffset LastSeen);
 
-/// <summary>Identifies one local training task. It is the idempotency key of the task, its update and every answer.</summary>
+/// <summary>
+/// Identifies one local training task. This is the idempotency key for the task, the resulting update and every reply.
+/// </summary>
 /// <param name="Slot">The client's zero-based position in the cohort.</param>
 public readonly record struct TaskKey([property: Range(1, int.MaxValue)] RoundNumber Round, int Attempt, int Slot) : IComparable<TaskKey>
 {
@@ -53,7 +56,7 @@ public readonly record struct TaskKey([property: Range(1, int.MaxValue)] RoundNu
 }
 
 /// <summary>The number of a round within its run, starting at 1. Round 0 denotes the initial model.</summary>
-/// <param name="Value">Zero or more.</param>
+/// <param name="Value">The round number; zero or more.</param>
 public readonly record struct RoundNumber(int Value) : IComparable<RoundNumber>
 {
     /// <summary>Round 0: the state before any round is committed.</summary>
@@ -70,9 +73,9 @@ public readonly record struct RoundNumber(int Value) : IComparable<RoundNumber>
 }
 
 /// <summary>
-/// The fencing token of an aggregator's lease. The journal refuses a commit with an older epoch than its current one.
+/// The fencing token of an aggregator's lease. The journal refuses a commit whose epoch is older than the current epoch.
 /// </summary>
-/// <param name="Value">One or more once a lease has been acquired.</param>
+/// <param name="Value">The epoch number; at least 1 once a lease has been acquired.</param>
 public readonly record struct Epoch(long Value) : IComparable<Epoch>
 {
     public int CompareTo(Epoch other) => Value.CompareTo(other.Value);

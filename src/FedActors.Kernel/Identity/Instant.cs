@@ -1,9 +1,11 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// A point in time on the host's monotonic clock. Machines never read a clock; every input comes with its time.
+/// A point in time on the host's monotonic clock. State machines never read a clock; every input comes with a timestamp.
 /// </summary>
-/// <param name="Microseconds">Microseconds since 1970-01-01 UTC in real runs, since the start in simulated ones.</param>
+/// <param name="Microseconds">
+/// Microseconds since 1970-01-01 UTC in real runs, or since the start of the simulation in simulated runs.
+/// </param>
 public readonly record struct Instant(long Microseconds) : IComparable<Instant>
 {
     /// <summary>Adds a duration to an instant.</summary>

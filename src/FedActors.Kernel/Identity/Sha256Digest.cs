@@ -42,7 +42,7 @@ public readonly record struct Sha256Digest : IComparable<Sha256Digest>, ISpanFor
         return new Sha256Digest(hash.GetHashAndReset());
     }
 
-    /// <summary>Reads 64 hexadecimal digits.</summary>
+    /// <summary>Parses 64 hexadecimal digits.</summary>
     /// <exception cref="FormatException">The text is not 64 hexadecimal digits.</exception>
     public static Sha256Digest Parse(string text)
     {

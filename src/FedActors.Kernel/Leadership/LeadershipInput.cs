@@ -1,6 +1,6 @@
 namespace FedActors.Core.Leadership;
 
-/// <summary>An input to a seed node's leadership machine.</summary>
+/// <summary>An input to a seed node's leader election state machine.</summary>
 public abstract record LeadershipInput
 {
     private LeadershipInput()
@@ -12,8 +12,8 @@ public abstract record LeadershipInput
 
     /// <summary>The store answered a lease claim or a lease read.</summary>
     /// <param name="AskedAt">
-    /// The time on this seed node's monotonic clock when the call started. It must lie between the step that requested the call
-    /// and the call's actual start, because the leader's deadline is measured from it.
+    /// The time at which the call started, on this seed node's monotonic clock. The leader's deadline is measured from this
+    /// time, so it must lie between the step that requested the call and the call's actual start.
     /// </param>
     public sealed record StoreAnswered(LeaseView View, Instant AskedAt) : LeadershipInput;
 
@@ -21,24 +21,24 @@ public abstract record LeadershipInput
     public sealed record StoreFailed(string Reason, Instant AskedAt) : LeadershipInput;
 
     /// <summary>
-    /// The leader of that epoch is known to be down: its session broke and its host refuses new connections. A timeout alone is
-    /// not sufficient evidence.
+    /// The leader of the given epoch is known to be down: its session was lost and its host refuses new connections. A timeout
+    /// alone is not sufficient evidence.
     /// </summary>
     public sealed record LeaderGone(Epoch Epoch) : LeadershipInput;
 
-    /// <summary>The leader of that epoch has announced that it is releasing the lease.</summary>
+    /// <summary>The leader of the given epoch has announced that it is releasing the lease.</summary>
     public sealed record LeaderResigned(Epoch Epoch) : LeadershipInput;
 
     public sealed record TimerDue(LeadershipTimer Timer) : LeadershipInput;
 
-    /// <summary>This seed node's aggregator for that epoch has stopped because it was fenced or failed.</summary>
+    /// <summary>This seed node's aggregator for the given epoch has stopped because it was fenced or failed.</summary>
     public sealed record Resigned(Epoch Epoch, string Reason) : LeadershipInput;
 
     /// <summary>The seed node is shutting down: release the lease and stop claiming it.</summary>
     public sealed record Stop : LeadershipInput;
 }
 
-/// <summary>An action that the leadership machine requests from its host. Effects are performed in order.</summary>
+/// <summary>An action that the leader election state machine requests from its host. Effects are performed in order.</summary>
 public abstract record LeadershipEffect
 {
     private LeadershipEffect()
@@ -51,19 +51,21 @@ public abstract record LeadershipEffect
     /// </summary>
     public sealed record Claim(Epoch? Over) : LeadershipEffect;
 
-    /// <summary>Read the lease without claiming it; answered like a claim.</summary>
+    /// <summary>Read the lease without claiming it. The result arrives in the same way as the result of a claim.</summary>
     public sealed record Look : LeadershipEffect;
 
-    /// <summary>Release the lease; not answered. The host performs it after all earlier claims.</summary>
+    /// <summary>Release the lease. No reply is sent. The host performs this effect after all earlier claims.</summary>
     public sealed record Release(Epoch Epoch) : LeadershipEffect;
 
-    /// <summary>Start an aggregator for that epoch. Each epoch is led at most once.</summary>
+    /// <summary>Start an aggregator for the given epoch. At most one aggregator is started per epoch.</summary>
     public sealed record Lead(Epoch Epoch) : LeadershipEffect;
 
-    /// <summary>Stop the aggregator of that epoch from making further decisions. It may already have stopped.</summary>
+    /// <summary>
+    /// Stop the aggregator of the given epoch from making further decisions. The aggregator may already have stopped.
+    /// </summary>
     public sealed record StepDown(Epoch Epoch, string Reason) : LeadershipEffect;
 
-    /// <summary>Another seed node is the leader: redirect nodes to it and monitor its process.</summary>
+    /// <summary>Another seed node is the leader: redirect nodes to the leader and monitor the leader's process.</summary>
     public sealed record Follow(SeedIncarnation Leader, string Address, Epoch Epoch) : LeadershipEffect;
 
     public sealed record NoLeader(string Reason) : LeadershipEffect;
@@ -110,13 +112,13 @@ public abstract record LeadershipEvent
     public sealed record StoreBack(Instant Since, int Tries) : LeadershipEvent;
 
     /// <summary>
-    /// The store returned an older epoch than before, so it was reset or restored from a backup. There is no leader until its
-    /// epoch has caught up.
+    /// The store returned an older epoch than before, so it was reset or restored from a backup. There is no leader until the
+    /// store's epoch has caught up.
     /// </summary>
     public sealed record StoreWentBack(Epoch Seen, Epoch Found) : LeadershipEvent;
 
     /// <summary>
-    /// This seed node's aggregator stopped unexpectedly, so it leaves the lease to other seed nodes for a while.
+    /// This seed node's aggregator stopped unexpectedly, so the seed node temporarily stops claiming the lease.
     /// </summary>
     public sealed record Waits(TimeSpan Wait, string Reason) : LeadershipEvent;
 }

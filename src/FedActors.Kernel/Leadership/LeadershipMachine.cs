@@ -1,9 +1,9 @@
 namespace FedActors.Core.Leadership;
 
 /// <summary>
-/// The leader election state machine of one seed node: it claims and renews the lease, steps down in time, follows another
-/// leader and takes over. It is pure: time, store answers and timers arrive as inputs. Safety comes from fencing in the store,
-/// so this machine affects only the failover time.
+/// The leader election state machine of one seed node. It claims and renews the lease, steps down before the lease expires,
+/// follows another leader, and takes over if that leader fails. The machine is pure: the time, store replies and timer events
+/// arrive as inputs. Safety comes from fencing in the store, so this machine affects only the failover time.
 /// </summary>
 public sealed class LeadershipMachine
 {
@@ -44,8 +44,8 @@ public sealed class LeadershipMachine
     public Epoch Epoch => _seen;
 
     /// <summary>
-    /// The time on the local monotonic clock at which this leader steps down unless it renews the lease; null if it is not the
-    /// leader.
+    /// The time, on the local monotonic clock, at which this leader steps down unless it renews the lease; null if this seed
+    /// node is not the leader.
     /// </summary>
     public Instant? LeadsUntil { get; private set; }
 
@@ -226,7 +226,9 @@ public sealed class LeadershipMachine
         }
     }
 
-    /// <summary>Ends the claim in flight. Returns false if the answer is a duplicate or belongs to an earlier claim.</summary>
+    /// <summary>
+    /// Marks the pending claim as complete. Returns false if the answer is a duplicate or belongs to an earlier claim.
+    /// </summary>
     private bool EndClaim(Instant askedAt)
     {
         if (_asked is not { } asked || askedAt < asked)
@@ -303,7 +305,7 @@ public sealed class LeadershipMachine
 
         if (view.IsHeldBy(_self))
         {
-            // A stale answer may be too old to justify leadership. Wait for the answer to the next claim.
+            // An answer to an earlier claim may be too old to prove leadership. Wait for the answer to the next claim.
             if (isAwaited)
             {
                 OnHeld(now, view, askedAt, effects);
@@ -326,14 +328,14 @@ public sealed class LeadershipMachine
         }
         else if (_waitUntil is not null || (State != LeadershipState.Leader && deadline <= now))
         {
-            // This seed node must not use the lease, or cannot use it in time, so it leaves it to others.
+            // This seed node is backing off, or its deadline has already passed, so release the lease for other seed nodes.
             ReleaseIfHeld(view, effects);
             SetClaimTimer(_options.RetryDelayMax, effects);
         }
         else if (State != LeadershipState.Leader && view.Epoch.CompareTo(_led) <= 0)
         {
-            // This seed node already led that epoch and stepped down. Its old aggregator's writes may still be in flight, so it
-            // claims a new epoch.
+            // This seed node has already led in this epoch and stepped down. Writes from its old aggregator may still be in
+            // flight, so claim a new epoch.
             _over = view.Epoch;
             SetClaimTimer(_askedOver == view.Epoch ? _options.RetryDelay : TimeSpan.Zero, effects);
         }
@@ -378,8 +380,8 @@ public sealed class LeadershipMachine
         }
         else if (now - _overlongSince > _options.TimeToLive && _askedOver != view.Epoch)
         {
-            // No claim grants that much time, so the database's clock was set back and the holder has not renewed the lease
-            // since.
+            // The remaining time exceeds the lease duration, so the database's clock was set back and the holder has not
+            // renewed the lease since.
             _over = view.Epoch;
             SetClaimTimer(Jitter(), effects);
         }
@@ -402,7 +404,7 @@ public sealed class LeadershipMachine
         State = LeadershipState.Follower;
         if (view.Epoch.CompareTo(_led) > 0)
         {
-            // Another seed node has taken over from this one's failed aggregator, so the back-off ends.
+            // Another seed node has taken over since this seed node's aggregator failed, so the back-off ends.
             _waitUntil = null;
         }
 
@@ -418,7 +420,7 @@ public sealed class LeadershipMachine
 /// <summary>A seed node's current role in its cluster.</summary>
 public enum LeadershipState
 {
-    /// <summary>No leader is known. The seed node claims the lease as soon as it is allowed to.</summary>
+    /// <summary>No leader is known. The seed node claims the lease as soon as possible.</summary>
     Candidate,
     Follower,
     Leader,

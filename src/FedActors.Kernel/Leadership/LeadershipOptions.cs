@@ -1,6 +1,9 @@
 namespace FedActors.Core.Leadership;
 
-/// <summary>The lease timings. They bound only the time without a leader; the store alone decides who may commit.</summary>
+/// <summary>
+/// The timing settings for the lease. They affect only how long the cluster can be without a leader; the store alone determines
+/// who may commit.
+/// </summary>
 public sealed record LeadershipOptions
 {
     /// <summary>How long the lease lasts unless it is renewed, by the store's clock.</summary>
@@ -10,8 +13,8 @@ public sealed record LeadershipOptions
     public TimeSpan RenewInterval { get; init; } = TimeSpan.FromSeconds(0.75);
 
     /// <summary>
-    /// How long a leader stays active after the start of its last successful claim, by its local monotonic clock. The margin
-    /// below <see cref="TimeToLive"/> tolerates a clock that runs 25% slow.
+    /// How long a leader stays active after the start of its last successful claim, by its local monotonic clock. This is
+    /// shorter than <see cref="TimeToLive"/>, to tolerate a clock that runs 25% slow.
     /// </summary>
     public TimeSpan DemoteAfter { get; init; } = TimeSpan.FromSeconds(2.25);
 
@@ -27,8 +30,8 @@ public sealed record LeadershipOptions
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long this seed node refrains from claiming the lease after its aggregator stops unexpectedly. The delay doubles on
-    /// each repeat, up to <see cref="ResignedWaitMax"/>, and resets once the seed node has led for that long.
+    /// How long this seed node waits before claiming the lease after its aggregator stops unexpectedly. The delay doubles each
+    /// time, up to <see cref="ResignedWaitMax"/>, and resets once the seed node has been the leader for that maximum time.
     /// </summary>
     public TimeSpan ResignedWait { get; init; } = TimeSpan.FromSeconds(1);
 

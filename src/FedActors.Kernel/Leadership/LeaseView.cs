@@ -16,7 +16,7 @@ public sealed record LeaseView(SeedIncarnation? Holder, string? Address, Epoch E
 /// <param name="Address">The HTTPS address at which nodes and other seed nodes reach the claimant.</param>
 /// <param name="TimeToLive">How long the lease lasts unless it is renewed, by the store's clock.</param>
 /// <param name="Over">
-/// The epoch whose holder is known to be down, so that its lease may be taken before it expires; null to wait for expiry. This
-/// is safe even if the holder is still running, because it is fenced.
+/// The epoch whose holder is known to be down, so that the lease may be taken before it expires; null to wait for expiry.
+/// Taking the lease is safe even if the holder is still running, because the holder is then fenced.
 /// </param>
 public sealed record LeaseClaim(SeedIncarnation Holder, string Address, TimeSpan TimeToLive, Epoch? Over = null);

@@ -32,7 +32,7 @@ internal sealed class FalseDeaths
 
     private readonly List<(SeedIncarnation Seed, Epoch Epoch, bool Falsely)> _declared = [];
 
-    /// <summary>Whether that process may be declared down.</summary>
+    /// <summary>Whether the given process may be declared down.</summary>
     public bool MayDeclare(SeedIncarnation seed) => !_declared.Exists(entry => entry.Seed == seed && entry.Falsely);
 
     public void Declare(SeedIncarnation seed, Epoch epoch)

@@ -9,7 +9,7 @@ internal sealed class AwayMembers
     private readonly Queue<(ClientId Client, Incarnation Incarnation, Instant Until)> _order = new();
     private readonly Dictionary<ClientId, Instant> _until = [];
 
-    /// <summary>The time at which the next grace period ends, or null if no member is away.</summary>
+    /// <summary>The time at which the next grace period ends, or null if no member is disconnected.</summary>
     public Instant? Next
     {
         get
@@ -37,7 +37,7 @@ internal sealed class AwayMembers
     /// <summary>Removes a member that has reconnected or was lost for another reason.</summary>
     public bool Remove(ClientId client) => _until.Remove(client);
 
-    /// <summary>Removes and returns a member whose grace period has expired, or returns null.</summary>
+    /// <summary>Removes and returns a member whose grace period has expired. Returns null if there is none.</summary>
     public (ClientId Client, Incarnation Incarnation)? TakeExpired(Instant now)
     {
         if (Next is not { } until || until > now)

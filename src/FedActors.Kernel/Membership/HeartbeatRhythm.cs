@@ -7,8 +7,8 @@ namespace FedActors.Core.Membership;
 /// N. Hayashibara, X. Défago, R. Yared, T. Katayama, "The phi accrual failure detector", SRDS 2004, equations 1 to 3: phi =
 /// -log10 of the probability that a heartbeat arrives later than now, assuming normally distributed intervals. Differences from
 /// the paper: mean and variance are exponentially weighted instead of windowed; the mean is at least the configured heartbeat
-/// interval; the standard deviation is at least 100 ms; an acceptable pause is added to the mean. All but the first match
-/// Akka's detector. The normal tail uses the logistic approximation of S. Bowling et al., JIEM 2009, equation 6.
+/// interval; the standard deviation is at least 100 ms; an acceptable pause is added to the mean. Akka's detector has the last
+/// three differences too. The normal tail uses the logistic approximation of S. Bowling et al., JIEM 2009, equation 6.
 /// </remarks>
 internal struct HeartbeatRhythm
 {
@@ -20,7 +20,7 @@ internal struct HeartbeatRhythm
     private float _variance;
 
     /// <summary>Records the interval between two heartbeats.</summary>
-    /// <param name="interval">Zero or more. Values above one hour are clamped.</param>
+    /// <param name="interval">The time since the previous heartbeat; zero or more. Values above one hour are clamped.</param>
     public void Observe(TimeSpan interval)
     {
         var seconds = (float)Math.Clamp(interval.TotalSeconds, 0, SecondsMax);
@@ -36,7 +36,8 @@ internal struct HeartbeatRhythm
     }
 
     /// <summary>
-    /// Returns phi. Declaring the member failed at phi = 1 is wrong once in 10 times; at phi = 8, once in 10^8.
+    /// Returns the suspicion level phi. Declaring the member failed is wrong with probability 0.1 at phi = 1, and 10^-8 at phi
+    /// = 8.
     /// </summary>
     public readonly double Phi(TimeSpan silence, TimeSpan expected, TimeSpan pause)
     {
@@ -44,7 +45,7 @@ internal struct HeartbeatRhythm
         double y = (silence.TotalSeconds - mean) / Math.Max(Math.Sqrt(_variance), DeviationMin);
         double odds = y * (1.5976 + (0.070566 * y * y));
 
-        // log10(1 + e^odds), without overflow after a long silence.
+        // Computes log10(1 + e^odds) without overflowing when the member has been silent for a long time.
         return odds > 500 ? odds * Math.Log10(Math.E) : Math.Log10(1 + Math.Exp(odds));
     }
 }
@@ -53,8 +54,8 @@ internal struct HeartbeatRhythm
 public sealed record SuspicionOptions
 {
     /// <summary>
-    /// A member is declared lost when phi exceeds this value. At 8, one in 10^8 regular heartbeats causes a false alarm. Zero
-    /// disables the detector.
+    /// A member is declared lost when phi exceeds this threshold. With a threshold of 8, one in 10^8 regular heartbeats causes
+    /// a false alarm. Zero disables the detector.
     /// </summary>
     public double PhiMax { get; init; } = 8;
 

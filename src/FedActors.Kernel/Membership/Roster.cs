@@ -6,7 +6,7 @@ namespace FedActors.Core.Selection;
 /// </summary>
 public sealed class Roster
 {
-    /// <summary>The maximum population of a roster: sixteen million entries of 40 bytes.</summary>
+    /// <summary>The maximum number of members in a roster: about sixteen million, at 40 bytes each.</summary>
     public const int PopulationMax = 1 << 24;
 
     private Entry[] _entries = [];
@@ -21,7 +21,7 @@ public sealed class Roster
     /// <summary>The number of busy members that are not overdue.</summary>
     public int Awaited => Busy - _overdue;
 
-    /// <summary>Records a member's first or subsequent heartbeat.</summary>
+    /// <summary>Records a heartbeat from a new or existing member.</summary>
     /// <param name="examples">The member's number of training examples. Negative values count as zero.</param>
     public JoinOutcome Greet(ClientId client, Incarnation incarnation, long examples, Instant now)
     {
@@ -115,7 +115,8 @@ public sealed class Roster
     }
 
     /// <summary>
-    /// Marks all busy members as overdue. They stay busy and their updates are still accepted, but they are no longer awaited.
+    /// Marks all busy members as overdue. They stay busy and their updates are still accepted, but the run no longer waits for
+    /// them.
     /// </summary>
     public void SetOverdue()
     {
@@ -128,8 +129,8 @@ public sealed class Roster
     }
 
     /// <summary>
-    /// Marks a member as having no session. It is not selected until it reconnects, and the gap is excluded from its heartbeat
-    /// statistics.
+    /// Marks a member as disconnected or connected. A disconnected member is not selected, and the outage is excluded from its
+    /// heartbeat statistics.
     /// </summary>
     public void SetAway(ClientId client, bool away)
     {
@@ -140,7 +141,9 @@ public sealed class Roster
         }
     }
 
-    /// <summary>Marks a member whose machine cannot run the run's tasks. It remains a member but is not selected.</summary>
+    /// <summary>
+    /// Sets whether a member's hardware is unable to run the tasks. Such a member stays in the roster but is not selected.
+    /// </summary>
     public void SetUnfit(ClientId client, bool unfit)
     {
         if ((uint)client.Value < (uint)_entries.Length && _entries[client.Value].IsUnfit != unfit)
@@ -206,7 +209,8 @@ public sealed class Roster
     }
 
     /// <summary>
-    /// Discounts a period in which the aggregator itself was stalled, so that it does not count as the members' silence.
+    /// Compensates for a period in which the aggregator itself was stalled, so that the period does not count towards the
+    /// members' heartbeat timeouts.
     /// </summary>
     public void Excuse(TimeSpan standstill, Instant now)
     {

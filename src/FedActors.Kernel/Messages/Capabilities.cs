@@ -7,9 +7,9 @@ namespace FedActors.Core.Protocol;
 /// A site's self-reported hardware, used for display, selection and task sizing. The values are unverified, so no sum, weight
 /// or round record depends on them.
 /// </summary>
-/// <param name="ExamplesPerClass">The site's example count per class, or null if its policy does not disclose it.</param>
-/// <param name="DownloadBytesPerSecond">The speed of the last download; null before the first.</param>
-/// <param name="UploadBytesPerSecond">The speed of the last upload; null before the first.</param>
+/// <param name="ExamplesPerClass">The site's example count per class, or null if the site's policy withholds the counts.</param>
+/// <param name="DownloadBytesPerSecond">The speed of the last download; null until a download has been measured.</param>
+/// <param name="UploadBytesPerSecond">The speed of the last upload; null until an upload has been measured.</param>
 public sealed record Capabilities(
     int Cores,
     long MemoryBytes,

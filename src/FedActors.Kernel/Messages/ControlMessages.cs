@@ -17,18 +17,20 @@ public abstract record ClientMessage
     /// <param name="Local">The training settings, such as epochs, batch size and learning rate.</param>
     /// <param name="TimeLeft">The time left until the round's deadline.</param>
     /// <param name="Masked">The secure aggregation parameters; null if the update is sent unmasked.</param>
-    /// <param name="Terms">The run's guarantees, which the site's policy checks; null from older aggregators.</param>
+    /// <param name="Terms">
+    /// The run's guarantees, which the site's policy checks; null if the aggregator runs an older release.
+    /// </param>
     /// <param name="TrainFor">The site stops training after this time and sends its partial result; null for no limit.</param>
     /// <param name="Deferred">
-    /// Identifies an earlier training whose deferred update is now requested, masked; otherwise null.
+    /// Identifies a deferred update from an earlier task that the site must now mask and send; otherwise null.
     /// </param>
     /// <param name="IsKept">
-    /// Whether the site only reports that its update is ready, and keeps it until a later task requests it.
+    /// Whether the site only reports that its update is ready, and keeps the update until a later task requests it.
     /// </param>
     /// <param name="LastCounted">
     /// The last committed round that counted an update from this site, or 0 if there is none. Null if sites keep no state that
-    /// depends on it, or if the answers to updates suffice. Regions whose sums are added always receive it, unless a new leader
-    /// does not know it.
+    /// depends on this round, or if the aggregator's replies to updates suffice. A region that sends a sum always receives the
+    /// value, unless a new leader does not know it.
     /// </param>
     public sealed record TrainTask(
         TaskKey Key, Sha256Digest Model, ulong RunSeed, LocalTraining Local, TimeSpan TimeLeft, TimeSpan? TrainFor = null,
@@ -36,25 +38,28 @@ public abstract record ClientMessage
         RoundNumber? LastCounted = null) : ClientMessage
     {
         /// <summary>
-        /// Lets the node compute the hash of the last record; null in the first round and from older aggregators.
+        /// The digests from which the node computes the hash of the last record; null in the first round or if the aggregator
+        /// runs an older release.
         /// </summary>
         public RecordLink? After { get; init; }
 
         /// <summary>The additional parameters for a region; null for a single site.</summary>
         public RegionOrder? Region { get; init; }
 
-        /// <summary>Describes the query of a computation, which <see cref="Model"/> then identifies; null for training.</summary>
+        /// <summary>
+        /// The query metadata of a computation; null for training. If set, <see cref="Model"/> is the digest of the query.
+        /// </summary>
         public QueryTask? Query { get; init; }
 
         /// <summary>Whether the update leaves the site masked or encrypted.</summary>
         internal bool HidesUpdate => Masked is not null || Query is { IsMasked: true };
 
-        /// <summary>The task's W3C Trace Context, for nodes that export traces; null if it is not traced.</summary>
+        /// <summary>The task's W3C Trace Context, for nodes that export traces; null if the task is not traced.</summary>
         public string? Trace { get; init; }
 
         /// <summary>
-        /// Returns the commit that this task continues from, or null if the task does not identify it. The record's hash is
-        /// computed from the task's model and round, which binds the task to that record.
+        /// Returns the commit that this task continues from, or null if the task does not identify a commit. The record's hash
+        /// is computed from the task's model and round, which binds the task to that record.
         /// </summary>
         public RoundCommitted? GoesOnFrom()
         {
@@ -68,18 +73,19 @@ public abstract record ClientMessage
         }
 
         /// <summary>
-        /// The metrics that may be sent with the update. Measurements carry no noise, so a masked or private run gets none.
+        /// The metrics that may be sent with the update. Metrics have no noise added, so a run with secure aggregation or
+        /// differential privacy receives no measurements.
         /// </summary>
         public SiteMetrics MayBeTold =>
             Terms?.Privacy is not null || HidesUpdate || IsKept ? SiteMetrics.Examples | SiteMetrics.Steps
-            // With example privacy the trainer reports losses only if the site has enabled that.
+            // With example-level privacy, the trainer reports losses only if the site has opted in.
             : Local.ExamplePrivacy is not null ? SiteMetrics.Examples | SiteMetrics.Steps | SiteMetrics.TrainLoss
                 | SiteMetrics.GlobalLoss | SiteMetrics.GlobalAccuracy
             : SiteMetrics.All;
 
         /// <summary>
-        /// Whether named metrics may be embedded in the masked update. They carry no noise, so a private run does not allow
-        /// them.
+        /// Whether named metrics may be embedded in the masked update. These metrics have no noise added, so a run with
+        /// differential privacy does not allow them.
         /// </summary>
         internal bool MayMaskMetrics =>
             Masked is { NoiseDeviation: null, Setting.MetricSlots: > 0 } && !IsKept && Terms?.Privacy is null
@@ -116,23 +122,26 @@ public abstract record ClientMessage
 
     /// <summary>The round is committed, so the client can delete its update.</summary>
     /// <param name="NextModel">
-    /// The digest of the resulting model, from which the next round starts; null from older aggregators.
+    /// The digest of the resulting model, from which the next round starts; null if the aggregator runs an older release.
     /// </param>
-    /// <param name="Record">The hash of the round's record; null from older aggregators.</param>
-    /// <param name="Previous">The hash of the previous record; null from older aggregators.</param>
+    /// <param name="Record">The hash of the round's record; null if the aggregator runs an older release.</param>
+    /// <param name="Previous">The hash of the previous record; null if the aggregator runs an older release.</param>
     public sealed record RoundCommitted(
         RoundNumber Round, Sha256Digest? NextModel = null, Sha256Digest? Record = null,
         Sha256Digest? Previous = null) : ClientMessage;
 
     /// <summary>
-    /// The countersigned receipt of a counted update. It is sent once; if it is lost, the site merely lacks the receipt.
+    /// The countersigned receipt of a counted update. The message is sent only once; losing it has no effect other than that
+    /// the site has no receipt.
     /// </summary>
     public sealed record Receipted(CountersignedReceipt Receipt) : ClientMessage;
 
-    /// <summary>The run has ended. The client should stop all work for it, because no further message will be answered.</summary>
+    /// <summary>
+    /// The run has ended. The client should stop all work for the run, because the aggregator will not answer further messages.
+    /// </summary>
     public sealed record RunEnded([property: Sentence] string Reason) : ClientMessage;
 
-    /// <summary>A newer incarnation of this site has joined, so this one must stop.</summary>
+    /// <summary>A newer incarnation of this site has joined, so the receiving process must stop.</summary>
     public sealed record Superseded([property: Range(1, long.MaxValue)] Incarnation Newer) : ClientMessage;
 }
 
@@ -143,9 +152,11 @@ public abstract record AggregatorMessage
     {
     }
 
-    /// <summary>Sent on joining and as a heartbeat, so that a new aggregator learns its members within one interval.</summary>
-    /// <param name="Examples">The site's number of training examples. Its updates must not claim more.</param>
-    /// <param name="Working">The client's current task, or null if it is free for a new one.</param>
+    /// <summary>
+    /// Sent on joining and as a heartbeat, so that a new aggregator discovers all members within one heartbeat interval.
+    /// </summary>
+    /// <param name="Examples">The site's number of training examples. The site's updates must not claim more examples.</param>
+    /// <param name="Working">The client's current task, or null if the client is idle.</param>
     /// <param name="Capabilities">
     /// The site's hardware. Sent in the first heartbeat of each session and after a change; otherwise null.
     /// </param>
@@ -155,13 +166,13 @@ public abstract record AggregatorMessage
         public RegionSize? Region { get; init; }
     }
 
-    /// <summary>The client leaves and abandons its task.</summary>
+    /// <summary>The client is leaving the run and abandoning its task.</summary>
     public sealed record Goodbye : AggregatorMessage;
 
     /// <summary>The client has received the task and is working on it.</summary>
     public sealed record TaskAccepted([property: JsonPropertyName("task")] TaskKey Key) : AggregatorMessage;
 
-    /// <summary>The client will not deliver an update for this task.</summary>
+    /// <summary>The client has declined this task and will not deliver an update for it.</summary>
     public sealed record TaskDeclined([property: JsonPropertyName("task")] TaskKey Key, [property: Sentence] string Reason)
         : AggregatorMessage;
 

@@ -5,7 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Core.Receipts;
 
 /// <summary>
-/// The signature data that turns an offered update into a receipt. The aggregator already knows the other signed fields.
+/// The signature data that, together with an offered update, forms a receipt. The aggregator already knows the other signed
+/// fields.
 /// </summary>
 /// <param name="Nonce">128 random bits generated at the site.</param>
 /// <param name="Model">Digest of the model that the update was trained from.</param>
@@ -14,10 +15,12 @@ namespace FedActors.Core.Receipts;
 public sealed record ReceiptSeal(
     Guid Nonce, Sha256Digest Model, byte[] Certificate, [property: JsonPropertyOrder(1), Length(1, ReceiptSeal.SignatureBytesMax)] byte[] Signature)
 {
-    /// <summary>The maximum certificate size. A P-256 certificate issued by FedActors has about 700 bytes.</summary>
+    /// <summary>The maximum certificate size in bytes. A P-256 certificate issued by FedActors is about 700 bytes long.</summary>
     public const int CertificateBytesMax = 4096;
 
-    /// <summary>The maximum signature size. It allows for RSA-4096, which an external certificate authority may use.</summary>
+    /// <summary>
+    /// The maximum signature size in bytes. The limit allows for RSA-4096, which an external certificate authority may use.
+    /// </summary>
     public const int SignatureBytesMax = 512;
 
     private const int NonceBytes = 16;

@@ -4,7 +4,7 @@ using System.ComponentModel.DataAnnotations;
 namespace FedActors.Core.Protocol;
 
 /// <summary>The metadata of a finished update, sent on the control path. The body is sent separately on the data path.</summary>
-/// <param name="Body">SHA-256 of the update's little-endian float32[d].</param>
+/// <param name="Body">The SHA-256 digest of the update's values as little-endian float32.</param>
 /// <param name="TrainLoss">The finite mean training loss per example; null if nothing was trained.</param>
 /// <param name="GlobalLoss">The loss of the received model on the local examples; null unless the task requested it.</param>
 /// <param name="GlobalAccuracy">The accuracy of the received model on the local examples; null if it was not measured.</param>
@@ -27,8 +27,8 @@ public sealed record UpdateNote(
     SiteScore? Score = null)
 {
     /// <summary>
-    /// The example count announced by a site that counts its examples only during training. It is an upper bound for sizing the
-    /// sum; the actual weight is the count in the update.
+    /// The example count announced by a site that counts its examples only during training. This value is an upper bound for
+    /// sizing the sum; the actual weight is the count reported with the update.
     /// </summary>
     internal const long ExamplesOpen = (1 << 20) - 1;
 
@@ -36,17 +36,17 @@ public sealed record UpdateNote(
     public RegionShare? Region { get; init; }
 
     /// <summary>
-    /// A script's training metrics and its metrics for the received model; null if there are none. With a masked update, only
-    /// the names are sent.
+    /// The metrics that a training script reported for training and for the received model; null if there are none. With a
+    /// masked update, only the names are sent.
     /// </summary>
     [MaxLength(SecAggSetting.MetricSlotsMax)]
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
-    /// <summary>Whether the evaluation failed or a metric was not a number. The reason stays at the site.</summary>
+    /// <summary>Whether the evaluation failed or a metric was not a number. The details are not sent to the aggregator.</summary>
     [DefaultValue(false)]
     public bool HasMetricProblem { get; init; }
 
-    /// <summary>Returns the reason why this note is invalid, or null if it is valid.</summary>
+    /// <summary>Returns the reason why this update metadata is invalid, or null if it is valid.</summary>
     /// <param name="examplesMax">The number of examples that the site announced.</param>
     public string? Validate(long examplesMax)
     {
@@ -66,7 +66,8 @@ public sealed record UpdateNote(
 }
 
 /// <summary>
-/// The outcome of an offered update. Every update gets an answer, and the client repeats its offer until it has one.
+/// The aggregator's answer to an offered update. Every update is answered, and the client repeats its offer until the answer
+/// arrives.
 /// </summary>
 public enum UpdateAnswer
 {
@@ -84,10 +85,13 @@ public enum UpdateAnswer
     /// <summary>The client was not given this task, or is an older incarnation.</summary>
     RefusedUnknownTask,
 
-    /// <summary>The body failed admission: wrong shape, NaN, out of range, or more examples claimed than announced.</summary>
+    /// <summary>
+    /// The update failed validation: it has the wrong shape, contains NaN or out-of-range values, or claims more examples than
+    /// the site announced.
+    /// </summary>
     RefusedInvalid,
 
-    /// <summary>The aggregator does not have the body. The client must upload it again.</summary>
+    /// <summary>The aggregator does not have the update body, so the client must upload the body again.</summary>
     BodyMissing,
 }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Receipts;
 
-/// <summary>The statement that a site signs about an update that it submits.</summary>
+/// <summary>The statement that a site signs when it submits an update.</summary>
 /// <param name="Body">The digest of the body as it was sent, after any masking.</param>
 /// <param name="Nonce">128 random bits generated at the site, so that no two receipts are identical.</param>
 public sealed record UpdateReceipt(
@@ -17,7 +17,9 @@ public sealed record UpdateReceipt(
         + $$"""{{Key.Slot}},"client":{{Client.Value}},"model":"{{Model}}","body":"{{Body}}","examples":{{Examples}},"nonce":"{{Nonce:N}}","certificate":"{{Certificate}}"}""");
 }
 
-/// <summary>A receipt with the site's signature. The aggregator stores it, and the round's record commits to it.</summary>
+/// <summary>
+/// A receipt with the site's signature. The aggregator stores the receipt, and the Merkle root in the round's record covers it.
+/// </summary>
 public sealed record SignedReceipt(UpdateReceipt Receipt, ReceiptSeal Seal)
 {
     public Sha256Digest Leaf => MerkleTree.Leaf([.. Receipt.Text(), .. Seal.Signature]);
@@ -42,7 +44,7 @@ public sealed record SignedReceipt(UpdateReceipt Receipt, ReceiptSeal Seal)
 /// later prove that the update was counted, or that the record was altered.
 /// </summary>
 /// <param name="Round">
-/// The round that counted the update. It is later than the receipt's round if the update was carried over.
+/// The round that counted the update. This is later than the round in the receipt if the update was carried over.
 /// </param>
 /// <param name="Index">The receipt's index among the round's receipts.</param>
 /// <param name="Certificate">The aggregator's certificate; at most <see cref="ReceiptSeal.CertificateBytesMax"/> bytes.</param>
@@ -59,7 +61,9 @@ public sealed record CountersignedReceipt(
     /// </summary>
     public const int FormatOfOne = 1;
 
-    /// <summary>The format with one countersignature over the round's Merkle root, to which each receipt's proof leads.</summary>
+    /// <summary>
+    /// The format with a single countersignature over the round's Merkle root, and an inclusion proof for each receipt.
+    /// </summary>
     public const int FormatOfRound = 2;
 
     public int Format { get; init; } = FormatOfRound;

@@ -13,7 +13,8 @@ public sealed record AdaptiveClipOptions
     public double LearningRate { get; init; } = 0.2;
 
     /// <summary>
-    /// sigma_b: the noise on the count of unclipped updates; null uses a twentieth of the expected cohort size.
+    /// sigma_b: the standard deviation of the noise on the count of unclipped updates; null uses the expected cohort size
+    /// divided by 20.
     /// </summary>
     public double? CountNoise { get; init; }
 }

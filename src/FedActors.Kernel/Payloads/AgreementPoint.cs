@@ -40,8 +40,8 @@ public sealed class AgreementPoint
     internal ReadOnlySpan<byte> Y => _bytes.AsSpan(1 + CoordinateLength);
 
     /// <summary>
-    /// The point as a .NET key. It is imported lazily and cached, because the import validates the point again and costs as
-    /// much as a key agreement.
+    /// The point as a .NET key. The key is imported lazily and cached, because the import validates the point again and costs
+    /// as much as a key agreement.
     /// </summary>
     internal ECDiffieHellmanPublicKey Key => _key ??= Import(_bytes);
 

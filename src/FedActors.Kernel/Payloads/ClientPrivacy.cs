@@ -2,7 +2,7 @@ namespace FedActors.Core.Privacy;
 
 /// <summary>
 /// A run's client-level differential privacy: two sets of sites that differ in one site produce nearly the same models. Every
-/// update is clipped and counted once, and the noise hides whether it was included.
+/// update is clipped and counted once, and the noise hides whether any given update was included.
 /// </summary>
 /// <remarks>B. McMahan, D. Ramage, K. Talwar, L. Zhang, "Learning differentially private recurrent language models", ICLR 2018.</remarks>
 public sealed record ClientPrivacy
@@ -14,10 +14,12 @@ public sealed record ClientPrivacy
     /// <summary>The population's name in the privacy ledger. Runs on the same sites' data share a budget.</summary>
     public string Population { get; init; } = "default";
 
-    /// <summary>n: the number of sites in the population. Each takes part in a round with probability cohort / n.</summary>
+    /// <summary>
+    /// n: the number of sites in the population. Each site takes part in a round with probability (cohort size) / n.
+    /// </summary>
     public required int PopulationSize { get; init; }
 
-    /// <summary>C: the positive bound on an update's Euclidean norm. With adaptive clipping it is the initial bound.</summary>
+    /// <summary>C: the positive bound on an update's Euclidean norm. With adaptive clipping, this is the initial bound.</summary>
     public double ClipNorm { get; init; } = 1;
 
     /// <summary>z: the noise's standard deviation divided by the sensitivity; positive.</summary>
@@ -26,7 +28,7 @@ public sealed record ClientPrivacy
     /// <summary>The maximum total epsilon that may be spent on the population; positive.</summary>
     public required double EpsilonMax { get; init; }
 
-    /// <summary>delta: in (0, 1 / n).</summary>
+    /// <summary>The privacy parameter delta, in (0, 1 / n), where n is the population size.</summary>
     public required double Delta { get; init; }
 
     public AccountantKind Accountant { get; init; }
@@ -37,12 +39,14 @@ public sealed record ClientPrivacy
     public double SamplingRate(int cohort) => Math.Min(1, (double)cohort / PopulationSize);
 
     /// <summary>
-    /// Returns q for privacy accounting. With distributed noise, participation is not secret, so no amplification by sampling
-    /// is claimed.
+    /// Returns the sampling rate q for privacy accounting. With distributed noise, participation is not secret, so no privacy
+    /// amplification by sampling is claimed.
     /// </summary>
     public double AccountedRate(int cohort) => Mechanism == PrivacyMechanism.Distributed ? 1 : SamplingRate(cohort);
 
-    /// <summary>Returns sigma_b for adaptive clipping.</summary>
+    /// <summary>
+    /// Returns sigma_b, the standard deviation of the noise on the count of unclipped updates in adaptive clipping.
+    /// </summary>
     public double CountNoise(int cohort) => AdaptiveClip.CountNoise ?? cohort / 20.0;
 
     /// <summary>Returns a validation error that starts with the setting's name, or null if the settings are consistent.</summary>
@@ -95,12 +99,15 @@ public sealed record ClientPrivacy
     }
 }
 
-/// <summary>The method that computes epsilon from the recorded releases.</summary>
+/// <summary>The privacy accounting method, which computes epsilon from the recorded releases.</summary>
 public enum AccountantKind
 {
     /// <summary>Privacy loss distributions, which give the tightest bound.</summary>
     Pld,
 
-    /// <summary>Rényi differential privacy: faster, but epsilon is a few per cent to 20% higher.</summary>
+    /// <summary>
+    /// Rényi differential privacy, which is faster to compute but gives an epsilon that is between a few per cent and 20%
+    /// higher.
+    /// </summary>
     Rdp,
 }

@@ -7,7 +7,8 @@ namespace FedActors.Core.Metrics;
 public sealed record Evaluation(long Examples, double Loss, double? Accuracy)
 {
     /// <summary>
-    /// A script's metrics; null for other models. If this is not null, a NaN loss means that the loss was not measured.
+    /// The metrics reported by a training script; null for other models. If the list is not null, a NaN loss means that the
+    /// loss was not measured.
     /// </summary>
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 

@@ -11,8 +11,8 @@ namespace FedActors.Core.Clients;
 /// <remarks>
 /// M. Abadi et al., "Deep learning with differential privacy", CCS 2016, algorithm 1. Neighbouring data sets differ by one
 /// added or removed example. A site's example count is treated as public, because the federation weights updates by it. P.
-/// Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021: there, one example of the
-/// neighbouring data set contributes no gradient, so that all other examples stay in their batches.
+/// Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021. In that paper, one example
+/// of the neighbouring data set contributes no gradient, so that all other examples stay in their batches.
 /// </remarks>
 public sealed record ExamplePrivacy
 {
@@ -34,19 +34,20 @@ public sealed record ExamplePrivacy
     public required double ClipNorm { get; init; }
 
     /// <summary>
-    /// z: the noise on each coordinate of the sum has standard deviation z x C. It must be positive and finite, because
-    /// clipping alone gives no privacy.
+    /// z: the noise on each coordinate of the sum has standard deviation z x C. The multiplier must be positive and finite,
+    /// because clipping alone gives no privacy.
     /// </summary>
     [Range(double.Epsilon, 1e6, MaximumIsExclusive = true)]
     public required double NoiseMultiplier { get; init; }
 
     /// <summary>
-    /// The delta at which a site reports its spent epsilon, in (0, 1). It is meaningful only below 1 / (number of examples).
+    /// The delta at which a site reports its spent epsilon, in (0, 1). The guarantee is meaningful only if delta is below 1 /
+    /// (number of examples).
     /// </summary>
     [Range(double.Epsilon, 1, MaximumIsExclusive = true)]
     public double Delta { get; init; } = 1e-5;
 
-    /// <summary>DP-SGD, or DP-FTRL for sites that cannot sample.</summary>
+    /// <summary>The privacy mechanism: DP-SGD, or DP-FTRL for sites that cannot sample batches randomly.</summary>
     [DefaultValue(ExampleMechanism.Sgd)]
     public ExampleMechanism Mechanism { get; init; }
 

@@ -6,18 +6,20 @@ namespace FedActors.Core.Clients;
 /// <summary>A site's training settings for a round: the client-side hyperparameters of FedAvg.</summary>
 public sealed record LocalTraining
 {
-    /// <summary>E: passes over the local examples, one or more.</summary>
+    /// <summary>E: the number of passes over the local examples; at least 1.</summary>
     [Range(1, int.MaxValue)]
     public int Epochs { get; init; } = 1;
 
-    /// <summary>B: examples per mini-batch; 0 uses all examples as one batch.</summary>
+    /// <summary>B: the number of examples per mini-batch; 0 uses all examples as one batch.</summary>
     public int BatchSize { get; init; } = 10;
 
-    /// <summary>The local step size, positive.</summary>
+    /// <summary>The local learning rate; positive.</summary>
     [Range(double.Epsilon, double.MaxValue)]
     public double LearningRate { get; init; } = 0.1;
 
-    /// <summary>Heavy-ball momentum in [0, 1); starts at zero in every round. SGD only.</summary>
+    /// <summary>
+    /// The heavy-ball momentum coefficient, in [0, 1). The velocity is reset to zero in every round. Applies to SGD only.
+    /// </summary>
     [Range(0, 1, MaximumIsExclusive = true)]
     public double Momentum { get; init; }
 
@@ -25,29 +27,29 @@ public sealed record LocalTraining
     [Range(0, double.MaxValue)]
     public double WeightDecay { get; init; }
 
-    /// <summary>SGD or Adam.</summary>
+    /// <summary>The local optimiser: SGD or Adam.</summary>
     public LocalOptimizer Optimizer { get; init; } = LocalOptimizer.Sgd;
 
-    /// <summary>Adam's decay of the first moment, in [0, 1).</summary>
+    /// <summary>Adam's decay rate for the first moment, in [0, 1).</summary>
     [Range(0, 1, MaximumIsExclusive = true)]
     public double AdamBeta1 { get; init; } = 0.9;
 
-    /// <summary>Adam's decay of the second moment, in [0, 1).</summary>
+    /// <summary>Adam's decay rate for the second moment, in [0, 1).</summary>
     [Range(0, 1, MaximumIsExclusive = true)]
     public double AdamBeta2 { get; init; } = 0.999;
 
-    /// <summary>Adam's denominator offset, positive.</summary>
+    /// <summary>Adam's epsilon, which is added to the denominator; positive.</summary>
     [Range(double.Epsilon, double.MaxValue)]
     public double AdamEpsilon { get; init; } = 1e-8;
 
     /// <summary>
-    /// The maximum number of optimiser steps per round; 0 for no limit. It lets a slow site deliver partial work.
+    /// The maximum number of optimiser steps per round; 0 for no limit. The limit lets a slow site deliver partial work.
     /// </summary>
     public int StepsMax { get; init; }
 
     /// <summary>
-    /// Whether to return the mean gradient at the received model instead of training. It covers all local examples, or one
-    /// batch if <see cref="StepsMax"/> is 1.
+    /// Whether to return the mean gradient at the received model instead of training. The gradient covers all local examples,
+    /// or one batch if <see cref="StepsMax"/> is 1.
     /// </summary>
     public bool GradientOnly { get; init; }
 
@@ -78,7 +80,7 @@ public sealed record LocalTraining
     /// </summary>
     public ExamplePrivacy? ExamplePrivacy { get; init; }
 
-    /// <summary>The strategy whose client side the site runs; null for plain local training.</summary>
+    /// <summary>The strategy whose client-side step the site runs; null for plain local training.</summary>
     public StrategyTerms? Strategy { get; init; }
 
     /// <summary>How the update is compressed before it is sent.</summary>
@@ -95,7 +97,7 @@ public sealed record LocalTraining
     [DefaultValue(false)]
     public bool WantsMetrics { get; init; }
 
-    /// <summary>Returns the number of optimiser steps for a site with that many examples; at least 1.</summary>
+    /// <summary>Returns the number of optimiser steps for a site with the given number of examples; at least 1.</summary>
     public int StepsOn(long examples)
     {
         double batches = BatchSize == 0 ? 1 : Math.Ceiling((double)examples / BatchSize);
@@ -103,7 +105,7 @@ public sealed record LocalTraining
         return (int)Math.Max(1, StepsMax > 0 ? Math.Min(steps, StepsMax) : steps);
     }
 
-    /// <summary>Returns the number of steps in one epoch over that many examples; at least 1.</summary>
+    /// <summary>Returns the number of steps in one epoch over the given number of examples; at least 1.</summary>
     public int StepsPerPass(long examples) =>
         BatchSize == 0 || GradientOnly || BatchSize >= examples ? 1 : (int)Math.Min(int.MaxValue, (examples + BatchSize - 1) / BatchSize);
 
@@ -130,12 +132,12 @@ public enum LocalOptimizer
 /// </summary>
 public sealed record LocalObjective
 {
-    /// <summary>mu: the strength of the pull towards the anchor; zero or more.</summary>
+    /// <summary>mu: the coefficient of the proximal term, which pulls the model towards the anchor; zero or more.</summary>
     public double Proximal { get; init; }
 
-    /// <summary>float32[d]; null for the model that training starts from.</summary>
+    /// <summary>The centre of the proximal term, as float32[d]; null to use the model that training starts from.</summary>
     public float[]? Anchor { get; init; }
 
-    /// <summary>float32[d], added to every gradient; null for zeros.</summary>
+    /// <summary>A float32[d] vector that is added to every gradient; null for no correction.</summary>
     public float[]? Correction { get; init; }
 }

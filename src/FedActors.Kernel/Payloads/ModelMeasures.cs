@@ -10,7 +10,7 @@ internal static class ModelMeasures
     public static bool IsBetter(this ModelMeasure measure, double value, double than) => measure.IsMoreBetter() ? value > than : value < than;
 
     /// <summary>
-    /// Returns true for a classification measure, false for a regression measure, and null if it applies to any model.
+    /// Returns true for a classification measure, false for a regression measure, and null for a measure that applies to both.
     /// </summary>
     public static bool? IsOfClasses(this ModelMeasure measure) => measure switch
     {
@@ -19,7 +19,9 @@ internal static class ModelMeasures
         _ => true,
     };
 
-    /// <summary>The built-in measure of that name; <see cref="ModelMeasure.Named"/> for any other.</summary>
+    /// <summary>
+    /// Returns the built-in measure with the given name, or <see cref="ModelMeasure.Named"/> for any other name.
+    /// </summary>
     public static ModelMeasure Parse(string name) => Names.ToList().IndexOf(name) is >= 0 and var index ? (ModelMeasure)index : ModelMeasure.Named;
 
     public static string Name(this ModelMeasure measure) => measure == ModelMeasure.Named ? "named" : Names[(int)measure];

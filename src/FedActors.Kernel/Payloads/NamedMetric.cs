@@ -7,7 +7,7 @@ namespace FedActors.Core.Metrics;
 /// </summary>
 /// <param name="Name">The name chosen by the script: 1 to 64 bytes without control characters.</param>
 /// <param name="Kind">How the value is computed from the total and the count.</param>
-/// <param name="Total">The sum over examples, tokens or pixels.</param>
+/// <param name="Total">The sum of the metric over all examples, tokens or pixels.</param>
 /// <param name="Count">The number of examples, tokens or pixels; zero or more.</param>
 public sealed record NamedMetric(string Name, MetricKind Kind, double Total, double Count)
 {
@@ -35,7 +35,7 @@ public sealed record NamedMetric(string Name, MetricKind Kind, double Total, dou
     /// <summary>The metric's name in tables and exports, which show training and test metrics side by side.</summary>
     internal string Label => IsOfTraining ? (Name.StartsWith("train_", StringComparison.Ordinal) ? Name : $"train_{Name}") : LabelOf(Name);
 
-    /// <summary>Returns the label of an evaluation metric.</summary>
+    /// <summary>Returns the name under which an evaluation metric appears in tables and exports.</summary>
     internal static string LabelOf(string name) => name is "loss" or "accuracy" ? $"test_{name}" : name;
 
     internal bool IsValid => IsName(Name) && Enum.IsDefined(Kind) && Math.Abs(Total) < SizeEnd && Count is >= 0 and < SizeEnd;

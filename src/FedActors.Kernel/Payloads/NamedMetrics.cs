@@ -3,10 +3,10 @@ namespace FedActors.Core.Payloads;
 /// <summary>Operations on lists of named metrics. An empty list is represented by null, so that JSON omits it.</summary>
 internal static class NamedMetrics
 {
-    /// <summary>The maximum number of evaluation metrics, and separately of training metrics.</summary>
+    /// <summary>The maximum number of evaluation metrics. The same limit applies separately to training metrics.</summary>
     public const int CountMax = 32;
 
-    /// <summary>Returns the reason why a site's list is invalid, or null if it is valid.</summary>
+    /// <summary>Returns the reason why a site's list of metrics is invalid, or null if it is valid.</summary>
     public static string? Validate(IReadOnlyList<NamedMetric>? metrics) => metrics is null ? null
         : metrics.Any(metric => metric is not { IsValid: true })
             ? $"a named metric needs a name of 1 to {NamedMetric.NameBytesMax} bytes, a finite total and a count of 0 or more"
@@ -17,7 +17,7 @@ internal static class NamedMetrics
         : null;
 
     /// <summary>Sums the sites' metrics in the given order. A metric without a finite value is omitted.</summary>
-    /// <param name="problem">Describes a metric that sites reported but that had to be omitted; null if there is none.</param>
+    /// <param name="problem">Describes a reported metric that had to be omitted; null if there is none.</param>
     public static IReadOnlyList<NamedMetric>? Pool(IEnumerable<IEnumerable<NamedMetric>?> sites, out string? problem)
     {
         problem = null;
@@ -54,7 +54,7 @@ internal static class NamedMetrics
             : $"The metric {string.Join(", ", partial)}. Return it from every site's evaluate, and allow it in node.policy.";
     }
 
-    /// <summary>The first few distinct problems as one text; null if there are none.</summary>
+    /// <summary>Joins the first few distinct problems into one string. Returns null if there are none.</summary>
     public static string? Join(params IEnumerable<string?> problems) => problems.OfType<string>().Distinct().Take(4).ToArray() switch
     {
         [] => null,
@@ -77,7 +77,7 @@ internal static class NamedMetrics
     public static double? ValueOf(this IEnumerable<NamedMetric>? metrics, string name) =>
         metrics.Tested().FirstOrDefault(metric => metric.Name == name && double.IsFinite(metric.Value))?.Value;
 
-    /// <summary>Values by label, for JSON; null if there are none.</summary>
+    /// <summary>Returns the metric values keyed by display name, for JSON output; null if there are none.</summary>
     public static IReadOnlyDictionary<string, double>? ByLabel(this IEnumerable<NamedMetric>? metrics) => metrics
         ?.Where(metric => double.IsFinite(metric.Value)).DistinctBy(metric => metric.Label).OrNull()
         ?.ToDictionary(metric => metric.Label, metric => metric.Value);

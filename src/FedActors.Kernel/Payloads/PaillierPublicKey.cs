@@ -6,8 +6,8 @@ namespace FedActors.Core.SecureAggregation;
 /// <remarks>
 /// P. Paillier, "Public-key cryptosystems based on composite degree residuosity classes", EUROCRYPT 1999, with g = n + 1 and
 /// the short blinding exponents of I. Damgård, M. Jurik, J. Nielsen, "A generalization of Paillier's public-key system with
-/// applications to electronic voting", 2010: powers of one residue, published by the key's owner, replace powers of random
-/// numbers. A weak residue exposes only data that the owner could decrypt anyway.
+/// applications to electronic voting", 2010. Encryption uses powers of one residue, published by the key's owner, instead of
+/// powers of random numbers. A weak residue exposes only data that the owner could decrypt anyway.
 /// </remarks>
 public sealed class PaillierPublicKey
 {
@@ -37,12 +37,14 @@ public sealed class PaillierPublicKey
 
     public static int CipherLengthOf(int bits) => bits / 4;
 
-    /// <summary>Returns the size in bytes of a public key with that many bits: n and a residue modulo n^2.</summary>
+    /// <summary>
+    /// Returns the size in bytes of a public key with the given modulus length. The key consists of n and a residue modulo n^2.
+    /// </summary>
     public static int LengthOf(int bits) => (bits / 8) + CipherLengthOf(bits);
 
     public static bool IsLength(int bits) => bits is >= BitsMin and <= BitsMax && bits % BitsStep == 0;
 
-    /// <summary>Parses an untrusted key. Returns null if its length or one of its numbers is invalid.</summary>
+    /// <summary>Parses an untrusted key. Returns null if the length, the modulus or the residue is invalid.</summary>
     public static PaillierPublicKey? Read(ReadOnlySpan<byte> bytes)
     {
         int bits = bytes.Length / 3 * 8;
@@ -80,12 +82,12 @@ public sealed class PaillierPublicKey
 }
 
 /// <summary>
-/// Packs many numbers of <see cref="NumberBits"/> bits into one ciphertext. Each has a bit field wide enough for the sum over
-/// the whole cohort. The topmost field holds a tag, from which the key holder can verify which clients are in the sum.
+/// Packs many numbers of <see cref="NumberBits"/> bits into one ciphertext. Each number has a bit field wide enough for the sum
+/// over the whole cohort. The topmost field holds a tag, from which the key holder can verify which clients are in the sum.
 /// </summary>
 public readonly record struct PaillierPacking
 {
-    /// <summary>The width of the prime field in which encrypted sums are secret-shared.</summary>
+    /// <summary>The width in bits of the prime field in which encrypted sums are secret-shared.</summary>
     internal const int NumberBits = 61;
 
     /// <summary>The exclusive bound on a sum's magnitude, so that its sign can be recovered.</summary>
@@ -97,7 +99,7 @@ public readonly record struct PaillierPacking
         PerCipher = ((keyBits - 1) / FieldBits) - 1;
     }
 
-    /// <summary>The width of one number's field in bits. A sum over the cohort cannot overflow it.</summary>
+    /// <summary>The width of one number's bit field. A sum over the cohort cannot overflow the field.</summary>
     public int FieldBits { get; }
 
     /// <summary>The number of values packed into one ciphertext.</summary>

@@ -4,6 +4,10 @@ namespace FedActors.Core.Regions;
 /// <param name="Scale">
 /// The fixed-point scale for the region's updates. All regions use the same scale, so that their sums can be added.
 /// </param>
-/// <param name="ExamplesMax">The number of examples that the region announced. Its sum must not claim more.</param>
-/// <param name="WeightMax">The weight that the region announced. Its sum must not exceed it.</param>
+/// <param name="ExamplesMax">
+/// The number of examples that the region announced. The region's sum must not claim more examples.
+/// </param>
+/// <param name="WeightMax">
+/// The total weight that the region announced. The weight of the region's sum must not exceed this value.
+/// </param>
 public sealed record RegionOrder(FixedPointScale Scale, long ExamplesMax, long WeightMax);

@@ -1,6 +1,9 @@
 namespace FedActors.Core.Regions;
 
-/// <summary>The size of a region's sum. The same two numbers are in the header of its body, whose digest is signed.</summary>
+/// <summary>
+/// The number of updates and the total weight in a region's sum. Both are also in the header of the sum's body, whose digest is
+/// signed.
+/// </summary>
 /// <param name="Centres">The number of updates in the sum.</param>
 /// <param name="Weight">The total weight of those updates.</param>
 public sealed record RegionShare(int Centres, long Weight)

@@ -20,10 +20,10 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
 
     private const int ChunkLength = 1024;
 
-    /// <summary>The exponent of the finest scale. The coarsest scale has the negated exponent.</summary>
+    /// <summary>The exponent of the finest scale. The coarsest scale uses the negative of this exponent.</summary>
     public const int ExponentMax = 60;
 
-    // An element must be exact in float64 before it is rounded.
+    // The maximum magnitude of a scaled element, which must be exactly representable in float64 before it is rounded.
     private const double TermMax = 1L << 52;
 
     public int ElementLength => RingBits / 8;
@@ -33,7 +33,9 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
 
     /// <summary>Returns the finest encoding in which a sum over the cohort cannot overflow.</summary>
     /// <param name="noiseMax">The headroom for one client's noise, in ring units.</param>
-    /// <exception cref="ArgumentException">There is no such scale.</exception>
+    /// <exception cref="ArgumentException">
+    /// No scale is coarse enough to avoid overflow and fine enough for the values.
+    /// </exception>
     public static RingEncoding For(int ringBits, float valueMax, long weightMax, int cohort, long noiseMax = 0)
     {
         for (int exponent = ExponentMax; exponent >= -ExponentMax; exponent--)
@@ -90,8 +92,8 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
             + "weight, or a coarser scale.");
 
     /// <summary>Writes a client's vector: the update's elements, then its weight.</summary>
-    /// <param name="update">float32[d]; finite, clamped to ValueMax element by element.</param>
-    /// <param name="ring">Bytes of d + 1 elements, little-endian.</param>
+    /// <param name="update">The update as float32[d]. Each element must be finite, and is clamped to ValueMax.</param>
+    /// <param name="ring">The destination buffer for d + 1 little-endian elements.</param>
     /// <param name="rounding">The randomness for unbiased stochastic rounding; null rounds to nearest, ties to even.</param>
     /// <exception cref="ArgumentException">A length or the weight is wrong, or an element is not finite.</exception>
     [SkipLocalsInit]
@@ -122,8 +124,8 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
         Write([weight], ring[^ElementLength..]);
     }
 
-    /// <summary>Reads elements as numbers from -2^(b-1) to 2^(b-1) - 1.</summary>
-    /// <param name="ring">As many elements as <paramref name="values"/>, little-endian.</param>
+    /// <summary>Reads ring elements as signed integers from -2^(b-1) to 2^(b-1) - 1, where b is the ring width in bits.</summary>
+    /// <param name="ring">The little-endian ring elements, one for each element of <paramref name="values"/>.</param>
     public void Read(ReadOnlySpan<byte> ring, Span<long> values)
     {
         Invariant.Require(ring.Length == values.Length * ElementLength);
@@ -136,7 +138,7 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
     }
 
     /// <summary>Decodes elements from ring units to values, and divides them by a divisor such as the total weight.</summary>
-    /// <param name="ring">As many elements as <paramref name="values"/>, little-endian.</param>
+    /// <param name="ring">The little-endian ring elements, one for each element of <paramref name="values"/>.</param>
     [SkipLocalsInit]
     public void Decode(ReadOnlySpan<byte> ring, double divisor, Span<double> values)
     {

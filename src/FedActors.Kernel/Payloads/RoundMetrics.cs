@@ -1,20 +1,26 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>The metrics of a round. Means are computed over the round's own accepted updates, in slot order.</summary>
+/// <summary>
+/// The metrics of a round. Means are computed in slot order over the accepted updates, excluding carried-over ones.
+/// </summary>
 /// <param name="TrainLoss">The mean training loss, weighted by examples; null if only carried-over updates were accepted.</param>
 /// <param name="LocalLoss">
 /// The mean loss of the round's starting model on the sites' training examples, weighted by example count. For sites of equal
-/// size it is L = 1/N sum L_i. Null if no site measured it.
+/// size this is L = 1/N sum L_i. Null if no site measured the loss.
 /// </param>
 /// <param name="LocalAccuracy">
 /// The accuracy of the round's starting model over all the sites' training examples; null if it was not measured.
 /// </param>
-/// <param name="EvaluatedLoss">The loss of the new model on the aggregator's test examples; null if it has none.</param>
-/// <param name="EvaluatedAccuracy">The accuracy of the new model on the aggregator's test examples; null if it has none.</param>
-/// <param name="UpdateNorm">The Euclidean norm of the new model minus the old model.</param>
+/// <param name="EvaluatedLoss">
+/// The loss of the new model on the aggregator's test examples; null if the aggregator has no test examples.
+/// </param>
+/// <param name="EvaluatedAccuracy">
+/// The accuracy of the new model on the aggregator's test examples; null if the aggregator has no test examples.
+/// </param>
+/// <param name="UpdateNorm">The Euclidean norm of the difference between the new model and the old model.</param>
 /// <param name="LocalLossMedian">
-/// The unweighted upper median of the site losses behind <paramref name="LocalLoss"/>. If at most half of the sites understate
-/// their loss, it is at least the loss of one honest site. Null if no site measured it.
+/// The unweighted upper median of the site losses that <paramref name="LocalLoss"/> averages. If at most half of the sites
+/// understate their loss, the median is at least the loss of one honest site. Null if no site measured the loss.
 /// </param>
 public sealed record RoundMetrics(
     double? TrainLoss = null,
@@ -35,8 +41,8 @@ public sealed record RoundMetrics(
     public IReadOnlyList<NamedMetric>? Named { get; init; }
 
     /// <summary>
-    /// The number of sites that evaluated the round's starting model, which the test metrics in <see cref="Named"/> then
-    /// describe. Null if those metrics describe the new model, or if there are none.
+    /// The number of sites that evaluated the round's starting model. If set, the test metrics in <see cref="Named"/> describe
+    /// that model. Null if the test metrics describe the new model, or if there are none.
     /// </summary>
     public int? TestedSites { get; init; }
 
@@ -44,18 +50,19 @@ public sealed record RoundMetrics(
     public string? Problem { get; init; }
 
     /// <summary>
-    /// The accuracy to display: the aggregator's if available, otherwise the sites'; null if neither was measured.
+    /// The accuracy to display: measured by the aggregator if available, otherwise by the sites; null if it was not measured.
     /// </summary>
     public double? Accuracy => EvaluatedAccuracy ?? LocalAccuracy;
 
     /// <summary>
-    /// The data behind the displayed loss and accuracy: "test" for the aggregator's test examples, "train" for the sites'
-    /// training examples, or null if no model was evaluated.
+    /// The data on which the displayed loss and accuracy were measured: "test" for the aggregator's test examples, "train" for
+    /// the sites' training examples, or null if no model was evaluated.
     /// </summary>
     public string? MeasuredOn => EvaluatedLoss is not null ? "test" : LocalLoss is not null ? "train" : null;
 
     /// <summary>
-    /// The loss to display: the aggregator's if available, otherwise the sites' evaluation loss, otherwise the training loss.
+    /// The loss to display: the aggregator's test loss if available, otherwise the sites' evaluation loss, otherwise the
+    /// training loss.
     /// </summary>
     public double? Loss => EvaluatedLoss ?? LocalLoss ?? TrainLoss;
 }

@@ -2,7 +2,7 @@ namespace FedActors.Core.Privacy;
 
 /// <summary>The differential privacy parameters in a round's plan.</summary>
 /// <param name="ClipNorm">C: the maximum norm of an update in the sum.</param>
-/// <param name="SumMultiplier">The standard deviation of the sum's noise, divided by C.</param>
+/// <param name="SumMultiplier">The standard deviation of the noise on the sum, divided by the clip bound C.</param>
 /// <param name="CountNoise">
 /// The standard deviation of the noise on the count of unclipped updates; null if the clip bound is fixed.
 /// </param>
@@ -12,7 +12,7 @@ namespace FedActors.Core.Privacy;
 public sealed record RoundPrivacy(
     PrivacyMechanism Mechanism, double ClipNorm, double SumMultiplier, double? CountNoise, double Denominator, NoiseKind Noise = NoiseKind.DiscreteGaussian);
 
-/// <summary>Who adds the noise of client-level differential privacy.</summary>
+/// <summary>Specifies which party adds the noise for client-level differential privacy.</summary>
 public enum PrivacyMechanism
 {
     None,
@@ -26,7 +26,7 @@ public enum PrivacyMechanism
     Distributed,
 }
 
-/// <summary>The integer distribution of the noise on sums.</summary>
+/// <summary>The discrete distribution from which the noise on sums is drawn.</summary>
 public enum NoiseKind
 {
     DiscreteGaussian,
@@ -38,8 +38,10 @@ public enum NoiseKind
     Skellam,
 }
 
-/// <summary>The privacy cost of a committed round. It is part of the record, so no model is released without it.</summary>
-/// <param name="LedgerVersion">The ledger entry that was written before the noise was drawn.</param>
+/// <summary>
+/// The privacy cost of a committed round. The cost is part of the round's record, so every released model has a recorded cost.
+/// </summary>
+/// <param name="LedgerVersion">The version of the ledger entry that was written before the noise was drawn.</param>
 /// <param name="Epsilon">The population's total epsilon after this round, at <paramref name="Delta"/>.</param>
 /// <param name="SamplingRate">The sampling rate q used for accounting.</param>
 /// <param name="ClipNorm">The clip bound C of this round.</param>

@@ -3,7 +3,7 @@ using System.ComponentModel.DataAnnotations;
 namespace FedActors.Core.Policy;
 
 /// <summary>The description of a run that each task carries, so that a site can decide whether to take part.</summary>
-/// <param name="UploadsMin">The minimum number of updates with which a round's result is released.</param>
+/// <param name="UploadsMin">The minimum number of updates required to release a round's result.</param>
 /// <param name="Privacy">The run's differential privacy guarantee; null if there is none.</param>
 public sealed record RunTerms(
     [property: JsonPropertyName("run"), MaxLength(RunTerms.RunIdLengthMax)] string RunId, int Cohort, int UploadsMin,
@@ -30,6 +30,6 @@ public enum PrivacyUnit
     None,
     Example,
 
-    /// <summary>A whole site, and therefore also each of its examples.</summary>
+    /// <summary>Protects a whole site, and therefore also each of its examples.</summary>
     Client,
 }

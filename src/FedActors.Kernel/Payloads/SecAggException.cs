@@ -38,21 +38,23 @@ public enum SecAggRule
     OwnKey,
     TooFew,
 
-    /// <summary>A sealed share cannot be decrypted, or a reconstructed secret does not match its announcement.</summary>
+    /// <summary>
+    /// An encrypted share cannot be decrypted, or a reconstructed secret does not match the value announced for it.
+    /// </summary>
     BadShare,
 
-    /// <summary>The survivor list omits this client, or includes a client whose shares it does not hold.</summary>
+    /// <summary>The survivor list omits this client, or includes a client from which this client holds no shares.</summary>
     Survivors,
 
     /// <summary>
-    /// Both secrets of one client were requested, or a survivor's secret was requested as if it had dropped out.
+    /// Both secrets of one client were requested, or a survivor's secret was requested as if the survivor had dropped out.
     /// </summary>
     BothSecrets,
 
-    /// <summary>The body arrived after the survivor list was closed.</summary>
+    /// <summary>The update body arrived after the survivor list was finalised.</summary>
     Late,
 
-    /// <summary>The summed weight is impossible for the survivors.</summary>
+    /// <summary>The total weight in the sum is outside the range that the surviving clients could have contributed.</summary>
     Weight,
 }
 

@@ -15,7 +15,7 @@ public abstract record SecAggAsk
         public override SecAggStage Stage => SecAggStage.Sharing;
     }
 
-    /// <summary>Stage 2: the client masks its update once it is trained.</summary>
+    /// <summary>Stage 2: the client masks its update once training has finished.</summary>
     public sealed record Mask(ShareInbox Inbox) : SecAggAsk
     {
         public override SecAggStage Stage => SecAggStage.Masking;
@@ -49,7 +49,7 @@ public abstract record SecAggReply
         public override SecAggStage Stage => SecAggStage.Advertising;
     }
 
-    /// <summary>Stage 1: the client's sealed shares.</summary>
+    /// <summary>Stage 1: the client's encrypted secret shares.</summary>
     public sealed record Shares(SealedShares Sealed) : SecAggReply
     {
         public override SecAggStage Stage => SecAggStage.Sharing;
@@ -86,7 +86,7 @@ public enum SecAggStage
 
 /// <summary>Stage 0, client to server: fresh public keys, signed with the identity of the site.</summary>
 /// <param name="MaskKey">The key-agreement key from which masks, or the tags of encrypted updates, are derived.</param>
-/// <param name="Signature">The site's signature over the setting, the slot and all keys.</param>
+/// <param name="Signature">The site's signature over the protocol parameters, the slot and all keys.</param>
 /// <param name="SumKey">The client's Paillier key, under which sums are encrypted; null if it is not a key holder.</param>
 public sealed record KeyAdvertisement(
     Sha256Digest Context, int Slot, AgreementPoint ShareKey, AgreementPoint MaskKey, byte[] Signature, PaillierPublicKey? SumKey = null);
@@ -97,14 +97,14 @@ public sealed record KeyAdvertisement(
 /// <param name="Advertised">The advertisements in ascending slot order.</param>
 public sealed record NeighbourKeys(Sha256Digest Context, IReadOnlyList<KeyAdvertisement> Advertised);
 
-/// <summary>Stage 1, client to server: the shares of the client's two secrets, sealed for each neighbour.</summary>
+/// <summary>Stage 1, client to server: the shares of the client's two secrets, encrypted for each neighbour.</summary>
 /// <param name="Cohort">The digest of the key list that the client received.</param>
 /// <param name="SelfMask">The digest of the client's self-mask secret, so that a wrong reconstruction is detected.</param>
 /// <param name="Shares">One share per neighbour, in ascending slot order.</param>
 public sealed record SealedShares(
     Sha256Digest Context, Sha256Digest Cohort, int Slot, Sha256Digest SelfMask, IReadOnlyList<SealedShare> Shares);
 
-/// <summary>Stage 2, server to client: the shares that the client's neighbours sealed for it.</summary>
+/// <summary>Stage 2, server to client: the secret shares that the client's neighbours encrypted for it.</summary>
 /// <param name="Shares">The shares, identified by sender, in ascending slot order.</param>
 public sealed record ShareInbox(Sha256Digest Context, IReadOnlyList<SealedShare> Shares);
 
@@ -113,9 +113,9 @@ public sealed record ShareInbox(Sha256Digest Context, IReadOnlyList<SealedShare>
 public sealed record SurvivorList(Sha256Digest Context, IReadOnlyList<int> Survivors);
 
 /// <summary>
-/// Stage 3, client to server: the client's commitment to the only survivor list for which it will reveal shares.
+/// Stage 3, client to server: the client's signature on the survivor list. The client will reveal shares for this list only.
 /// </summary>
-/// <param name="Signature">The site's signature over the setting, the cohort and the list.</param>
+/// <param name="Signature">The site's signature over the protocol parameters, the cohort and the survivor list.</param>
 public sealed record SurvivorSignature(Sha256Digest Context, int Slot, byte[] Signature);
 
 /// <summary>
@@ -123,9 +123,9 @@ public sealed record SurvivorSignature(Sha256Digest Context, int Slot, byte[] Si
 /// </summary>
 /// <param name="Alive">The surviving neighbours, whose self-masks must be removed, in ascending order.</param>
 /// <param name="Dropped">The neighbours that dropped out, whose pair masks must be removed, in ascending order.</param>
-/// <param name="Signatures">Signatures by distinct survivors, as many as the setting requires.</param>
+/// <param name="Signatures">Signatures by distinct survivors, as many as the protocol parameters require.</param>
 /// <param name="Sum">
-/// The sum encrypted under this client's key, <see cref="SecAggSetting.SumLength"/> bytes; null if updates are masked.
+/// The sum encrypted under this client's key, <see cref="SecAggSetting.SumLength"/> bytes long; null if updates are masked.
 /// </param>
 public sealed record UnmaskRequest(
     Sha256Digest Context, IReadOnlyList<int> Alive, IReadOnlyList<int> Dropped, IReadOnlyList<SurvivorSignature> Signatures, byte[]? Sum = null);
@@ -144,7 +144,10 @@ public sealed record RevealedShare(int Owner, byte[] Bytes)
     internal const int Length = 32;
 }
 
-/// <summary>The shares of both secrets of one client, sealed for one neighbour and bound to setting, cohort, sender and receiver.</summary>
+/// <summary>
+/// The shares of both secrets of one client, encrypted for one neighbour and bound to the protocol parameters, cohort, sender
+/// and receiver.
+/// </summary>
 /// <param name="Slot">
 /// The peer's slot: the receiver when sent to the server, and the sender when forwarded to the neighbour.
 /// </param>

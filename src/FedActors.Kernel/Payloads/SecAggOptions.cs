@@ -3,7 +3,7 @@ namespace FedActors.Core.SecureAggregation;
 /// <summary>A run's secure aggregation options.</summary>
 public sealed record SecAggOptions
 {
-    /// <summary>The ring width of masked bodies. An element has four bytes, like a float.</summary>
+    /// <summary>The ring width of masked bodies, in bits. An element takes four bytes, like a float32.</summary>
     public const int RingBits = 32;
 
     public SecAggKind Kind { get; init; } = SecAggKind.SecaggPlus;
@@ -24,7 +24,7 @@ public sealed record SecAggOptions
     public int Dimension { get; init; }
 
     /// <summary>
-    /// The cap on an update's weight; further examples add no weight. Halving it leaves one more bit for the values.
+    /// The maximum weight of an update; further examples add no weight. Halving this limit leaves one more bit for the values.
     /// </summary>
     public long WeightMax { get; init; } = 1000;
 }
@@ -42,8 +42,8 @@ public enum SecAggKind
     SecaggPlus,
 
     /// <summary>
-    /// Updates are encrypted for several key holders in the cohort, a threshold of whom decrypt the sum. Suitable for small
-    /// models.
+    /// Updates are encrypted for several key holders in the cohort. A threshold number of the key holders decrypt the sum.
+    /// Suitable for small models.
     /// </summary>
     Paillier,
 }
@@ -59,7 +59,7 @@ public sealed record MaskedTask(
     SecAggSetting Setting, long? NoiseDeviation, NoiseKind Noise = NoiseKind.DiscreteGaussian, long? CountDeviation = null);
 
 /// <summary>
-/// Adds a client's share of distributed privacy noise to a chunk of its quantised update, before masking. It is called for each
-/// chunk in order, and never for the weight.
+/// Adds a client's share of distributed privacy noise to a chunk of its quantised update, before masking. The delegate is
+/// called for each chunk in order, and never for the weight element.
 /// </summary>
 public delegate void RingNoise(Span<long> values);

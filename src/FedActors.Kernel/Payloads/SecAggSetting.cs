@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace FedActors.Core.SecureAggregation;
 
 /// <summary>
-/// The parameters shared by all parties in one attempt of a round. Their digest is bound into every key, sealed share and
-/// signature, so the server cannot give clients different settings or replay shares from another round.
+/// The parameters shared by all parties in one attempt at a round. Every key, encrypted share and signature is bound to the
+/// digest of these parameters, so the server cannot give clients different parameters or replay shares from another round.
 /// </summary>
 public sealed record SecAggSetting
 {
@@ -22,8 +22,8 @@ public sealed record SecAggSetting
     public const int KeyCohortMax = 128;
 
     /// <summary>
-    /// The maximum size in bytes of a sum under one Paillier key. Encoded as text, it fits into a 64 KiB message together with
-    /// the cohort's signatures.
+    /// The maximum size in bytes of a sum encrypted under one Paillier key. Encoded as text, such a sum fits into a 64 KiB
+    /// message together with the cohort's signatures.
     /// </summary>
     public const int SumLengthMax = 1 << 15;
 
@@ -57,7 +57,8 @@ public sealed record SecAggSetting
     public required int SurvivorsMin { get; init; }
 
     /// <summary>
-    /// The number of clients that may collude with the server without enabling it to get two different survivor lists signed.
+    /// The maximum number of clients that may collude with the server. Up to this number, the server cannot get two different
+    /// survivor lists signed.
     /// </summary>
     public int ColludersMax { get; init; }
 
@@ -65,11 +66,14 @@ public sealed record SecAggSetting
     public int KeyBits { get; init; }
 
     /// <summary>
-    /// Whether the vector starts with a flag for "within the clip bound". Only the noisy sum of these flags is ever visible.
+    /// Whether the client's vector starts with a flag that is set if the update was within the clip bound. Only the noisy sum
+    /// of these flags is ever visible.
     /// </summary>
     public bool CountsClip { get; init; }
 
-    /// <summary>The number of slots for the named metrics of one evaluation and one training.</summary>
+    /// <summary>
+    /// The maximum number of metric slots, which is enough for the named metrics of both evaluation and training.
+    /// </summary>
     internal const int MetricSlotsMax = 2 * NamedMetrics.CountMax;
 
     /// <summary>The number of elements per metric slot: the digits of the total, then the digits of the count.</summary>
@@ -89,12 +93,12 @@ public sealed record SecAggSetting
     public int RingLength => checked(Elements * Encoding.ElementLength);
 
     /// <summary>
-    /// The size of a client's upload in bytes: the masked vector, or one encrypted share of it for each key holder.
+    /// The size of a client's upload in bytes: the masked vector, or one encrypted share of the vector for each key holder.
     /// </summary>
     public int BodyLength => IsMasked ? RingLength : checked(Degree * SumLength);
 
     /// <summary>
-    /// The length of a client's vector in float32 slots. Unlike the length in bytes, it fits into an int for any model.
+    /// The length of a client's vector in float32 slots. Unlike the length in bytes, this value fits into an int for any model.
     /// </summary>
     internal int RingValues => checked(Elements * (Encoding.ElementLength / sizeof(float)));
 
@@ -115,7 +119,7 @@ public sealed record SecAggSetting
     public PaillierPacking Packing => new(KeyBits, CohortMax);
 
     /// <summary>
-    /// The slots of the Paillier key holders. They rotate by round to spread the work. Empty if updates are masked.
+    /// The slots of the Paillier key holders, which rotate each round to spread the work. Empty if updates are masked.
     /// </summary>
     public IReadOnlyList<int> Holders => IsMasked ? []
         : [.. Enumerable.Range(0, Degree).Select(place => (int)((((long)Round.Value * Degree) + Attempt + place) % CohortMax))];
@@ -130,7 +134,8 @@ public sealed record SecAggSetting
     public int ParticipantsMin => Math.Max(SurvivorsMin, Threshold + 1);
 
     /// <summary>
-    /// Returns an error if the setting is invalid, or null. A setting received from a server must be validated before use.
+    /// Returns an error if the parameters are invalid, or null if they are valid. Parameters received from a server must be
+    /// validated before use.
     /// </summary>
     public SecAggException? Validate() =>
         RunId.Length is 0 or > RunIdLengthMax || Round.Value < 1 || Attempt < 1
@@ -161,7 +166,9 @@ public sealed record SecAggSetting
             + $"{wanted}.");
     }
 
-    /// <summary>Checks that enough key holders have advertised Paillier keys, and that no other client has.</summary>
+    /// <summary>
+    /// Checks that enough key holders have advertised Paillier keys, and that no other client has advertised one.
+    /// </summary>
     internal void RequireSumKeys(IReadOnlyList<KeyAdvertisement> advertised)
     {
         foreach (KeyAdvertisement keys in advertised)
@@ -188,7 +195,7 @@ public sealed record SecAggSetting
         Model.CopyTo(bytes);
         hash.AppendData(bytes);
 
-        // Unused optional fields are omitted, so that the digest of plain masking matches that of older releases.
+        // Unused optional fields are omitted, so that the digest for basic masking is the same as in older releases.
         long[] more = MetricSlots > 0 ? [KeyBits, CountsClip ? 1 : 0, MetricSlots] : IsMasked && !CountsClip ? [] : [KeyBits, CountsClip ? 1 : 0];
         foreach (long number in (long[])[Round.Value, Attempt, Dimension, Encoding.RingBits, BitConverter.SingleToInt32Bits(Encoding.ValueMax),
             Encoding.WeightMax, Encoding.Exponent, Encoding.NoiseMax, CohortMax, Degree, Threshold, SurvivorsMin, ColludersMax, .. more])

@@ -9,7 +9,7 @@ public enum SiteMetrics
     GlobalLoss = 2,
     GlobalAccuracy = 4,
 
-    /// <summary>The number of examples. A site that withholds it is weighted as if it had one example.</summary>
+    /// <summary>The number of examples. A site that withholds this number is weighted as if it had one example.</summary>
     Examples = 8,
     Steps = 16,
 
@@ -18,19 +18,20 @@ public enum SiteMetrics
     TestAccuracy = 64,
 
     /// <summary>
-    /// The names and types of the table's columns, and the levels of its categories and labels, sent before a run starts.
+    /// The names and types of the table's columns, and the levels of its categorical and label columns. These are sent before a
+    /// run starts.
     /// </summary>
     Columns = 128,
 
     /// <summary>
-    /// Counts, means, squares and a coarse histogram of each column. They are disclosed only within the sums over all sites,
-    /// and are masked if the run masks updates.
+    /// The count, mean, sum of squares and a coarse histogram of each column. These statistics are disclosed only as part of
+    /// sums over all sites, and are masked if the run uses secure aggregation.
     /// </summary>
     ColumnSums = 256,
 
     /// <summary>
     /// Aggregated predictions of committed models on the held-out examples: the confusion matrix and the score distribution.
-    /// AUC, recall and similar metrics are derived from them, also across sites.
+    /// AUC, recall and similar metrics are derived from these, both per site and across sites.
     /// </summary>
     TestScores = 512,
 

@@ -2,9 +2,9 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Strategies;
 
-/// <summary>A strategy's name and settings, as a task sends them to the sites.</summary>
+/// <summary>A strategy's name and settings, as sent to the sites in a task.</summary>
 /// <param name="name">The strategy's name.</param>
-/// <param name="settings">The strategy's named settings, in the order in which it reads them.</param>
+/// <param name="settings">The strategy's named settings, in the order in which the strategy reads them.</param>
 public sealed class StrategyTerms(string name, IReadOnlyList<StrategySetting> settings) : IEquatable<StrategyTerms>
 {
     /// <summary>The maximum number of settings of a strategy.</summary>

@@ -82,7 +82,7 @@ public sealed record UpdateCompression
 /// <summary>The wire encoding of an update's values.</summary>
 public enum ValueCode
 {
-    /// <summary>Unchanged float32: four bytes.</summary>
+    /// <summary>Unchanged float32 values, at four bytes each.</summary>
     Float32,
 
     /// <summary>
@@ -93,12 +93,15 @@ public enum ValueCode
     /// <summary>Rounded to the nearest bfloat16, ties to even: two bytes, eight significant bits, the range of float32.</summary>
     Bfloat16,
 
-    /// <summary>One of 255 multiples of the block's scale: one byte.</summary>
+    /// <summary>Quantised to one of 255 multiples of the block's scale, at one byte per value.</summary>
     Int8,
 
-    /// <summary>One of 15 multiples of the block's scale, or one of 16 optimised levels after a rotation: four bits.</summary>
+    /// <summary>
+    /// Quantised to one of 15 multiples of the block's scale, or to one of 16 optimised levels after a rotation, at four bits
+    /// per value.
+    /// </summary>
     Int4,
 
-    /// <summary>Plus or minus the block's scale: one bit.</summary>
+    /// <summary>Quantised to plus or minus the block's scale, at one bit per value.</summary>
     Sign,
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// Reuses large arrays by length. Boosted trees answer hundreds of queries with a few lengths, and a new array for each would
-/// cost more in page faults than it takes to fill. Not thread-safe.
+/// Caches large arrays by length for reuse. Training boosted trees takes hundreds of queries with only a few distinct answer
+/// lengths, and the page faults of a new array would cost more than filling the array. Not thread-safe.
 /// </summary>
 internal sealed class ArrayCache<T>
     where T : unmanaged
@@ -12,7 +12,7 @@ internal sealed class ArrayCache<T>
     private readonly Dictionary<int, T[]> _arrays = [];
     private long _bytes;
 
-    /// <summary>Returns an array with undefined contents. The caller may use it until the next call.</summary>
+    /// <summary>Returns an array with undefined contents. The caller may use the array until the next call.</summary>
     public T[] Take(int length)
     {
         if (_arrays.TryGetValue(length, out T[]? array))

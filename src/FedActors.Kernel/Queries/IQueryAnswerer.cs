@@ -9,6 +9,6 @@ internal interface IQueryAnswerer
 }
 
 /// <summary>
-/// Thrown if a site refuses a query. The message leaves the site, so it must disclose nothing about single rows.
+/// Thrown if a site refuses a query. The message leaves the site, so it must disclose nothing about individual rows.
 /// </summary>
 internal sealed class QueryRefusedException(string message) : Exception(message);

@@ -7,35 +7,41 @@ namespace FedActors.Core.Queries;
 /// </summary>
 internal interface IQuerySource
 {
-    /// <summary>The state before the first query.</summary>
+    /// <summary>Returns the state before the first query.</summary>
     byte[] Start();
 
-    /// <summary>The next query; null if the computation has finished.</summary>
+    /// <summary>Returns the next query, or null if the computation has finished.</summary>
     Query? Ask(ReadOnlyMemory<byte> state);
 
-    /// <summary>The state after a round.</summary>
-    /// <param name="total">The sum of all sites' answers to <see cref="Ask"/> of that state, modulo 2^64.</param>
+    /// <summary>Returns the state after a round.</summary>
+    /// <param name="total">
+    /// The sum, modulo 2^64, of all sites' answers to the query that <see cref="Ask"/> returned for this state.
+    /// </param>
     /// <exception cref="MalformedInputException">
-    /// The data do not allow the computation. The run fails with this message.
+    /// The computation cannot be performed on the sites' data. The run fails with this exception's message.
     /// </exception>
     byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total);
 
-    /// <summary>The result of a finished state.</summary>
+    /// <summary>Returns the result of a finished computation, given its final state.</summary>
     byte[] Finish(ReadOnlyMemory<byte> state);
 
     /// <summary>
-    /// Whether to store this state. A source with a large state may skip rounds; a new leader then repeats the rounds after the
-    /// last checkpoint.
+    /// Whether to store this state as a checkpoint. A computation with a large state may skip checkpoints; a new leader then
+    /// replays the rounds after the last checkpoint.
     /// </summary>
     bool IsCheckpointDue(ReadOnlyMemory<byte> state) => true;
 
-    /// <summary>Returns the stored form of a state, including any data that the state only refers to.</summary>
+    /// <summary>Returns a self-contained checkpoint of a state, including any external data that the state refers to.</summary>
     byte[] Checkpoint(byte[] state) => state;
 
-    /// <summary>Loads a checkpoint. Returns its state, and whether later rounds may have been committed without one.</summary>
+    /// <summary>
+    /// Loads a checkpoint. Returns the stored state, and whether later rounds may have been committed without a checkpoint.
+    /// </summary>
     (byte[] State, bool MayLag) Restore(byte[] checkpoint) => (checkpoint, false);
 
-    /// <summary>Rebuilds a committed query from its body. It is called only after a checkpoint that lags.</summary>
+    /// <summary>
+    /// Rebuilds a committed query from its body. Called only if the restored checkpoint is older than the last committed round.
+    /// </summary>
     Query Describe(byte[] query) => throw new NotSupportedException();
 }
 

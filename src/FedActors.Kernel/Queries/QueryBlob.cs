@@ -11,18 +11,21 @@ internal static class QueryBlob
     /// <summary>The maximum size of a query, state or result, in bytes.</summary>
     public const int BytesMax = 1 << 28;
 
-    /// <summary>The value that a computation's records have instead of a strategy name.</summary>
+    /// <summary>The value stored in place of the strategy name in a computation's records.</summary>
     public const string RecordKind = "query";
 
     /// <summary>
-    /// The record kind in a region, whose records refer to the parent run's queries and have no state or result.
+    /// The record kind for a computation in a region. Such records refer to the parent run's queries and have no state or
+    /// result.
     /// </summary>
     public const string RegionRecordKind = "region-query";
 
     /// <summary>Whether the record refers to a computation's blobs instead of models.</summary>
     public static bool IsOfComputation(RoundRecord record) => record.Strategy is RecordKind or RegionRecordKind;
 
-    /// <summary>Whether this is the last record of a computation. Its next model is then the result.</summary>
+    /// <summary>
+    /// Whether this is the last record of a computation. In that record, the next-model digest identifies the result.
+    /// </summary>
     public static bool IsResult(RoundRecord record) => record is { Strategy: RecordKind, ServerVectors: null };
 
     /// <exception cref="MalformedInputException">There are more than <see cref="BytesMax"/> bytes.</exception>

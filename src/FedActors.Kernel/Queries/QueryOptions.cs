@@ -1,7 +1,7 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>The sites that answer the queries of a computation, and whether their answers are masked.</summary>
-/// <param name="Cohort">The sites in ascending order. Every round needs all of them.</param>
+/// <param name="Cohort">The sites in ascending order. All of them must answer in every round.</param>
 internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMasked)
 {
     /// <summary>The sites' names by slot, for messages. If null, messages use the sites' numbers.</summary>
@@ -21,7 +21,7 @@ internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMaske
                 + "derive the other's answer from the sum. Add a site, or set aggregation.encryption = none."
         : null;
 
-    /// <summary>Returns the description of a query that is sent in tasks, before key agreement.</summary>
+    /// <summary>Returns the query metadata that is sent in tasks before key agreement.</summary>
     public QueryTask TaskOf(Query query) =>
         new(QueryBlob.LengthFor(query.Body.Length), query.AnswerLength + (IsMasked ? 1 : 0), IsMasked, Keys: null)
         {

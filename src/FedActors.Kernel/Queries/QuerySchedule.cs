@@ -8,17 +8,18 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
 {
     private const string PolicyRefusal = "policy: ";
 
-    // A site returns this reason to a stale leader that has already been replaced. A stale leader must not end the run.
+    // The reason with which a site declines a task from a leader that has been replaced. Such a stale leader must not end the
+    // run.
     private const string ChainRefusal = "policy: chain";
 
     private ClientId[] _reported = [];
     private int _failures;
     private string? _closeFailure;
 
-    // The query that follows the open round. It takes effect when that round is committed.
+    // The query for the round after the open one. It takes effect when the open round is committed.
     private QueryTask? _next;
 
-    // The last committed round, if the next round may reuse its keys.
+    // The plan of the last committed round, if the next round may reuse that round's keys.
     private RoundPlan? _keyed;
 
     /// <summary>The query of the next round.</summary>

@@ -2,7 +2,7 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Queries;
 
-/// <summary>The sum of the answers to one query, modulo 2^64. Masks cancel in it once all sites have answered.</summary>
+/// <summary>The sum of the answers to one query, modulo 2^64. The masks cancel out once all sites have answered.</summary>
 internal sealed class QuerySum(bool isMasked) : ISumWork, IClosedSum
 {
     private const int PerValue = sizeof(long) / sizeof(float);
@@ -12,7 +12,7 @@ internal sealed class QuerySum(bool isMasked) : ISumWork, IClosedSum
 
     public ReadOnlyMemory<long> Values => _total.AsMemory(0, Dimension);
 
-    /// <remarks>A body is read completely before it is added.</remarks>
+    /// <remarks>Always true, because a body is read completely before it is added.</remarks>
     public bool IsIntact => true;
 
     public int Dimension { get; private set; }

@@ -1,10 +1,12 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>A site's work in a computation. Each int64 of the answer occupies two float32 elements of the update.</summary>
-/// <param name="isMaskedLater">Whether only the masked answer leaves the site, so that the plain one needs no digest.</param>
+/// <param name="isMaskedLater">
+/// Whether the answer is masked before it leaves the site, so that the unmasked answer needs no digest.
+/// </param>
 internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = false) : ISiteWork
 {
-    /// <summary>The prefix of the reason for a permanent refusal, which a retry would not change.</summary>
+    /// <summary>The prefix that marks a refusal as permanent, meaning that a retry would also be refused.</summary>
     public const string Refused = "refused: ";
 
     private readonly ArrayCache<float> _updates = new();
@@ -13,12 +15,12 @@ internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = fa
     {
         try
         {
-            // A cancelled answer may still be running when the next begins, and answerers keep caches.
+            // A cancelled query may still be running when the next one starts, and both would use the answerer's caches.
             lock (answerer)
             {
                 ReadOnlySpan<float> answer = MemoryMarshal.Cast<long, float>(answerer.Answer(QueryBlob.Unpack(model), cancellation));
 
-                // A cancelled task must not overwrite the update of its successor.
+                // A cancelled task must not overwrite the next task's update.
                 cancellation.ThrowIfCancellationRequested();
                 float[] values = _updates.Take(answer.Length);
                 answer.CopyTo(values);
@@ -40,7 +42,7 @@ internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = fa
         Ready(MemoryMarshal.Cast<long, float>(answer).ToArray(), Sha256Digest.Of(MemoryMarshal.AsBytes(answer)));
 
     /// <remarks>
-    /// The note always reports one example, because a site's row count may be disclosed only within the answer.
+    /// The metadata always reports one example, because a site's row count may be disclosed only within the answer.
     /// </remarks>
     public static UpdateNote NoteOf(Sha256Digest answer) => new(answer, Examples: 1, Steps: 0, null, null, null);
 

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Randomness;
 
 /// <summary>
-/// The purpose of a random stream. Streams with different purposes are independent, so changing the use of one does not affect
-/// another.
+/// The purpose of a random stream. Streams with different purposes are independent, so changing how one stream is used does not
+/// affect the others.
 /// </summary>
 public enum RandomPurpose
 {
@@ -28,7 +28,7 @@ public enum RandomPurpose
     /// <summary>Privacy noise in simulation; real runs use the operating system's generator.</summary>
     PrivacyNoise = 13,
 
-    /// <summary>The options of a chaos world.</summary>
+    /// <summary>The randomly generated settings of a chaos test scenario.</summary>
     World = 14,
 
     /// <summary>Stochastic rounding and other random choices of update transforms.</summary>

@@ -5,8 +5,9 @@ namespace FedActors.Core.Randomness;
 /// and whenever it is created. Not cryptographically secure.
 /// </summary>
 /// <remarks>
-/// Philox4x32 with 10 rounds: J. Salmon, M. Moraes, R. Dror, D. Shaw, "Parallel random numbers: as easy as 1, 2, 3", SC 2011. The
-/// 128-bit counter holds (block index, round, slot), the 64-bit key holds seed and purpose, so streams cannot overlap.
+/// Philox4x32 with 10 rounds: J. Salmon, M. Moraes, R. Dror, D. Shaw, "Parallel random numbers: as easy as 1, 2, 3", SC 2011.
+/// The 128-bit counter holds (block index, round, slot) and the 64-bit key holds the random seed and the purpose, so streams
+/// cannot overlap.
 /// </remarks>
 public sealed class SeededRandom
 {
@@ -16,7 +17,7 @@ public sealed class SeededRandom
     private int _used = Block.Length;
     private double _spareGaussian = double.NaN;
 
-    /// <summary>Opens the stream with that identity at its start.</summary>
+    /// <summary>Creates the stream identified by the arguments, positioned at its start.</summary>
     /// <param name="round">The round, or any other number that distinguishes streams with the same purpose.</param>
     public SeededRandom(ulong seed, int round, int slot, RandomPurpose purpose)
     {
@@ -28,8 +29,8 @@ public sealed class SeededRandom
     }
 
     /// <summary>
-    /// Returns the stream's first <see cref="NextDouble"/> without allocating it. Use it for millions of streams that each
-    /// supply one number.
+    /// Returns a stream's first <see cref="NextDouble"/> without allocating the stream. Use this method if millions of streams
+    /// each supply one number.
     /// </summary>
     /// <param name="seed">The random seed. All parameters have the same meaning as in the constructor.</param>
     public static double FirstDouble(ulong seed, int round, int slot, RandomPurpose purpose)
@@ -54,10 +55,10 @@ public sealed class SeededRandom
 
     public ulong NextUInt64() => NextUInt32() | ((ulong)NextUInt32() << 32);
 
-    /// <summary>Uniform in [0, 1) with 53 random bits.</summary>
+    /// <summary>Returns a uniform sample from [0, 1) with 53 random bits.</summary>
     public double NextDouble() => ToDouble(NextUInt64());
 
-    /// <summary>Uniform in {0, ..., bound - 1}, without bias.</summary>
+    /// <summary>Returns an unbiased uniform sample from {0, ..., bound - 1}.</summary>
     /// <remarks>D. Lemire, "Fast random integer generation in an interval", ACM TOMACS 2019.</remarks>
     public int NextInt(int bound)
     {
@@ -79,7 +80,7 @@ public sealed class SeededRandom
 
     public bool NextBool(double probability) => probability > 0 && NextDouble() < probability;
 
-    /// <summary>Normally distributed with mean 0 and standard deviation 1 (polar method of Marsaglia and Bray, 1964).</summary>
+    /// <summary>Returns a standard normal sample (polar method of Marsaglia and Bray, 1964).</summary>
     public double NextGaussian()
     {
         if (!double.IsNaN(_spareGaussian))
@@ -108,17 +109,20 @@ public sealed class SeededRandom
     /// <summary>Returns a log-normal sample, given the mean and standard deviation of its logarithm.</summary>
     public double NextLogNormal(double logMean, double logDeviation) => Math.Exp(logMean + (logDeviation * NextGaussian()));
 
-    /// <summary>Pareto distributed: scale / U^(1/shape), at least <paramref name="scale"/>.</summary>
-    /// <param name="scale">The smallest value, positive.</param>
-    /// <param name="shape">The tail's exponent, positive; smaller is heavier.</param>
+    /// <summary>
+    /// Returns a Pareto-distributed sample, scale / U^(1/shape) for a uniform U. The result is at least
+    /// <paramref name="scale"/>.
+    /// </summary>
+    /// <param name="scale">The minimum value of the distribution; positive.</param>
+    /// <param name="shape">The tail exponent; positive. Smaller values give a heavier tail.</param>
     public double NextPareto(double scale, double shape) => ParetoOf(NextDouble(), scale, shape);
 
     /// <summary>Converts a uniform sample to a Pareto-distributed one.</summary>
-    /// <param name="scale">The smallest value, positive.</param>
-    /// <param name="shape">The tail's exponent, positive; smaller is heavier.</param>
+    /// <param name="scale">The minimum value of the distribution; positive.</param>
+    /// <param name="shape">The tail exponent; positive. Smaller values give a heavier tail.</param>
     public static double ParetoOf(double uniform, double scale, double shape) => scale / Math.Pow(1 - uniform, 1 / shape);
 
-    /// <summary>Gamma distributed with scale 1.</summary>
+    /// <summary>Returns a gamma-distributed sample with scale 1.</summary>
     /// <remarks>G. Marsaglia, W. Tsang, "A simple method for generating gamma variables", ACM TOMS 2000.</remarks>
     public double NextGamma(double shape)
     {
@@ -155,7 +159,10 @@ public sealed class SeededRandom
     }
 
     /// <summary>Draws distinct indices uniformly from {0, ..., population - 1}, in random order, in O(count) memory.</summary>
-    /// <remarks>Robert Floyd's algorithm: J. Bentley, "Programming pearls: a sample of brilliance", CACM 1987; then shuffled.</remarks>
+    /// <remarks>
+    /// Uses Robert Floyd's algorithm (J. Bentley, "Programming pearls: a sample of brilliance", CACM 1987), then shuffles the
+    /// result.
+    /// </remarks>
     public int[] Sample(int population, int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);
@@ -173,7 +180,7 @@ public sealed class SeededRandom
         return drawn;
     }
 
-    /// <summary>The finaliser of SplitMix64: neighbouring seeds, purposes and blocks get unrelated keys.</summary>
+    /// <summary>The SplitMix64 finaliser, which maps adjacent random seeds, purposes and blocks to unrelated keys.</summary>
     internal static ulong Mix(ulong value)
     {
         value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9UL;

@@ -2,7 +2,7 @@ namespace FedActors.Core.Randomness;
 
 /// <summary>
 /// Supplies deterministic bytes instead of secret ones, so that a simulation is reproducible. Anyone who knows the random seed
-/// can predict them, so never use this class in real runs.
+/// can predict the bytes, so never use this class in real runs.
 /// </summary>
 /// <param name="round">The round, or any other number that distinguishes streams.</param>
 internal class SeededSecrets(ulong seed, int round, int slot, RandomPurpose purpose = RandomPurpose.PrivacyNoise) : ISecretRandomness

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>One update in a committed round.</summary>
-/// <param name="Key">The update's task. It belongs to an earlier round if the update was carried over.</param>
+/// <param name="Key">The key of the update's task. The task belongs to an earlier round if the update was carried over.</param>
 /// <param name="Examples">The number of local examples that the update was trained on.</param>
 /// <param name="Weight">The update's integer weight in the sum.</param>
 /// <param name="Body">SHA-256 of the update.</param>
@@ -11,7 +11,8 @@ namespace FedActors.Core.Rounds;
 /// otherwise null.
 /// </param>
 /// <param name="HandedIn">
-/// The version that the update was trained for, if it was deferred until it could be masked with others; otherwise null.
+/// The model version that the update was trained for, if the update was deferred until it could be masked together with other
+/// updates; otherwise null.
 /// </param>
 public sealed record AcceptedUpdate(
     TaskKey Key,
@@ -27,6 +28,6 @@ public sealed record AcceptedUpdate(
     /// <summary>The round that the update was trained for.</summary>
     public RoundNumber TrainedFor => HandedIn ?? Key.Round;
 
-    /// <summary>The number of site updates in this sum, if it came from a region; otherwise null.</summary>
+    /// <summary>The number of site updates that this update combines, if it is a region's sum; otherwise null.</summary>
     public int? Centres { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>The journal's answer to an append.</summary>
+/// <summary>The result of appending a record to the journal.</summary>
 public enum CommitOutcome
 {
     /// <summary>The record is durable. This includes the case in which the same record was already stored.</summary>
@@ -11,6 +11,6 @@ public enum CommitOutcome
     /// </summary>
     Fenced,
 
-    /// <summary>It is unknown whether the record is durable. Appending it again is safe and resolves the outcome.</summary>
+    /// <summary>The record may or may not be durable. Appending the record again is safe and resolves the outcome.</summary>
     Unknown,
 }

@@ -9,7 +9,8 @@ namespace FedActors.Core.Records;
 internal static class ReceiptJson
 {
     /// <summary>
-    /// The maximum size of one serialised receipt. Two certificates, two signatures and a proof fill at most half of it.
+    /// The maximum size in bytes of one serialised receipt. Two certificates, two signatures and a proof take at most half of
+    /// this size.
     /// </summary>
     public const int BytesMax = 32 * 1024;
 
@@ -24,8 +25,8 @@ internal static class ReceiptJson
         RecordTypes.Default.CountersignedText);
 
     /// <summary>
-    /// Serialises a round's receipts. Certificates are replaced by their digests, because they would double the size and are
-    /// the same in every round.
+    /// Serialises a round's receipts. Each certificate is replaced by its digest, because certificates would double the size
+    /// and are the same in every round.
     /// </summary>
     public static byte[] Write(IReadOnlyList<SignedReceipt> receipts) => JsonSerializer.SerializeToUtf8Bytes(
         new RoundText<Sha256Digest>(RoundFormat, [.. receipts.Select(receipt => ReceiptText<Sha256Digest>.Of(receipt, receipt.Receipt.Certificate))]),

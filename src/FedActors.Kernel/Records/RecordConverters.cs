@@ -48,7 +48,7 @@ internal static class RecordConverters
     /// </summary>
     internal sealed class OfMeasure : JsonConverter<double?>
     {
-        // Unmeasured values are omitted from the JSON.
+        // Null values never reach this converter, because unmeasured values are omitted from the JSON.
         public override bool HandleNull => true;
 
         public override double? Read(ref Utf8JsonReader json, Type type, JsonSerializerOptions options) =>

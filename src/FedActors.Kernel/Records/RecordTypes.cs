@@ -1,6 +1,6 @@
 namespace FedActors.Core.Records;
 
-/// <summary>The JSON serialisation of records and receipts. Its output is hashed and stored.</summary>
+/// <summary>The JSON serialisation of records and receipts. The output is hashed and stored.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace FedActors.Core.Receipts;
 
-/// <summary>The receipts that a round's record commits to, in record order, and their Merkle tree.</summary>
+/// <summary>The receipts covered by a round's record, in record order, and their Merkle tree.</summary>
 public sealed class RoundReceipts : IReadOnlyList<SignedReceipt>
 {
     private readonly IReadOnlyList<SignedReceipt> _receipts;
@@ -22,7 +22,7 @@ public sealed class RoundReceipts : IReadOnlyList<SignedReceipt>
 
     public SignedReceipt this[int index] => _receipts[index];
 
-    /// <summary>Countersigns all receipts with one signature. Call it after the round is committed.</summary>
+    /// <summary>Countersigns all receipts with one signature. Call this method after the round is committed.</summary>
     /// <param name="seed">The aggregator's identity.</param>
     public IReadOnlyList<CountersignedReceipt> Countersign(RoundNumber round, Sha256Digest record, ISiteTrust seed)
     {

@@ -1,12 +1,12 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// A committed round, with everything needed to audit it, chained to the previous record by SHA-256. It is written to the
-/// journal in one fenced append. A round without a record has no effect.
+/// A committed round, with everything needed to audit it, chained to the previous record by SHA-256. The record is written to
+/// the journal in one fenced append. A round without a record has no effect.
 /// </summary>
 public sealed record RoundRecord
 {
-    /// <summary>The format of new records.</summary>
+    /// <summary>The format version of newly written records.</summary>
     public const int FormatLast = 2;
 
     /// <summary>
@@ -19,10 +19,10 @@ public sealed record RoundRecord
     [JsonPropertyName("run")]
     public required string RunId { get; init; }
 
-    /// <summary>The round, counted from 1 without gaps.</summary>
+    /// <summary>The round number, starting at 1 without gaps.</summary>
     public required RoundNumber Round { get; init; }
 
-    /// <summary>Which attempt succeeded.</summary>
+    /// <summary>The number of the attempt that succeeded.</summary>
     public required int Attempt { get; init; }
 
     /// <summary>The epoch of the aggregator that committed the round.</summary>
@@ -37,10 +37,12 @@ public sealed record RoundRecord
     /// <summary>SHA-256 of the run's effective configuration.</summary>
     public required Sha256Digest Configuration { get; init; }
 
-    /// <summary>The name of the aggregation strategy, followed by that of the robust rule, if any.</summary>
+    /// <summary>The name of the aggregation strategy, followed by the name of the robust aggregation rule, if any.</summary>
     public required string Strategy { get; init; }
 
-    /// <summary>The exact sum's scale: an update value x of weight w counts as round(x w 2^exponent).</summary>
+    /// <summary>
+    /// The fixed-point scale of the sum: an update value x with weight w contributes round(x * w * 2^exponent).
+    /// </summary>
     public required int ScaleExponent { get; init; }
 
     /// <summary>Digest of the model the round started from.</summary>
@@ -52,11 +54,11 @@ public sealed record RoundRecord
     /// <summary>The digest of the strategy's server state for the next round, such as momentum; null if there is none.</summary>
     public Sha256Digest? ServerVectors { get; init; }
 
-    /// <summary>SHA-256 of the ring sum.</summary>
+    /// <summary>The SHA-256 digest of the round's exact integer sum.</summary>
     [JsonPropertyName("sum")]
     public required Sha256Digest SumDigest { get; init; }
 
-    /// <summary>The cohort by slot.</summary>
+    /// <summary>The selected clients, in slot order.</summary>
     public required IReadOnlyList<ClientId> Cohort { get; init; }
 
     /// <summary>The accepted updates, ordered by round and then by slot, so carried-over updates come first.</summary>
@@ -68,7 +70,7 @@ public sealed record RoundRecord
     /// <summary>Slots whose client was lost, left or declined.</summary>
     public required IReadOnlyList<int> Dropouts { get; init; }
 
-    /// <summary>Slots whose update failed admission.</summary>
+    /// <summary>Slots whose update failed validation.</summary>
     public required IReadOnlyList<int> Refused { get; init; }
 
     /// <summary>Slots that were given less work than the others, in ascending order.</summary>
@@ -94,19 +96,24 @@ public sealed record RoundRecord
     /// <summary>The hash of the previous record; 64 zeros for round 1.</summary>
     public required Sha256Digest Previous { get; init; }
 
-    /// <summary>The number of sites behind the accepted updates, if some of them are sums of regions; otherwise null.</summary>
+    /// <summary>
+    /// The number of sites that contributed to the accepted updates, if some updates are sums from regions; otherwise null.
+    /// </summary>
     public int? CentresBehind =>
         Accepted.Any(update => update.Centres is not null) ? Accepted.Sum(update => update.Centres ?? 1) : null;
 
-    /// <summary>The data that a node needs to compute the hash; null in format 1, whose hash is that of the JSON.</summary>
+    /// <summary>
+    /// The digests that a node needs to compute the record's hash; null in format 1, in which the hash is the digest of the
+    /// JSON.
+    /// </summary>
     public RecordLink? Link => Format == 1 ? null : OwnLink;
 
     /// <summary>The hash by which the next record refers to this one.</summary>
     public Sha256Digest Hash => HashOf(OwnLink);
 
     /// <summary>
-    /// Cached, because serialising a large cohort takes milliseconds and the journal, the machine and the nodes all need the
-    /// hash.
+    /// Cached, because serialising a large cohort takes milliseconds and the journal, the state machine and the nodes all need
+    /// the hash.
     /// </summary>
     private RecordLink OwnLink =>
         _link.Of(this) ?? _link.Keep(this, new RecordLink(Previous, Sha256Digest.Of(RoundRecordJson.Write(this))));

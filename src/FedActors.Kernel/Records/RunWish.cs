@@ -6,7 +6,7 @@ public enum RunWish
     /// <summary>Keep running.</summary>
     Run,
 
-    /// <summary>Finish the open round, and start no other until the run is resumed.</summary>
+    /// <summary>Finish the open round, and start no further round until the run is resumed.</summary>
     Pause,
 
     /// <summary>Stop permanently. An open round is abandoned, and committed rounds are kept.</summary>

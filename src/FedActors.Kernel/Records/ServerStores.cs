@@ -1,33 +1,37 @@
 namespace FedActors.Core.Edges;
 
-/// <summary>Stores committed rounds. The journal, not the aggregator, decides who may commit.</summary>
+/// <summary>Stores committed rounds. The journal, not the aggregator, enforces who may commit.</summary>
 public interface IRoundJournal
 {
     /// <summary>
-    /// Appends a record if its epoch holds the lease and it directly follows the last round. Idempotent: appending the same
-    /// record again reports it as committed.
+    /// Appends a record if the record's epoch holds the lease and its round directly follows the last round. Idempotent:
+    /// appending the same record again reports it as committed.
     /// </summary>
     CommitOutcome Append(RoundRecord record);
 
-    /// <summary>Whether that epoch holds the lease, and may therefore append records.</summary>
+    /// <summary>Whether the given epoch holds the lease, and may therefore append records.</summary>
     bool IsLedIn(string runId, Epoch epoch);
 
-    /// <summary>The last committed record of a run, or null before the first.</summary>
+    /// <summary>Returns the last committed record of a run, or null if no round is committed yet.</summary>
     RoundRecord? Last(string runId);
 
     /// <summary>
-    /// Returns a run's committed records in order, from the given round. A damaged tail that was never acknowledged is omitted.
+    /// Returns a run's committed records in order, starting at the given round. A damaged, unacknowledged write at the end of
+    /// the journal is ignored.
     /// </summary>
     IReadOnlyList<RoundRecord> Read(string runId, int from = 1, int countMax = int.MaxValue);
 }
 
 /// <summary>
-/// Stores a region's last closed round before its sum is sent to the parent run. After a failover, the new leader commits that
-/// round unchanged if the parent run reports that the sum was counted.
+/// Stores a region's last closed round before the region's sum is sent to the parent run. After a failover, the new leader
+/// commits that round unchanged if the parent run reports that the sum was counted.
 /// </summary>
 public interface IClosedRounds
 {
-    /// <summary>Stores a record that has no next model yet, replacing the previous one, if its epoch holds the lease.</summary>
+    /// <summary>
+    /// Stores a record that has no next model yet, replacing the previously stored record. The record's epoch must hold the
+    /// lease.
+    /// </summary>
     CommitOutcome Keep(RoundRecord closed);
 
     /// <summary>Returns the record last stored for a run, or null if there is none.</summary>
@@ -38,8 +42,8 @@ public interface IClosedRounds
 public interface IPrivacyLedgerStore
 {
     /// <summary>
-    /// Appends an entry if its epoch holds the lease and its version follows the population's last one. Idempotent: appending
-    /// the same entry again reports it as committed.
+    /// Appends an entry if the entry's epoch holds the lease and its version directly follows the population's latest version.
+    /// Idempotent: appending the same entry again reports it as committed.
     /// </summary>
     CommitOutcome Append(PrivacyDraw draw);
 
@@ -56,7 +60,7 @@ public interface IReceiptStore
     /// <summary>Stores the receipts of a round that is about to be committed. Idempotent.</summary>
     void Keep(string runId, RoundNumber round, Sha256Digest root, IReadOnlyList<SignedReceipt> receipts);
 
-    /// <summary>Returns the ordered receipts with that root, or null if they are not stored.</summary>
+    /// <summary>Returns the ordered receipts with the given Merkle root, or null if they are not stored.</summary>
     IReadOnlyList<SignedReceipt>? Find(string runId, RoundNumber round, Sha256Digest root);
 }
 
@@ -69,30 +73,31 @@ public interface IRunRegistry
     RegisteredRun Open(RegisteredRun run);
 
     /// <summary>
-    /// Replaces a run's configuration and initial model, provided that none of its rounds is committed. Privacy charges of its
-    /// failed attempts remain, and its earlier settings are kept for audits.
+    /// Replaces a run's configuration and initial model, provided that the run has no committed round. Privacy charges for
+    /// failed attempts remain, and the earlier settings are kept for audits.
     /// </summary>
-    /// <param name="run">The run with its new configuration. Its desired state does not change.</param>
+    /// <param name="run">The run with its new configuration. The run's desired state does not change.</param>
     /// <returns>
-    /// The run's stored entry. It still has the old configuration if a round is committed or another seed node is the leader.
+    /// The run's stored entry. The entry keeps the old configuration if a round is committed or another seed node is the
+    /// leader.
     /// </returns>
     RegisteredRun Correct(RegisteredRun run, SeedIncarnation holder, Epoch epoch);
 
     /// <summary>Returns a run's settings from before each correction, oldest first.</summary>
     IReadOnlyList<EarlierSettings> Earlier(string runId);
 
-    /// <summary>Stores the run's desired state, which the current leader and all later ones obey.</summary>
+    /// <summary>Stores the run's desired state, which the current leader and all later leaders apply.</summary>
     bool SetWish(string runId, RunWish wish);
 
     IReadOnlyList<RegisteredRun> All();
 
-    /// <summary>One run by its name; null if there is none.</summary>
+    /// <summary>Returns the run with the given name, or null if there is none.</summary>
     RegisteredRun? Find(string runId) => All().FirstOrDefault(run => run.RunId == runId);
 }
 
 /// <summary>
-/// All sites that have ever joined, shared by all seed nodes. It maps each site's name to its number and counts its
-/// incarnations.
+/// The registry of all sites that have ever joined, shared by all seed nodes. It maps each site's name to the site's number and
+/// counts the site's incarnations.
 /// </summary>
 public interface ISiteRegistry
 {
@@ -112,20 +117,20 @@ public interface ISiteRegistry
 
 /// <summary>
 /// The federation's single lease, which determines the leader. Only the store's clock is used, so clock skew between seed nodes
-/// is harmless. If a call throws, its outcome is unknown; claiming again is safe and resolves it.
+/// is harmless. If a call throws, its outcome is unknown; claiming again is safe and resolves the outcome.
 /// </summary>
 public interface ILeaseStore
 {
     /// <summary>
-    /// Acquires the lease if it is free, has expired, or is held at the epoch that the claim may take over. Renews it if the
-    /// claimant holds it. A renewal keeps the epoch. Every other acquisition gets a higher epoch, which fences all earlier
-    /// ones, even if the claimant was the previous holder.
+    /// Acquires the lease if it is free, has expired, or is held at the epoch that the claim may take over. Renews the lease if
+    /// the claimant already holds it. A renewal keeps the epoch. Every other acquisition gets a higher epoch, which fences all
+    /// earlier epochs, even if the claimant was the previous holder.
     /// </summary>
     /// <returns>The lease after the claim. <see cref="LeaseView.IsHeldBy"/> shows whether the claim succeeded.</returns>
     LeaseView Claim(LeaseClaim claim);
 
     LeaseView Look();
 
-    /// <summary>Releases the lease immediately. Has no effect unless the caller holds it at that epoch.</summary>
+    /// <summary>Releases the lease immediately. Has no effect unless the caller holds the lease at the given epoch.</summary>
     void Release(SeedIncarnation holder, Epoch epoch);
 }

@@ -2,5 +2,7 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>A slot that was given less work than the others.</summary>
 /// <param name="StepsMax">The slot's maximum number of optimiser steps.</param>
-/// <param name="BatchSize">The slot's batch size, if it was smaller than the others'; otherwise null.</param>
+/// <param name="BatchSize">
+/// The slot's batch size, if it was smaller than the batch size of the other slots; otherwise null.
+/// </param>
 public readonly record struct SizedSlot(int Slot, int StepsMax, int? BatchSize = null);

@@ -1,7 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// Derives a round's deadline from the durations of recent updates, between <see cref="AtLeast"/> and the run's deadline.
+/// Options for deriving a round's deadline from the durations of recent updates. The result lies between <see cref="AtLeast"/>
+/// and the run's configured deadline.
 /// </summary>
 public sealed record AdaptiveDeadlineOptions
 {
@@ -11,7 +12,7 @@ public sealed record AdaptiveDeadlineOptions
     /// <summary>The quantile of recent update durations on which the deadline is based, in (0, 1].</summary>
     public double Percentile { get; init; } = 0.9;
 
-    /// <summary>The multiple of that quantile that a round waits; at least 1.</summary>
+    /// <summary>The factor by which the duration quantile is multiplied to get the deadline; at least 1.</summary>
     public double Factor { get; init; } = 2;
 
     /// <summary>The minimum deadline.</summary>

@@ -1,7 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The late updates from earlier rounds that are added to this round, up to the weight that the cohort leaves unused.
+/// The late updates from earlier rounds that are added to this round. Their total weight is limited to the capacity of the sum
+/// that the cohort does not need.
 /// </summary>
 internal sealed class CarriedUpdates
 {
@@ -21,44 +22,46 @@ internal sealed class CarriedUpdates
     }
 
     /// <summary>
-    /// The carried updates in the sum, ordered by their original rounds. Complete once none is still being added.
+    /// The carried-over updates in the sum, ordered by their original rounds. The list is complete once no update is still
+    /// being added.
     /// </summary>
     public IReadOnlyList<AcceptedUpdate> Counted => [.. _updates
         .Where(update => !_folding.Contains(update.Key))
         .OrderBy(update => update.Key.Round).ThenBy(update => update.Key.Attempt).ThenBy(update => update.Key.Slot)];
 
-    /// <summary>The number of carried updates that are in the sum so far.</summary>
+    /// <summary>The number of carried-over updates that are in the sum so far.</summary>
     public int CountedUpdates => _updates.Count - _folding.Count;
 
-    /// <summary>Returns the client's carried update from that round, or null if there is none.</summary>
+    /// <summary>Returns the client's carried-over update from the given round, or null if there is none.</summary>
     public AcceptedUpdate? Find(RoundNumber round, ClientId client) =>
         _updates.Find(update => update.Key.Round == round && update.Client == client);
 
-    /// <summary>Returns the note of that task's update, which must have been admitted.</summary>
+    /// <summary>Returns the metadata of the given task's update, which must already have been admitted.</summary>
     public UpdateNote NoteOf(TaskKey key) => _offers[key].Note;
 
-    /// <summary>Whether that body is still waiting to be added. A null body matches any body of the client.</summary>
+    /// <summary>
+    /// Whether the given update body is still waiting to be added to the sum. A null digest matches any of the client's bodies.
+    /// </summary>
     public bool IsFolding(ClientId client, Sha256Digest? body) =>
         _updates.Exists(
             update => update.Client == client && (body is null || update.Body == body) && _folding.Contains(update.Key));
 
     /// <summary>
-    /// Whether that body is still needed, in this attempt or a possible next one. A null body matches any body of the client.
+    /// Whether the given update body is still needed, in this attempt or in a retry. A null digest matches any of the client's
+    /// bodies.
     /// </summary>
     public bool Holds(ClientId client, Sha256Digest? body) =>
         _updates.Exists(update => update.Client == client && (body is null || update.Body == body));
 
     /// <summary>
-    /// The updates that a failed attempt passes on to the next: those already counted and those still being added.
+    /// The updates that a failed attempt passes on to the next attempt: those already counted and those still being added.
     /// </summary>
     public IEnumerable<LateUpdate> Left => _updates.Select(update => _offers[update.Key]).Select(
         offer => new LateUpdate(
             offer.Key, offer.Client, offer.Incarnation, offer.Note, offer.WasCounted || !_folding.Contains(offer.Key)));
 
     /// <summary>Requests that a late update be added at a discounted weight, or refuses it.</summary>
-    /// <param name="isVersion">
-    /// Whether the run has versions instead of rounds, so that the update is not reported as late.
-    /// </param>
+    /// <param name="isVersion">Whether the run is asynchronous, in which case the update is not reported as late.</param>
     public void Admit(RoundInput.CarriedUpdate input, bool isVersion)
     {
         Invariant.Require(_round.Phase == RoundPhase.Collecting);
@@ -102,14 +105,17 @@ internal sealed class CarriedUpdates
         var answer = new ClientMessage.Answer(order.Key, outcome, isMissing ? null : result.Detail);
         _round.Emit(new RoundEffect.Send(order.Client, incarnation, answer));
 
-        // A missing body is not a final outcome, and an update that a failed attempt counted has already been reported.
+        // Report neither a missing body, which is not a final outcome, nor an update already reported by a failed attempt.
         if (!isMissing && !(isCounted && _offers[order.Key].WasCounted))
         {
             Report(order.Key, order.Client, isCounted, result.Detail, isVersion);
         }
     }
 
-    /// <summary>Deletes the carried bodies. Call it once the round is committed, when no further attempt needs them.</summary>
+    /// <summary>
+    /// Deletes the bodies of the carried-over updates. Call this method once the round is committed, when no further attempt
+    /// needs them.
+    /// </summary>
     public void DropBodies()
     {
         foreach (AcceptedUpdate update in Counted)

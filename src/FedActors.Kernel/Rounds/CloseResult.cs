@@ -2,14 +2,20 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>The result of closing a round.</summary>
 /// <param name="NextModel">The digest of the new global model, which is already stored.</param>
-/// <param name="SumDigest">The SHA-256 digest of the ring sum, which a checker can recompute from the accepted updates.</param>
-/// <param name="UpdateNorm">The Euclidean norm of the next model minus the current model.</param>
-/// <param name="Evaluation">The new model's results on the aggregator's test examples, if it has any.</param>
+/// <param name="SumDigest">
+/// The SHA-256 digest of the exact integer sum, which can be recomputed from the accepted updates to verify the round.
+/// </param>
+/// <param name="UpdateNorm">The Euclidean norm of the difference between the next model and the current model.</param>
+/// <param name="Evaluation">
+/// The new model's results on the aggregator's test examples; null if the aggregator has no test examples.
+/// </param>
 /// <param name="NextClipNorm">The next round's clip bound, if clipping is adaptive.</param>
 /// <param name="ServerVectors">
 /// The digest of the strategy's server state for the next round, which is already stored; null if there is none.
 /// </param>
-/// <param name="Measure">The new model's value of the best-model metric, if the aggregator measured it; otherwise null.</param>
+/// <param name="Measure">
+/// The new model's value of the metric that selects the best model, if the aggregator measured it; otherwise null.
+/// </param>
 public sealed record CloseResult(
     Sha256Digest NextModel, Sha256Digest SumDigest, double UpdateNorm, Evaluation? Evaluation, double? NextClipNorm = null, Sha256Digest? ServerVectors = null,
     double? Measure = null)

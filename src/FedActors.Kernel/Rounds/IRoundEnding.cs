@@ -1,9 +1,11 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>A scheduling extension point: ends a round whose result is not computed by its own aggregator.</summary>
+/// <summary>A scheduling extension point that ends a round whose next model is not computed by this aggregator.</summary>
 internal interface IRoundEnding
 {
-    /// <summary>This round as an earlier aggregator stored it, to be committed unchanged; null if none was stored.</summary>
+    /// <summary>
+    /// The closed round stored by an earlier aggregator, which must be committed unchanged; null if none was stored.
+    /// </summary>
     ClosedRound? Closed { get; }
 
     /// <summary>

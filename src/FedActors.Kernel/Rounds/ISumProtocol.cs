@@ -6,7 +6,7 @@ namespace FedActors.Core.Rounds;
 /// </summary>
 internal interface ISumProtocol
 {
-    /// <summary>Returns the reason why a cohort of that size cannot be summed, or null if it can.</summary>
+    /// <summary>Returns the reason why a cohort of the given size cannot be summed, or null if it can.</summary>
     string? ValidateCohort(int cohort, double clipNorm);
 
     /// <summary>Adds the protocol's parameters to the plan of a plain round.</summary>
@@ -17,16 +17,16 @@ internal interface ISumProtocol
     /// <summary>Creates the protocol's limits that apply across the rounds of a run.</summary>
     SumLimits CreateLimits() => new();
 
-    /// <summary>Creates the pure logic of one attempt, which the round's machine steps.</summary>
+    /// <summary>Creates the protocol's side-effect-free logic for one attempt, which the round's state machine drives.</summary>
     ISumSteps CreateSteps(RoundMachine round);
 
-    /// <summary>Creates the part that does the computation and storage, for a whole run.</summary>
+    /// <summary>Creates the component that does the protocol's computation and storage for a whole run.</summary>
     ISumWork CreateWork(SumPorts ports);
 }
 
 /// <summary>
-/// A sum protocol's callbacks during one attempt. It acts through its <see cref="RoundMachine"/> and must be pure as well. The
-/// defaults implement a plain sum.
+/// A sum protocol's callbacks during one attempt. Implementations must have no side effects other than calls to the
+/// <see cref="RoundMachine"/>. The defaults implement a plain sum.
 /// </summary>
 internal interface ISumSteps
 {
@@ -36,10 +36,10 @@ internal interface ISumSteps
     /// <summary>Whether a client that restarted or dropped out may resume its slot.</summary>
     bool AllowsRejoin => true;
 
-    /// <summary>The reason why clients cannot send updates yet, or null once they can.</summary>
+    /// <summary>The reason why clients cannot send updates yet, or null if they can.</summary>
     string? Pending => null;
 
-    /// <summary>Adds the differential privacy guarantee to the terms that the tasks carry.</summary>
+    /// <summary>Adds the differential privacy guarantee to the run description that is sent in each task.</summary>
     RunTerms Promise(RunTerms plain) => plain;
 
     /// <summary>Called after the tasks have been sent.</summary>
@@ -58,7 +58,7 @@ internal interface ISumSteps
     void Return(int slot) { }
 
     /// <summary>
-    /// Called when all updates are in the sum, and again to retry after a store failure. Must lead to
+    /// Called when all updates are in the sum, and again to retry after a store failure. The implementation must call
     /// <see cref="RoundMachine.MakeModel"/>, immediately or after further steps.
     /// </summary>
     void Close();
@@ -71,7 +71,8 @@ internal interface ISumSteps
 }
 
 /// <summary>
-/// A protocol's accumulator, and its other computation and storage. Methods are called one at a time, outside the actor's turn.
+/// A sum protocol's accumulator, together with its other computation and storage. Methods are called one at a time, off the
+/// actor's thread.
 /// </summary>
 internal interface ISumWork
 {
@@ -85,7 +86,9 @@ internal interface ISumWork
     /// <param name="buffers">The buffer tensors, which are averaged at a separate scale.</param>
     void Open(RoundEffect.OpenSum attempt, int dimension, IReadOnlyList<TensorShape> buffers);
 
-    /// <summary>Validates an update and adds it. Returns the reason for a refusal, or null.</summary>
+    /// <summary>
+    /// Validates an update and adds it to the sum. Returns the reason for a refusal, or null if the update was added.
+    /// </summary>
     string? Add(FoldOrder order, IUpdateSource body);
 
     /// <summary>The exact sum of the updates.</summary>
@@ -96,16 +99,16 @@ internal interface ISumWork
     /// </summary>
     double? Release(RoundPlan plan) => null;
 
-    /// <summary>Performs one of the protocol's own effects and returns the input that answers it.</summary>
+    /// <summary>Performs a protocol-specific effect and returns its result as an input for the round.</summary>
     RoundInput Perform(RoundEffect.SumStep step) => throw Unknown(step);
 
-    /// <summary>Returns the input that reports that an effect failed.</summary>
+    /// <summary>Creates the input that reports a failed effect.</summary>
     RoundInput Failed(RoundEffect.SumStep step, string reason) => throw Unknown(step);
 
     static InvariantBrokenException Unknown(RoundEffect step) => new($"The sum protocol cannot perform {step.GetType().Name}.");
 }
 
-/// <summary>The services available to a sum protocol's work. A host passes null for those that its runs do not need.</summary>
+/// <summary>The services available to a sum protocol. A host passes null for any service that its runs do not need.</summary>
 internal sealed record SumPorts(
     IRoundJournal Journal, IRangeRunner? Ranges, IPrivacyLedgerStore? Ledger, ISecretRandomness? Secrets,
     Func<ISiteBook>? OpenBook);

@@ -15,6 +15,6 @@ public interface IUpdateWeighting
     double SharedNumberMax { get; }
 
     /// <summary>The integer weight of an update in the sum.</summary>
-    /// <param name="examples">The number of local examples behind the update; at least 1.</param>
+    /// <param name="examples">The number of local examples that the update was trained on; at least 1.</param>
     long WeightOf(long examples);
 }

@@ -1,12 +1,14 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>One selected client in a round's plan.</summary>
-/// <param name="ExamplesMax">The number of examples that the client announced. Its update must not claim more.</param>
+/// <param name="ExamplesMax">
+/// The number of examples that the client announced. The client's update must not claim more examples.
+/// </param>
 /// <param name="Local">This client's training settings if it is given less work than the others; otherwise null.</param>
 /// <param name="Budget">This client's time limit for training; null for no limit.</param>
-/// <param name="Deferred">The deferred update that the client must now send, masked; null if it must train.</param>
+/// <param name="Deferred">The deferred update that the client must now mask and send; null if the client must train.</param>
 /// <param name="LastCounted">
-/// The last committed round that includes an update from this client; null if the client does not need it.
+/// The last committed round that includes an update from this client; null if the client does not need this information.
 /// </param>
 /// <param name="Region">The number and weights of the region's sites; null for a single site.</param>
 public readonly record struct PlannedSlot(
@@ -14,7 +16,9 @@ public readonly record struct PlannedSlot(
     DeferredUpdate? Deferred = null,
     RoundNumber? LastCounted = null, RegionSize? Region = null)
 {
-    /// <summary>Returns the reason why an update with that note is invalid for this slot, or null if it is valid.</summary>
+    /// <summary>
+    /// Returns the reason why an update with the given metadata is invalid for this slot, or null if it is valid.
+    /// </summary>
     internal string? Validate(UpdateNote note) => note.Validate(ExamplesMax) ?? (Region, note.Region) switch
     {
         (null, null) => null,
@@ -24,8 +28,8 @@ public readonly record struct PlannedSlot(
     };
 
     /// <summary>
-    /// Returns the slot after its client has restarted. A region keeps its example limit, because its new leader may not know
-    /// all its sites yet.
+    /// Returns a copy of the slot for a client that has restarted. A region keeps its example limit, because not all its sites
+    /// may have reconnected to its new leader yet.
     /// </summary>
     internal PlannedSlot Restarted(Incarnation incarnation, long examples) => this with
     {

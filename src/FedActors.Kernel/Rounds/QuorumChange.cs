@@ -1,8 +1,10 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>An operator's change to the number of sites that a run waits for. It does not affect the run's identity.</summary>
-/// <param name="MembersMin">Replaces <see cref="RoundOptions.MembersMin"/>; null keeps it.</param>
-/// <param name="UploadsMin">Replaces <see cref="RoundOptions.UploadsMin"/>; null keeps it.</param>
+/// <summary>
+/// An operator's change to the number of sites that a run waits for. The change does not affect the run's identity.
+/// </summary>
+/// <param name="MembersMin">The new value of <see cref="RoundOptions.MembersMin"/>; null keeps the current value.</param>
+/// <param name="UploadsMin">The new value of <see cref="RoundOptions.UploadsMin"/>; null keeps the current value.</param>
 internal sealed record QuorumChange(int? MembersMin, int? UploadsMin)
 {
     public static QuorumChange None { get; } = new(null, null);

@@ -1,16 +1,17 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The receipts of one attempt. They are validated with the updates, committed to by the record, and returned countersigned.
+/// Collects the receipts of one attempt. The receipts are validated with the updates, covered by the record's Merkle root, and
+/// returned to the sites countersigned.
 /// </summary>
 internal sealed class ReceiptCollector(string runId, ReceiptDemand demand)
 {
-    /// <summary>The receipts that the record commits to; null if there are none or the record does not exist yet.</summary>
+    /// <summary>The receipts covered by the record; null if there are none or the record does not exist yet.</summary>
     public RoundReceipts? Collected { get; set; }
 
     /// <summary>
-    /// Returns the reason why the update's receipt is unacceptable, or null. The signature is verified later, when the update
-    /// is added.
+    /// Returns the reason why the update's receipt is unacceptable, or null if it is acceptable. The signature is verified
+    /// later, when the update is added.
     /// </summary>
     /// <param name="model">The task's starting model; null if it is no longer known.</param>
     public string? Validate(UpdateNote note, Sha256Digest? model) => demand == ReceiptDemand.Off ? null
@@ -25,7 +26,9 @@ internal sealed class ReceiptCollector(string runId, ReceiptDemand demand)
         demand == ReceiptDemand.Off || note.Seal is not { } seal ? null
         : new SignedReceipt(seal.ReceiptOf(runId, key, client, note), seal);
 
-    /// <summary>Collects the receipts of the record's updates and returns the record with their root.</summary>
+    /// <summary>
+    /// Collects the receipts of the record's updates and returns the record with the receipts' Merkle root added.
+    /// </summary>
     public RoundRecord AddTo(RoundRecord record, Func<TaskKey, UpdateNote> noteOf)
     {
         SignedReceipt[] receipts = [.. record.Accepted

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>An action that a run's machines request from their host. Effects are performed in order.</summary>
+/// <summary>An action that a run's state machines request from their host. Effects are performed in order.</summary>
 public abstract record RoundEffect
 {
     private protected RoundEffect()
@@ -50,7 +50,7 @@ public abstract record RoundEffect
     /// <summary>
     /// Store the receipts, then append the record to the journal; answered by <see cref="RoundInput.Committed"/>.
     /// </summary>
-    /// <param name="Receipts">The receipts that the record commits to; null if there are none.</param>
+    /// <param name="Receipts">The receipts covered by the record; null if there are none.</param>
     public sealed record Commit(RoundRecord Record, RoundReceipts? Receipts = null) : RoundEffect;
 
     /// <summary>
@@ -67,11 +67,11 @@ public abstract record RoundEffect
     /// <summary>The run has ended. This is the last effect.</summary>
     public sealed record StopRun(RunEnd End) : RoundEffect;
 
-    /// <summary>An effect that the sum protocol performs. The round and its executor only forward it.</summary>
+    /// <summary>An effect that the sum protocol performs. The round's state machine and executor only forward it.</summary>
     public abstract record SumStep : RoundEffect
     {
         /// <summary>
-        /// The round, if the step uses a store, so that a failure is reported as a store failure; otherwise null.
+        /// The round number if this step accesses a store, so that a failure is reported as a store failure; otherwise null.
         /// </summary>
         internal virtual RoundNumber? StoreRound => null;
     }
@@ -100,16 +100,17 @@ public abstract record RoundEffect
         internal override RoundNumber? StoreRound => Round;
     }
 
-    /// <summary>A message from the schedule to the run's aggregation, delivered immediately on the actor's turn.</summary>
+    /// <summary>A message from the schedule to the run's aggregation, delivered immediately on the actor's thread.</summary>
     internal abstract record Notice : RoundEffect;
 
     /// <summary>
-    /// Work that the schedule requests from the run's aggregation. It is queued in order with folds and commits.
+    /// Work that the schedule requests from the run's aggregation. It shares one FIFO queue with adding updates and committing
+    /// rounds.
     /// </summary>
     internal abstract record Job : RoundEffect
     {
-        /// <summary>Returns the input that reports that the job failed.</summary>
-        /// <param name="mayPass">Whether the cause is temporary.</param>
+        /// <summary>Creates the input that reports the job's failure.</summary>
+        /// <param name="mayPass">Whether the cause of the failure is temporary.</param>
         public abstract RoundInput Failed(string reason, bool mayPass);
     }
 }

@@ -10,7 +10,7 @@ public abstract record RoundInput
     /// <summary>More clients are added to the attempt. An asynchronous run invites clients as they become free.</summary>
     public sealed record Invited(IReadOnlyList<PlannedSlot> Slots) : RoundInput;
 
-    /// <summary>No client is working or available, so the version's buffer cannot fill any further.</summary>
+    /// <summary>No client is working or available, so no more updates can arrive for this model version.</summary>
     public sealed record NobodyLeft : RoundInput;
 
     /// <summary>A client acknowledged its task.</summary>
@@ -19,7 +19,7 @@ public abstract record RoundInput
     /// <summary>A client declined its task.</summary>
     public sealed record Declined(TaskKey Key, ClientId Client, Incarnation Incarnation, string Reason) : RoundInput;
 
-    /// <summary>A client has uploaded its update on the data path.</summary>
+    /// <summary>A client has uploaded its update body.</summary>
     public sealed record UpdateReady(TaskKey Key, ClientId Client, Incarnation Incarnation, UpdateNote Note) : RoundInput;
 
     /// <summary>A straggler's update from an earlier round should be counted in this round, at a discounted weight.</summary>
@@ -52,7 +52,8 @@ public abstract record RoundInput
     /// <summary>The next model could not be computed or stored.</summary>
     /// <param name="Reason">A description of the failure.</param>
     /// <param name="MayPass">
-    /// Whether the cause is a temporary store failure, such as a full disk. The close is then retried until it succeeds.
+    /// Whether the cause is a temporary store failure, such as a full disk. Closing the round is then retried until it
+    /// succeeds.
     /// </param>
     public sealed record CloseFailed(string Reason, bool MayPass = false) : RoundInput
     {
@@ -60,7 +61,7 @@ public abstract record RoundInput
         internal string? InputError { get; init; }
     }
 
-    /// <summary>The journal answered.</summary>
+    /// <summary>The result of appending the round's record to the journal.</summary>
     /// <param name="Outcome">Whether the record was stored.</param>
     /// <param name="Receipts">The round's countersigned receipts; null if there are none or the round was not committed.</param>
     public sealed record Committed(CommitOutcome Outcome, IReadOnlyList<CountersignedReceipt>? Receipts = null) : RoundInput;
@@ -72,7 +73,9 @@ public abstract record RoundInput
     /// <param name="Trouble">The reason why the model could not be saved; null on success.</param>
     public sealed record ModelTaken(Sha256Digest Model, string? Trouble) : RoundInput;
 
-    /// <summary>An input for the round's <c>IRoundEnding</c>, if its schedule has set one. The round only forwards it.</summary>
+    /// <summary>
+    /// An input for the round's <c>IRoundEnding</c>, if the schedule has set one. The round only forwards the input.
+    /// </summary>
     public abstract record ForEnding : RoundInput;
 
     /// <summary>The region's closed round was stored and its sum sent to the parent run, unless the store write failed.</summary>
@@ -85,7 +88,7 @@ public abstract record RoundInput
     /// <summary>Abandon the attempt.</summary>
     public sealed record Abandon(string Reason) : RoundInput;
 
-    /// <summary>An input for the sum protocol. The round only forwards it.</summary>
+    /// <summary>An input for the sum protocol. The round only forwards the input.</summary>
     public abstract record ForSum : RoundInput;
 
     /// <summary>A client replied in a stage of secure aggregation.</summary>
@@ -99,7 +102,7 @@ public abstract record RoundInput
 
     /// <summary>A stage of secure aggregation has ended.</summary>
     /// <param name="Refusal">The reason why the attempt cannot continue; null if it can.</param>
-    /// <param name="Asks">Each slot's request for the next stage.</param>
+    /// <param name="Asks">The request to send to each slot in the next stage.</param>
     public sealed record StageEnded(
         RoundNumber Round, int Attempt, SecAggStage Stage, string? Refusal,
         IReadOnlyList<(int Slot, SecAggAsk Ask)> Asks) : ForSum;
@@ -107,12 +110,12 @@ public abstract record RoundInput
     /// <summary>The current stage of secure aggregation has timed out.</summary>
     public sealed record StageDue : ForSum;
 
-    /// <summary>The privacy ledger answered.</summary>
+    /// <summary>The result of writing a charge to the privacy ledger.</summary>
     /// <param name="Outcome">Whether the entry is durable.</param>
     /// <param name="Standing">The state of the budget after the charge.</param>
     public sealed record Charged(CommitOutcome Outcome, PrivacyDraw Draw, PrivacyStanding Standing) : ForSum;
 
     /// <summary>The journal reported whether this aggregator is still the leader.</summary>
-    /// <param name="Outcome">The answer that the journal would give to an append of the next round.</param>
+    /// <param name="Outcome">The result that the journal would return if the next round's record were appended now.</param>
     public sealed record LeadConfirmed(CommitOutcome Outcome) : ForSum;
 }

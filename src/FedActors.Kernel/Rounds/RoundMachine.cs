@@ -3,7 +3,7 @@ namespace FedActors.Core.Rounds;
 /// <summary>
 /// The state machine for one attempt at a round: send tasks to the cohort, accept updates until enough have arrived or the
 /// deadline passes, close, and commit. Start reading at <see cref="Begin"/>. The machine is pure, with no clock, socket or
-/// randomness; its host performs its effects.
+/// randomness; the host performs the effects that it emits.
 /// </summary>
 public sealed class RoundMachine
 {
@@ -11,12 +11,12 @@ public sealed class RoundMachine
     private readonly ISumSteps _sum;
     private readonly RoundTasks _tasks;
 
-    // Null, unless the run has versions instead of rounds.
+    // The update buffer of an asynchronous run; null in a synchronous run.
     private readonly UpdateBuffer? _buffer;
     private List<RoundEffect> _effects = [];
     private bool _deadlineCame;
 
-    /// <summary>Creates a machine for the plan. It is idle until <see cref="Begin"/> is called.</summary>
+    /// <summary>Creates a state machine for the plan. The machine is idle until <see cref="Begin"/> is called.</summary>
     public RoundMachine(RoundPlan plan, RoundSetting setting)
     {
         (Plan, _setting) = (plan, setting);
@@ -38,7 +38,7 @@ public sealed class RoundMachine
     /// <summary>The reason why the attempt failed; null unless it has failed.</summary>
     public string? FailureReason { get; private set; }
 
-    /// <summary>The round's record; null until it is sent to the journal.</summary>
+    /// <summary>The round's record; null until the record is sent to the journal.</summary>
     public RoundRecord? Record { get; private set; }
 
     internal RoundSetting Setting => _setting;
@@ -55,7 +55,7 @@ public sealed class RoundMachine
 
     private Instant Now => Slots.Now;
 
-    /// <summary>Broadcast: opens the sum and sends every slot its task.</summary>
+    /// <summary>Starts the attempt: opens the sum and sends a task to each selected client.</summary>
     public void Begin(Instant now, List<RoundEffect> effects)
     {
         (Slots.Now, _effects) = (now, effects);
@@ -71,7 +71,8 @@ public sealed class RoundMachine
         _sum.Begin();
         if (Plan.Slots.Count == 0 && _buffer is null)
         {
-            // A round with an empty sample still closes, because skipping it would disclose that the sample was empty.
+            // A round with no sampled clients is still closed, because skipping the round would disclose that the sample was
+            // empty.
             StopTaking();
         }
     }
@@ -96,7 +97,7 @@ public sealed class RoundMachine
             case RoundInput.AskAgain: OnAskAgain(); break;
             case RoundInput.Abandon abandon: Abandon(abandon.Reason); break;
 
-            // Optional features.
+            // The remaining inputs belong to optional features.
             case RoundInput.ForSum: _sum.Step(input); break;
             case RoundInput.CarriedUpdate late: Carried.Admit(late, isVersion: _buffer is not null); break;
             case RoundInput.Invited invited: _buffer!.Invite(invited.Slots); break;
@@ -193,7 +194,7 @@ public sealed class RoundMachine
         bool isRestarted = Plan.Slots[slot].Incarnation != input.Incarnation;
         bool isOpen = Phase == RoundPhase.Collecting && Slots.IsOpen(slot);
 
-        // The sum's scale allows for no more examples than the client originally announced.
+        // The sum's scale was chosen for the example count that the client originally announced, so the count must not grow.
         bool fits = input.Examples >= 1 && input.Examples <= Plan.Slots[slot].ExamplesMax;
         if (isRestarted && (!_sum.AllowsRejoin || (isOpen && !fits)))
         {
@@ -211,7 +212,8 @@ public sealed class RoundMachine
             {
                 case SlotOutcome.Asked when isAtWork: Slots.SetTraining(slot); break;
                 case SlotOutcome.Asked when isRestarted || input.IsBack: Ask(slot); break;
-                // The client acknowledged the task but has since declined or forgotten it, and any message about that was lost.
+                // The client acknowledged the task but has since declined or lost it, and no message about the change has
+                // arrived.
                 case SlotOutcome.Training when !isAtWork: Ask(slot); break;
             }
         }
@@ -232,7 +234,7 @@ public sealed class RoundMachine
         }
     }
 
-    // 2. Updates are admitted and folded into the sum.
+    // 2. Validate updates and add them to the sum.
 
     /// <summary>Checks the update's sender, uniqueness and weight. The body is validated when it is added to the sum.</summary>
     private void OnUpdateReady(RoundInput.UpdateReady input)
@@ -297,8 +299,8 @@ public sealed class RoundMachine
 
         if (result.Kind == AdmissionOutcome.SumLost)
         {
-            // No further update could be counted. The next attempt starts with an empty sum, and clients resend without
-            // retraining.
+            // The sum is corrupt, so fail the attempt. The next attempt starts with an empty sum, and clients resend their
+            // updates without retraining.
             Fail($"the sum was lost while the update of {order.Client} was added: {result.Detail}");
             return;
         }
@@ -355,7 +357,7 @@ public sealed class RoundMachine
         }
         else if (Slots.DeliveredBy(slot) != Plan.Slots[slot].Incarnation)
         {
-            // The client has restarted since and does not know the task.
+            // The client has restarted since it sent the update, and no longer has the task.
             Ask(slot);
         }
         else
@@ -447,9 +449,9 @@ public sealed class RoundMachine
             + $"{Slots.Describe(Plan)}");
     }
 
-    // 4. The sum becomes the next model, and the round is committed.
+    // 4. Compute the next model from the sum, and commit the round.
 
-    /// <summary>Called by the sum protocol when the sum may be used; for a plain sum, at once.</summary>
+    /// <summary>Called by the sum protocol when the sum is ready to use. A plain sum is ready immediately.</summary>
     internal void MakeModel()
     {
         Phase = RoundPhase.Closing;
@@ -513,8 +515,9 @@ public sealed class RoundMachine
     }
 
     /// <summary>
-    /// Handles a write that the store did not confirm. Either this aggregator is fenced, or the outcome is unknown and the
-    /// write is retried without limit, because a new attempt would need the same store and would discard the updates.
+    /// Handles a write that the store did not confirm, either because this aggregator is fenced or because the outcome is
+    /// unknown. In the latter case the write is retried indefinitely, because a new attempt would need the same store and would
+    /// discard the updates.
     /// </summary>
     internal void OnNotStored(CommitOutcome outcome)
     {
@@ -532,7 +535,7 @@ public sealed class RoundMachine
     {
         switch (Phase)
         {
-            // Appending twice is safe: the journal recognises the record.
+            // Appending the same record twice is safe, because the append is idempotent.
             case RoundPhase.Committing: Emit(new RoundEffect.Commit(Record!, Receipts.Collected)); break;
             case RoundPhase.Closing or RoundPhase.Charging: _sum.Close(); break;
         }
@@ -548,7 +551,7 @@ public sealed class RoundMachine
         }
     }
 
-    /// <summary>Ends the attempt without reporting a failure. Returns false if it had already ended.</summary>
+    /// <summary>Ends the attempt without reporting a failure. Returns false if the attempt had already ended.</summary>
     private bool Abandon(string reason)
     {
         if (Phase is RoundPhase.Committed or RoundPhase.Failed or RoundPhase.Fenced)
@@ -563,7 +566,7 @@ public sealed class RoundMachine
         return true;
     }
 
-    // Effects.
+    // Helpers for emitting effects.
 
     internal void Emit(RoundEffect effect) => _effects.Add(effect);
 
@@ -588,11 +591,11 @@ public sealed class RoundMachine
         Emit(new RoundEffect.CancelTimer(RunTimer.Resend));
     }
 
-    // Queries that the run makes about its open round.
+    // Methods that the run's state machine uses to inspect the open round.
 
     public SlotOutcome OutcomeOf(int slot) => Slots.OutcomeOf(slot);
 
-    /// <summary>Returns the note of the update received from that slot, or null.</summary>
+    /// <summary>Returns the metadata of the update received from the given slot, or null if there is none.</summary>
     public UpdateNote? NoteOf(int slot) => Slots.NoteOf(slot);
 
     /// <summary>Whether an update for this slot would still be accepted, or has already been received.</summary>
@@ -600,28 +603,33 @@ public sealed class RoundMachine
         && (Slots.OutcomeOf(key.Slot) is SlotOutcome.Folding or SlotOutcome.Counted or SlotOutcome.Refused
             || (Phase == RoundPhase.Collecting && Slots.IsOpen(key.Slot) && HasRoom));
 
-    /// <summary>Whether that client is in the cohort.</summary>
+    /// <summary>Whether the given client is in the cohort.</summary>
     public bool Asks(ClientId client) => Slots.Find(client) is not null;
 
-    /// <summary>Whether that client was given a task and may still deliver.</summary>
+    /// <summary>Whether the given client has a task and may still deliver an update.</summary>
     public bool Awaits(ClientId client) => Slots.Find(client) is { } slot
         && (Slots.IsOpen(slot) || Slots.OutcomeOf(slot) is SlotOutcome.Folding or SlotOutcome.GoesOn);
 
     internal bool HasRoom => _buffer?.HasRoom ?? true;
 
-    /// <summary>Whether that client has no task in this round and has not delivered for it in an earlier attempt.</summary>
+    /// <summary>
+    /// Whether the given client has no task in this round and did not deliver an update in an earlier attempt at the round.
+    /// </summary>
     internal bool MayInvite(ClientId client) => !Asks(client) && Carried.Find(Plan.Round, client) is null;
 
-    /// <summary>The durations of the slots of an ended attempt.</summary>
+    /// <summary>The task duration of each slot, once the attempt has ended.</summary>
     internal IEnumerable<SlotTime> Times => Slots.Times(_deadlineCame);
 
-    /// <summary>Whether that body is still waiting to be added. A null body matches any body of the client.</summary>
+    /// <summary>
+    /// Whether the given update body is still waiting to be added to the sum. A null digest matches any of the client's bodies.
+    /// </summary>
     internal bool IsFolding(ClientId client, Sha256Digest? body = null) => Carried.IsFolding(client, body)
         || (Slots.Find(client) is { } slot && Slots.OutcomeOf(slot) == SlotOutcome.Folding
             && (body is null || Slots.NoteOf(slot)!.Body == body));
 
     /// <summary>
-    /// Whether that body may be needed again before the attempt ends. A null body matches any body of the client.
+    /// Whether the given update body may be needed again before the attempt ends. A null digest matches any of the client's
+    /// bodies.
     /// </summary>
     internal bool Holds(ClientId client, Sha256Digest? body = null) => IsFolding(client, body) || Carried.Holds(client, body);
 }

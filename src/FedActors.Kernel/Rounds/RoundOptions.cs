@@ -2,7 +2,8 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>
 /// The kernel's settings for a run: the number of rounds, the participants and the timeouts. A derived record adds the settings
-/// of its work, and selects implementations of the extension points by overriding the virtual members at the end.
+/// for a specific kind of work, and selects implementations of the extension points by overriding the virtual members at the
+/// end.
 /// </summary>
 public record RoundOptions
 {
@@ -13,7 +14,7 @@ public record RoundOptions
     public required string RunId { get; init; }
 
     /// <summary>
-    /// The operator who started the run with a command; null for the run that the seed nodes' own files describe.
+    /// The operator who started the run with a command; null for a run defined in the seed nodes' configuration files.
     /// </summary>
     public string? StartedBy { get; init; }
 
@@ -23,13 +24,15 @@ public record RoundOptions
     /// <summary>The number of committed rounds after which the run stops; at least 1.</summary>
     public required int RoundsMax { get; init; }
 
-    /// <summary>m: the target number of updates per round. The round closes as soon as that many have been added.</summary>
+    /// <summary>
+    /// m: the target number of updates per round. The round closes as soon as this many updates have been added.
+    /// </summary>
     public required int CohortSize { get; init; }
 
-    /// <summary>The number of clients selected per target update, at least 1: slots = ceil(cohort x over-selection).</summary>
+    /// <summary>The over-selection factor; at least 1. A round selects ceil(cohort size x factor) clients.</summary>
     public double OverSelection { get; init; } = 1;
 
-    /// <summary>The quorum. A round with fewer updates is retried instead of committed. From 1 to the cohort size.</summary>
+    /// <summary>The quorum, from 1 to the cohort size. A round with fewer updates is retried instead of committed.</summary>
     public int UploadsMin { get; init; } = 1;
 
     /// <summary>How long a round waits for stragglers, measured from its start.</summary>
@@ -57,7 +60,7 @@ public record RoundOptions
         : Late == LateUpdatePolicy.Carry ? StalenessMax : 0;
 
     /// <summary>
-    /// The number of recent rounds that a new aggregator must load, so that late updates for them count exactly once.
+    /// The number of recent rounds that a new aggregator must load, so that late updates for those rounds count exactly once.
     /// </summary>
     public int RoundsRecalled => Versions?.StalenessMax ?? LatenessMax;
 
@@ -73,12 +76,15 @@ public record RoundOptions
     /// <summary>The time after which a silent member is considered lost; zero for no limit.</summary>
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>The members' heartbeat interval. If it is zero, only <see cref="SilenceMax"/> detects lost members.</summary>
+    /// <summary>
+    /// The members' heartbeat interval. If the interval is zero, lost members are detected only through
+    /// <see cref="SilenceMax"/>.
+    /// </summary>
     public TimeSpan HeartbeatInterval { get; init; }
 
     /// <summary>
-    /// The failure detector, which can declare a member lost before <see cref="SilenceMax"/>. It is off if heartbeats or
-    /// <see cref="SilenceMax"/> are off.
+    /// The settings of the failure detector, which can declare a member lost before <see cref="SilenceMax"/> expires. The
+    /// detector is disabled if heartbeats or <see cref="SilenceMax"/> are disabled.
     /// </summary>
     public SuspicionOptions Suspicion { get; init; } = new();
 
@@ -88,30 +94,31 @@ public record RoundOptions
     public TimeSpan ReconnectGrace { get; init; } = TimeSpan.FromSeconds(0.5);
 
     /// <summary>
-    /// How long a new leader waits for the last round's cohort to reconnect before it starts a round. With zero it does not
-    /// wait, and work for the interrupted round may be wasted.
+    /// How long a new leader waits for the last round's cohort to reconnect before starting a round. Zero disables the wait,
+    /// which may waste work done for the interrupted round.
     /// </summary>
     public TimeSpan ReconveneMax { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The minimum number of members. With fewer, the run waits instead of starting a round.</summary>
+    /// <summary>The minimum number of members. With fewer members, the run waits instead of starting a round.</summary>
     public int MembersMin { get; init; } = 1;
 
     /// <summary>
-    /// The run's time limit, or null for none. It is measured from the start of the first committed round or, if there is none,
-    /// from the start of this aggregator. An open round is finished first, but a failed one is not retried.
+    /// The run's time limit, or null for no limit. The time is measured from the start of the first committed round or, if
+    /// there is none, from the start of this aggregator. When the limit expires, an open round is finished, but a failed round
+    /// is not retried.
     /// </summary>
     public TimeSpan? TimeBudget { get; init; }
 
     /// <summary>R: the maximum magnitude of a value in an update. It determines the range of the exact sum.</summary>
     public double UpdateValueMax { get; init; } = 1024;
 
-    /// <summary>The cap on a site's example count when its weight is computed; below 2^29.</summary>
+    /// <summary>The maximum example count used to compute a site's weight; below 2^29.</summary>
     public long ExamplesMax { get; init; } = 1L << 28;
 
     /// <summary>How the cohort is selected.</summary>
     public SelectionOptions Selection { get; init; } = new();
 
-    /// <summary>Whether updates come with receipts.</summary>
+    /// <summary>Whether sites send signed receipts with their updates.</summary>
     public ReceiptDemand Receipts { get; init; }
 
     /// <summary>N: the total number of sites, connected or not; 0 if unknown.</summary>
@@ -129,13 +136,14 @@ public record RoundOptions
     /// <summary>Whether the failure detector is enabled.</summary>
     internal bool Suspects => HeartbeatInterval > TimeSpan.Zero && SilenceMax > TimeSpan.Zero && Suspicion.PhiMax > 0;
 
-    /// <summary>Whether the run's machine must know who took part in earlier rounds.</summary>
+    /// <summary>Whether the run's state machine must track which sites took part in earlier rounds.</summary>
     public bool KeepsBook => Selection.Learns || TellsLastCounted;
 
     // Extension points for derived records. The defaults give plain sums and the same task for every site.
 
     /// <summary>
-    /// Whether each task names the last round in which its site counted, for sites that keep state between rounds.
+    /// Whether each task includes the last round in which the site's update was counted. Sites that keep state between rounds
+    /// need this.
     /// </summary>
     public virtual bool TellsLastCounted => false;
 
@@ -152,19 +160,18 @@ public record RoundOptions
     internal virtual long FullWeight => VersionOptions.FullWeight;
 
     /// <summary>
-    /// Whether the first round waits briefly for all of <see cref="Population"/>, because the run has only one round.
+    /// Whether the first round waits briefly for all <see cref="Population"/> sites to join, because the run has only one
+    /// round.
     /// </summary>
     internal virtual bool WaitsForPopulation => false;
 
     /// <summary>The reason why regions cannot take part in this run, or null if they can.</summary>
     internal virtual string? RegionRefusal => null;
 
-    /// <summary>
-    /// Whether a member that is a region sends the sum of its sites' updates; otherwise it answers as one site.
-    /// </summary>
+    /// <summary>Whether a region sends the sum of its sites' updates. If false, a region acts as a single site.</summary>
     internal virtual bool TakesRegionSums => Versions is null && Late == LateUpdatePolicy.Refuse;
 
-    /// <summary>Creates the rules that the machines consult about the run's work.</summary>
+    /// <summary>Creates the rules that the state machines use for this kind of work.</summary>
     internal virtual RoundRules CreateRules() => new(this);
 
     /// <summary>The weight of an update that is on time.</summary>
@@ -172,7 +179,9 @@ public record RoundOptions
         weighting.WeightOf(Math.Min(examples, ExamplesMax));
 
     /// <summary>Validates all settings and returns this instance.</summary>
-    /// <exception cref="ArgumentException">The message names the setting, what was found and what is allowed.</exception>
+    /// <exception cref="ArgumentException">
+    /// A setting is out of range. The message gives its name, its value and the allowed range.
+    /// </exception>
     public virtual RoundOptions Validated()
     {
         Require(RunId.Length is > 0 and <= 200, "run id", $"{RunId.Length} characters", "1 to 200 characters");

@@ -6,14 +6,17 @@ public enum RoundPhase
     /// <summary>Clients are training, and updates are accepted.</summary>
     Collecting,
 
-    /// <summary>No more updates are accepted. The round is waiting for those that are being added.</summary>
+    /// <summary>
+    /// No more updates are accepted. The round is waiting until the accepted updates have been added to the sum.
+    /// </summary>
     Draining,
 
     /// <summary>The survivors sign the survivor list and reveal the shares that unmask the sum.</summary>
     Unmasking,
 
     /// <summary>
-    /// The round is writing the privacy ledger before noise is drawn, or confirming its leadership before the sum is unmasked.
+    /// The aggregator is writing to the privacy ledger before noise is drawn, or confirming its leadership before the sum is
+    /// unmasked.
     /// </summary>
     Charging,
 
@@ -35,7 +38,7 @@ public enum RoundPhase
 
 internal static class RoundPhases
 {
-    /// <summary>Whether the round may still be waiting for clients in that phase.</summary>
+    /// <summary>Whether the round may still be waiting for clients in the given phase.</summary>
     public static bool AwaitsClients(this RoundPhase phase) =>
         phase is RoundPhase.Collecting or RoundPhase.Draining or RoundPhase.Unmasking;
 }

@@ -1,9 +1,9 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>The plan of one attempt at a round. It is fixed when the round starts, except for clients that restart.</summary>
+/// <summary>The plan of one attempt at a round. After the round starts, the plan changes only if a client restarts.</summary>
 public sealed record RoundPlan
 {
-    /// <summary>The round, counted from 1.</summary>
+    /// <summary>The round number, starting at 1.</summary>
     public required RoundNumber Round { get; init; }
 
     /// <summary>The attempt number within the round, starting at 1.</summary>
@@ -23,7 +23,7 @@ public sealed record RoundPlan
     /// </summary>
     public required int UploadsWanted { get; init; }
 
-    /// <summary>The quorum: the minimum number of updates with which the round is committed.</summary>
+    /// <summary>The quorum: the minimum number of updates required to commit the round.</summary>
     public required int UploadsMin { get; init; }
 
     /// <summary>When the round started.</summary>
@@ -32,7 +32,7 @@ public sealed record RoundPlan
     /// <summary>The time at which the round stops waiting for stragglers.</summary>
     public required Instant Deadline { get; init; }
 
-    /// <summary>How update values become ring integers in this round.</summary>
+    /// <summary>The fixed-point scale that converts update values to integers in this round.</summary>
     public required FixedPointScale Scale { get; init; }
 
     /// <summary>A fixed divisor for the sum, independent of which updates arrive; null lets the strategy choose.</summary>
@@ -47,13 +47,13 @@ public sealed record RoundPlan
     /// <summary>The query of a computation; null for training.</summary>
     public QueryTask? Query { get; init; }
 
-    /// <summary>Digest of the keys that mask the answers to a query; null until they are agreed.</summary>
+    /// <summary>The digest of the keys that mask the answers to a query; null until key agreement has finished.</summary>
     internal Sha256Digest? Keys { get; init; }
 
     /// <summary>How the schedule ends this round; null if the aggregator computes the next model from the sum.</summary>
     internal IRoundEnding? Ending { get; init; }
 
-    /// <summary>The random seed of the tasks; null for the run's.</summary>
+    /// <summary>The random seed of the tasks; null to use the run's random seed.</summary>
     internal ulong? Seed { get; init; }
 
     /// <summary>
@@ -62,16 +62,16 @@ public sealed record RoundPlan
     /// </summary>
     public int? UnclippedCount { get; init; }
 
-    /// <summary>The training settings for all slots that are not given less work.</summary>
+    /// <summary>The default training settings, used by every slot whose task has not been reduced.</summary>
     public required LocalTraining Local { get; init; }
 
-    /// <summary>Returns the training settings of that slot.</summary>
+    /// <summary>Returns the training settings of the given slot.</summary>
     public LocalTraining LocalOf(int slot) => Slots[slot].Local ?? Local;
 
-    /// <summary>Returns the task key of that slot.</summary>
+    /// <summary>Returns the task key of the given slot.</summary>
     public TaskKey KeyOf(int slot) => new(Round, Attempt, slot);
 
-    /// <summary>Returns a copy of the plan with that slot replaced.</summary>
+    /// <summary>Returns a copy of the plan with the given slot replaced.</summary>
     internal RoundPlan With(int slot, PlannedSlot planned)
     {
         PlannedSlot[] slots = [.. Slots];
@@ -82,7 +82,7 @@ public sealed record RoundPlan
     /// <summary>Whether the task belongs to this attempt.</summary>
     public bool Has(TaskKey key) => key.Round == Round && key.Attempt == Attempt && (uint)key.Slot < (uint)Slots.Count;
 
-    /// <summary>Whether the task belongs to this attempt and was given to that incarnation of that client.</summary>
+    /// <summary>Whether the task belongs to this attempt and was assigned to the given client and incarnation.</summary>
     public bool Has(TaskKey key, ClientId client, Incarnation incarnation) =>
         Has(key) && Slots[key.Slot].Client == client && Slots[key.Slot].Incarnation == incarnation;
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The pure rules that the machines consult about a run's work. With these defaults, all members get the same task, records
-/// contain no metrics, and the run ends after its last round. The computation itself is done by an <c>IAggregation</c>.
+/// The side-effect-free rules that the state machines use for a run's kind of work. By default, all members get the same task,
+/// records contain no metrics, and the run ends after its last round. The computation itself is done by an <c>IAggregation</c>.
 /// </summary>
 internal class RoundRules(RoundOptions options)
 {
@@ -17,22 +17,24 @@ internal class RoundRules(RoundOptions options)
     /// </summary>
     public virtual double LinkSeconds(Capabilities? node) => 0;
 
-    /// <summary>Sizes one slot's task for its member.</summary>
+    /// <summary>Adjusts the amount of work in one slot's task to the member's capabilities.</summary>
     public virtual PlannedSlot Fit(PlannedSlot slot, Capabilities? node, RoundNumber round, Instant now, TimeSpan deadline) =>
         slot;
 
-    /// <summary>Records the durations of the slots of an ended attempt.</summary>
+    /// <summary>Records the task duration of each slot in an attempt that has ended.</summary>
     public virtual void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times)
     {
     }
 
-    /// <summary>Continues from the last record that another aggregator has committed.</summary>
+    /// <summary>Restores state from the last record committed by another aggregator.</summary>
     public virtual void Recall(RoundRecord last)
     {
     }
 
-    /// <summary>Adds the work's metrics to the record of a closed round.</summary>
-    /// <param name="notes">The notes of <see cref="RoundRecord.Accepted"/>, in that order: late updates first.</param>
+    /// <summary>Adds the metrics for this kind of work to the record of a closed round.</summary>
+    /// <param name="notes">
+    /// The metadata of the updates in <see cref="RoundRecord.Accepted"/>, in the same order (late updates first).
+    /// </param>
     public virtual RoundRecord Describe(
         RoundRecord record, RoundPlan plan, RoundSetting setting, IReadOnlyList<UpdateNote> notes, CloseResult result) => record;
 

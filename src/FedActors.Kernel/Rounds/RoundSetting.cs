@@ -15,7 +15,8 @@ public sealed record RoundSetting(
     public RoundNumber Committed { get; init; }
 
     /// <summary>
-    /// The link to the last committed record, which is sent to nodes; null before the first round and for format 1 records.
+    /// The digests needed to compute the last committed record's hash, which are sent to nodes; null before the first round and
+    /// for format 1 records.
     /// </summary>
     public RecordLink? Link { get; init; }
 
@@ -28,7 +29,7 @@ public sealed record RoundSetting(
     /// <summary>One instance serves the whole run, because it may keep state between rounds.</summary>
     internal RoundRules Rules { get; } = Options.CreateRules();
 
-    /// <summary>Returns the setting for the round that follows this committed record.</summary>
+    /// <summary>Returns the state and settings for the round that follows the given committed record.</summary>
     public RoundSetting After(RoundRecord committed) => this with
     {
         Committed = committed.Round,
@@ -43,8 +44,8 @@ public sealed record RoundSetting(
     /// staleness), with a minimum of 1. In an asynchronous run, only staleness determines the weight.
     /// </summary>
     /// <remarks>
-    /// The discount is the polynomial one with exponent 1/2 of C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated
-    /// optimization", 2019, rounded down to an integer weight.
+    /// The discount is the polynomial function with exponent 1/2 from C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated
+    /// optimization", 2019. The result is rounded down to an integer weight.
     /// </remarks>
     public long WeightOf(long examples, int staleness = 0) =>
         Options.Versions?.WeightOf(staleness, Options.FullWeight)

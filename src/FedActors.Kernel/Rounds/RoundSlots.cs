@@ -22,7 +22,7 @@ internal sealed class RoundSlots
         OpenSlots += _slots.Length - known;
     }
 
-    /// <summary>The number of slots whose client may still deliver.</summary>
+    /// <summary>The number of slots whose client may still deliver an update.</summary>
     public int OpenSlots { get; private set; }
 
     /// <summary>The number of slots whose update is in the sum.</summary>
@@ -35,8 +35,8 @@ internal sealed class RoundSlots
     public Instant Now { get; set; }
 
     /// <summary>
-    /// Returns the durations of the slots whose task was assigned only once. A reassigned task may be answered with an update
-    /// that was finished much earlier.
+    /// Returns the durations of the tasks that were assigned only once. A reassigned task is excluded, because its update may
+    /// have been finished much earlier.
     /// </summary>
     public IEnumerable<SlotTime> Times(bool isOverdue)
     {
@@ -68,8 +68,8 @@ internal sealed class RoundSlots
     public long WeightOf(int slot) => _slots[slot].Weight;
 
     /// <summary>
-    /// Returns the answer to an offer for a slot that is no longer open. Null while its update is being added, because that
-    /// step sends the answer.
+    /// Returns the answer to an update offered for a slot that is no longer open. Returns null while the slot's update is being
+    /// added, because the answer is sent when the addition completes.
     /// </summary>
     public (UpdateAnswer Outcome, string? Detail)? AnswerOf(int slot, Sha256Digest offered) => _slots[slot].Outcome switch
     {
@@ -81,7 +81,7 @@ internal sealed class RoundSlots
         _ => (UpdateAnswer.RefusedLate, null),
     };
 
-    /// <summary>Whether the client was lost while its update was being folded.</summary>
+    /// <summary>Whether the client was lost while its update was being added to the sum.</summary>
     public bool IsLost(int slot) => _slots[slot].IsLost;
 
     /// <summary>Returns the incarnation of the client that delivered the slot's update.</summary>

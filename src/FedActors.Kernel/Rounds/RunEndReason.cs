@@ -9,10 +9,10 @@ public enum RunEndReason
     /// <summary>The target accuracy or loss was reached.</summary>
     TargetReached,
 
-    /// <summary>The best model has not improved for the number of rounds set by the run's patience.</summary>
+    /// <summary>The best model has not improved for the configured number of rounds (early stopping).</summary>
     NoImprovement,
 
-    /// <summary>The time budget is spent.</summary>
+    /// <summary>The run's time limit has expired.</summary>
     TimeSpent,
 
     /// <summary>One more round would exceed the privacy budget.</summary>

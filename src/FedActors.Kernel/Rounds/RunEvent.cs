@@ -20,22 +20,24 @@ public abstract record RunEvent
     /// <param name="Reason">A description of what the member lacks.</param>
     public sealed record MemberUnfit(ClientId Client, Incarnation Incarnation, string Reason) : RunEvent;
 
-    /// <summary>A member announced zero examples, and is not selected until it has some.</summary>
-    /// <param name="Reason">An explanation; null if the member has examples again.</param>
+    /// <summary>A member announced zero examples, and is not selected until it announces at least one.</summary>
+    /// <param name="Reason">The reason why the member is not selected; null if the member has examples again.</param>
     public sealed record MemberEmpty(ClientId Client, string? Reason) : RunEvent;
 
     /// <summary>A member left or was lost.</summary>
     public sealed record MemberLeft(ClientId Client, Incarnation Incarnation, int Members, string Reason) : RunEvent;
 
-    /// <summary>The run waits for members.</summary>
+    /// <summary>The run is waiting for more members.</summary>
     public sealed record WaitingForMembers(int Members, int Needed) : RunEvent
     {
-        /// <summary>The sites that a computation waits for; null if any site would do.</summary>
+        /// <summary>The sites that a computation is waiting for; null if the run does not need specific sites.</summary>
         public IReadOnlyList<ClientId>? Missing { get; init; }
     }
 
     /// <summary>A region is waiting for its parent run.</summary>
-    /// <param name="Round">The round whose sum the region has sent; null if it has not received a task yet.</param>
+    /// <param name="Round">
+    /// The round for which the region has sent its sum; null if the region has not received a task yet.
+    /// </param>
     public sealed record WaitingForAbove(RoundNumber? Round) : RunEvent;
 
     /// <summary>An attempt at a round started.</summary>
@@ -48,21 +50,24 @@ public abstract record RunEvent
     public sealed record ClientsInvited(RoundPlan Plan, int FirstSlot) : RunEvent;
 
     /// <summary>
-    /// A client was asked to train in a masked asynchronous run. Its update is masked later, once enough clients have finished.
+    /// A client was asked to train in an asynchronous run with secure aggregation. The update is masked later, once enough
+    /// clients have finished.
     /// </summary>
     public sealed record ClientAsked(TaskKey Key, ClientId Client) : RunEvent;
 
     /// <summary>A slot reached its final outcome.</summary>
     public sealed record SlotEnded(TaskKey Key, ClientId Client, SlotOutcome Outcome, string? Detail) : RunEvent
     {
-        /// <summary>The client's score for the round's starting model; null if it reported none or updates are masked.</summary>
+        /// <summary>
+        /// The client's score for the round's starting model; null if the client reported no score or updates are masked.
+        /// </summary>
         public SiteScore? Score { get; init; }
     }
 
     /// <summary>A client that had dropped out returned in time, so its slot is open again.</summary>
     public sealed record SlotReopened(TaskKey Key, ClientId Client) : RunEvent;
 
-    /// <summary>A round is durable.</summary>
+    /// <summary>A round has been committed to the journal.</summary>
     public sealed record RoundCommitted(RoundRecord Record) : RunEvent;
 
     /// <summary>An attempt failed.</summary>
@@ -71,7 +76,7 @@ public abstract record RunEvent
     /// <summary>The store failed to write a record or a model. The write is retried until it succeeds.</summary>
     public sealed record JournalTrouble(RoundNumber Round, string Reason) : RunEvent;
 
-    /// <summary>No further round starts until the run is resumed; an open one is finished first.</summary>
+    /// <summary>The run is paused. An open round is finished, but no further round starts until the run is resumed.</summary>
     public sealed record Paused : RunEvent;
 
     /// <summary>The run was resumed after a pause.</summary>

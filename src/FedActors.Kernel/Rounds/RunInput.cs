@@ -1,6 +1,6 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>An input to a run's machine.</summary>
+/// <summary>An input to a run's state machine.</summary>
 public abstract record RunInput
 {
     private protected RunInput()
@@ -20,28 +20,28 @@ public abstract record RunInput
     /// The recent committed records whose late updates may still count; null if late updates are refused.
     /// </param>
     /// <param name="Known">
-    /// The sites' participation history from the committed rounds; null for a new run or if it is not needed.
+    /// The sites' participation history from the committed rounds; null for a new run or if the history is not needed.
     /// </param>
     public sealed record Start(
         Epoch Epoch, Sha256Digest Model, RoundRecord? Last, Instant? Began = null, RunWish Wish = RunWish.Run, PrivacyStanding? Privacy = null,
         IReadOnlyList<RoundRecord>? Recent = null, ParticipationBook? Known = null) : RunInput
     {
-        /// <summary>
-        /// The last round that was closed and stored before its commit, by whichever aggregator; null for none.
-        /// </summary>
+        /// <summary>The last round that any aggregator closed and stored ahead of its commit; null if there is none.</summary>
         internal ClosedRound? Closed { get; init; }
 
         /// <summary>The query of a computation's next round; null for training.</summary>
         internal QueryTask? Query { get; init; }
     }
 
-    /// <summary>A control message, with the identity of its session.</summary>
+    /// <summary>A control message from a client, with the client's authenticated identity.</summary>
     public sealed record FromClient(ClientId Client, Incarnation Incarnation, AggregatorMessage Message) : RunInput;
 
     /// <summary>A member's session has ended. The member may reconnect.</summary>
     public sealed record SessionLost(ClientId Client, Incarnation Incarnation) : RunInput;
 
-    /// <summary>Registers members 0 to count-1 at once. Simulations use it instead of up to a million heartbeats.</summary>
+    /// <summary>
+    /// Registers members 0 to count-1 at once. Simulations use this input instead of sending up to a million heartbeats.
+    /// </summary>
     public sealed record Population(int Count, Func<ClientId, long> ExamplesOf) : RunInput;
 
     /// <summary>A timer has fired.</summary>

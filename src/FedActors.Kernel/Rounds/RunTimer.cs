@@ -12,7 +12,7 @@ public enum RunTimer
     /// <summary>A failed round or an unconfirmed commit is retried.</summary>
     Retry,
 
-    /// <summary>The run's time budget is spent.</summary>
+    /// <summary>The run's time limit has expired.</summary>
     Budget,
 
     /// <summary>Members that have been silent for too long are declared lost.</summary>
@@ -24,12 +24,14 @@ public enum RunTimer
     /// <summary>The current stage of secure aggregation stops waiting for replies.</summary>
     Masking,
 
-    /// <summary>A masked asynchronous run resends unacknowledged tasks and checks whether enough sites have finished.</summary>
+    /// <summary>
+    /// An asynchronous run with secure aggregation resends unacknowledged tasks and checks whether enough sites have finished.
+    /// </summary>
     Training,
 
     /// <summary>After a failover, the run stops waiting for the last round's cohort.</summary>
     Reconvene,
 
-    /// <summary>A region reports that it has not yet started the parent run's task.</summary>
+    /// <summary>A region declines the parent run's task if it has not yet been able to start a round for that task.</summary>
     TaskAbove,
 }

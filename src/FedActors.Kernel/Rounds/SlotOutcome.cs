@@ -15,7 +15,7 @@ public enum SlotOutcome
     /// <summary>The update is in the sum.</summary>
     Counted,
 
-    /// <summary>The client had not delivered when the round closed.</summary>
+    /// <summary>The client had not delivered its update when the round closed.</summary>
     Straggler,
 
     /// <summary>The client was lost, left, or restarted without its task.</summary>
@@ -28,7 +28,8 @@ public enum SlotOutcome
     Refused,
 
     /// <summary>
-    /// The client was still training when its starting version was replaced. Its update counts in a later version.
+    /// The client was still training when a newer model version was created. The client's update counts towards a later
+    /// version.
     /// </summary>
     GoesOn,
 }

@@ -4,9 +4,9 @@ namespace FedActors.Core.Rounds;
 /// s(staleness) in (0, 1]: the factor applied to the weight of an update that started from an older model version.
 /// </summary>
 /// <remarks>
-/// C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated optimization", 2019, section 5.2: constant, polynomial and hinge. The
-/// polynomial with a = 1/2 is the one of J. Nguyen et al., "Federated learning with buffered asynchronous aggregation" (FedBuff),
-/// AISTATS 2022.
+/// C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated optimization", 2019, section 5.2: constant, polynomial and hinge
+/// functions. The polynomial with a = 1/2 is also used by J. Nguyen et al., "Federated learning with buffered asynchronous
+/// aggregation" (FedBuff), AISTATS 2022.
 /// </remarks>
 public sealed record StalenessDiscount
 {
@@ -16,7 +16,7 @@ public sealed record StalenessDiscount
     /// <summary>The parameter a of the polynomial function; positive.</summary>
     public double Exponent { get; init; } = 0.5;
 
-    /// <summary>The parameter a of the hinge function: how steeply weights fall beyond the delay; positive.</summary>
+    /// <summary>The parameter a of the hinge function: how steeply weights fall once the staleness exceeds b; positive.</summary>
     public double HingeSlope { get; init; } = 10;
 
     /// <summary>The parameter b of the hinge function: the staleness up to which there is no discount; zero or more.</summary>

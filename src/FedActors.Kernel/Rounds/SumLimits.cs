@@ -1,18 +1,18 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The limits that a sum protocol places on cohort sizes, members and further rounds. The run's machine notifies it of relevant
-/// events. A plain sum has no limits.
+/// The limits that a sum protocol places on cohort sizes, members and further rounds. The run's state machine notifies this
+/// object of relevant events. A plain sum has no limits.
 /// </summary>
 internal class SumLimits
 {
-    /// <summary>The reason why no further round may start, or null if one may.</summary>
+    /// <summary>The reason why no further round may start, or null if the run may continue.</summary>
     public virtual string? Exhausted => null;
 
     /// <summary>The members that would decline another attempt at the current round.</summary>
     public virtual IReadOnlySet<ClientId> Unwilling => System.Collections.Frozen.FrozenSet<ClientId>.Empty;
 
-    /// <summary>Inserted into the message of a run that has failed; empty or ending in "; ".</summary>
+    /// <summary>Advice to insert into the error message of a failed run. The text is either empty or ends in "; ".</summary>
     public virtual string FailureAdvice => "";
 
     /// <summary>Whether the updates of a cohort of this size can be summed.</summary>
@@ -22,7 +22,7 @@ internal class SumLimits
     {
     }
 
-    /// <summary>Called for every round input, even if that round has ended.</summary>
+    /// <summary>Called for every round input, even if the input's round has ended.</summary>
     public virtual void OnRoundInput(RoundInput input)
     {
     }

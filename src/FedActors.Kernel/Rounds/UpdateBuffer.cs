@@ -1,8 +1,9 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// Turns an attempt into one version of an asynchronous run. Clients are invited as they become free. Every update fills the
-/// buffer, whichever version it started from. Clients that are still training when it is full continue.
+/// Collects the updates for one model version of an asynchronous run. Clients are invited as they become free. Every update
+/// counts towards the buffer size, whichever version it was trained from. Clients that are still training when the buffer is
+/// full continue to train.
 /// </summary>
 internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
 {
@@ -13,7 +14,7 @@ internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
 
     public bool HasQuorum => Counted >= round.Plan.UploadsMin;
 
-    /// <summary>Whether another update fits, counting those that are being added.</summary>
+    /// <summary>Whether the buffer has room for another update, including updates that are still being added.</summary>
     public bool HasRoom => Counted + round.Folding < round.Plan.UploadsWanted;
 
     public void Invite(IReadOnlyList<PlannedSlot> invited)
@@ -30,8 +31,8 @@ internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
     }
 
     /// <summary>
-    /// Closes a buffer that no client can fill. It fails if it is below the quorum, and stays open if no client was invited
-    /// yet.
+    /// Handles the case in which no client can add to the buffer. The buffer is closed, unless no client has been invited
+    /// yet. The attempt fails if the closed buffer is below the quorum.
     /// </summary>
     public void OnNobodyLeft()
     {
@@ -43,7 +44,7 @@ internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
 
     /// <summary>
     /// Restarts the deadline if the buffer is below its quorum, because the deadline applies to the buffer and not to any
-    /// client. Returns whether it did.
+    /// client. Returns true if the deadline was restarted.
     /// </summary>
     public bool ExtendDeadline()
     {

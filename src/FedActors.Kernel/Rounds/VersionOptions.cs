@@ -2,13 +2,13 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>
 /// The settings of an asynchronous run, which has model versions instead of rounds. Each site trains from the version that was
-/// newest when it got its task. As soon as the buffer is full, its updates produce the next version.
+/// newest when the site received its task. As soon as the buffer is full, the buffered updates produce the next version.
 /// </summary>
 /// <remarks>
 /// FedBuff: J. Nguyen et al., "Federated learning with buffered asynchronous aggregation", AISTATS 2022, Algorithm 1. FedAsync:
 /// C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated optimization", 2019, Algorithm 1. Differences from the papers: weights
-/// are integers in units of 2^-28, so that sums stay exact; a site trains from each version at most once, because a second
-/// training would give the same update.
+/// are integers in units of 2^-28, so that sums stay exact; a site trains from each version at most once, because training
+/// again would give the same update.
 /// </remarks>
 public sealed record VersionOptions
 {
@@ -25,15 +25,15 @@ public sealed record VersionOptions
     public int StalenessMax { get; init; } = 100;
 
     /// <summary>
-    /// FedAsync: sites send whole models instead of differences, and the server mixes them into its model, x = (1 - a) x + a
-    /// x_new.
+    /// Whether to use FedAsync: sites send whole models instead of differences, and the server mixes each into the global model
+    /// as x = (1 - a) x + a x_new.
     /// </summary>
     public bool Mixes { get; init; }
 
     /// <summary>alpha in (0, 1]: the mixing weight of an update with zero staleness; 1 in FedBuff.</summary>
     public double MixingRate { get; init; } = 1;
 
-    /// <summary>Returns the integer weight of an update with that staleness; at least 1.</summary>
+    /// <summary>Returns the integer weight of an update with the given staleness; at least 1.</summary>
     /// <param name="staleness">The number of versions between the update's starting version and the newest one.</param>
     /// <param name="full">The weight of an undiscounted update.</param>
     public long WeightOf(int staleness, long full = FullWeight) => Math.Max(1, (long)Math.Round(MixingRate * Discount.Of(staleness) * full));

@@ -1,16 +1,17 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>Tracks how long updates take, and derives the next round's deadline from that.</summary>
+/// <summary>Tracks how long updates take, and derives the next round's deadline from these durations.</summary>
 internal sealed class AdaptiveDeadline(RoundOptions options)
 {
-    // Fewer samples say too little about the slow sites.
+    // The minimum number of observed durations. Fewer samples give an unreliable estimate for the slow sites.
     private const int ObservedMin = 10;
 
     private readonly TimeSpan[] _times = new TimeSpan[options.AdaptiveDeadline.Enabled ? options.AdaptiveDeadline.Window : 0];
     private long _observed;
 
     /// <summary>
-    /// Records the durations of the slots of an ended attempt. An overdue slot counts as having taken until the deadline.
+    /// Records the task durations of an attempt that has ended. An overdue task is recorded as if it had finished at the
+    /// deadline.
     /// </summary>
     public void Learn(IEnumerable<SlotTime> times)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// Tracks each member's latest assigned attempt. A member is busy until its work for that attempt ends; an answer for an
-/// earlier attempt does not free it.
+/// Tracks the latest attempt assigned to each member. A member is busy until its work for that attempt ends; a reply for an
+/// earlier attempt does not free the member.
 /// </summary>
 internal sealed class Assignments(Roster roster)
 {
@@ -15,7 +15,7 @@ internal sealed class Assignments(Roster roster)
     }
 
     /// <summary>Records that a member reports working on an earlier attempt, possibly for a previous aggregator.</summary>
-    /// <returns>False if the member has since been given a newer task, which crossed with its heartbeat.</returns>
+    /// <returns>False if the member was given a newer task while its heartbeat was in transit.</returns>
     public bool Resume(ClientId client, TaskKey working)
     {
         if (_last.TryGetValue(client, out (RoundNumber, int) asked) && asked.CompareTo((working.Round, working.Attempt)) > 0)
@@ -27,7 +27,7 @@ internal sealed class Assignments(Roster roster)
         return true;
     }
 
-    /// <summary>Frees the member if the answered task is its latest one.</summary>
+    /// <summary>Marks the member as free if the finished task is the member's latest task.</summary>
     public void Free(ClientId client, TaskKey done)
     {
         if (_last.TryGetValue(client, out (RoundNumber, int) asked) && asked == (done.Round, done.Attempt))
@@ -36,7 +36,7 @@ internal sealed class Assignments(Roster roster)
         }
     }
 
-    /// <summary>Frees the members of an attempt whose updates are no longer accepted.</summary>
+    /// <summary>Marks the members of an attempt as free, once the attempt's updates are no longer accepted.</summary>
     public void FreeAll(PastAttempt ended)
     {
         foreach (PlannedSlot slot in ended.Slots)

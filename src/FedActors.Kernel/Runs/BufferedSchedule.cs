@@ -1,8 +1,8 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// The schedule of an asynchronous run. A version opens with no slots, members are invited as they become free, and the version
-/// closes when its buffer is full.
+/// The schedule of an asynchronous run. Each model version starts with no slots, members are invited as they become free, and
+/// the version is closed when its buffer is full.
 /// </summary>
 internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) : Schedule(run)
 {
@@ -26,7 +26,7 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
         }
     }
 
-    /// <summary>Adds waiting updates once the buffer has room, and keeps the configured number of members training.</summary>
+    /// <summary>Adds queued updates once the buffer has room, and keeps the configured number of members training.</summary>
     public override void OnCollecting(Instant now, RoundMachine round)
     {
         if (round.HasRoom)
@@ -44,7 +44,7 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
             : [];
         if (idle.Length > 0)
         {
-            // The number of members invited so far distinguishes the random draws within one version.
+            // Pass the number of members invited so far, so that each random draw within one version is different.
             Invite(round,
                 Run.Cohorts.Draw(Run.Setting, idle, Math.Min(missing, idle.Length), Run.Attempt + round.Plan.Slots.Count), now);
         }
@@ -55,7 +55,8 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
     }
 
     /// <summary>
-    /// Gives a member that is already working on the open version the same task again, so that it continues after a failover.
+    /// Reassigns the same task to a member that is already working on the open version, so that the member can continue
+    /// training after a failover.
     /// </summary>
     public override void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew)
     {
@@ -67,7 +68,7 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
     }
 
     /// <summary>
-    /// The buffer is still below its quorum. Busy members may never finish, so they stop counting towards the concurrency
+    /// The buffer is still below its quorum. Busy members may never finish, so stop counting them towards the concurrency
     /// limit.
     /// </summary>
     public override void OnDeadline()

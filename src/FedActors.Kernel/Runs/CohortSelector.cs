@@ -3,7 +3,8 @@ namespace FedActors.Core.Runs;
 /// <summary>Selects the members for a round, using their history from the committed rounds.</summary>
 internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members, SumLimits limits)
 {
-    // Empty unless RoundOptions.KeepsBook or some members are regions, because a new leader has to read the whole journal for it.
+    // Empty unless RoundOptions.KeepsBook is set or some members are regions, because a new leader must read the whole journal
+    // to rebuild this history.
     private ParticipationBook _book = new();
     private bool _isBookComplete;
 
@@ -29,7 +30,8 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
             var client = new ClientId(cohort[slot]);
             RegionSize? region = members.RegionOf(client);
 
-            // A region always gets its last counted round, because its own record states whether its sum was counted.
+            // A region always receives its last counted round, because the region's own record states whether its sum was
+            // counted.
             bool isTold = setting.Options.TellsLastCounted || (_isBookComplete && region is not null);
             PlannedSlot planned = RoundPlanner.SlotOf(members.Roster, client) with
             {
@@ -43,7 +45,7 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
         return slots;
     }
 
-    /// <param name="draw">Distinguishes the random draws within one round.</param>
+    /// <param name="draw">A number that distinguishes the random draws within one round.</param>
     public int[] Draw(RoundSetting setting, ReadOnlySpan<int> candidates, int count, int draw) =>
         sampler.Sample(candidates, count, new CohortDraw(setting.Options.Seed, setting.Committed.Next, draw)
         {
@@ -53,7 +55,9 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
             LinkSecondsOf = setting.Rules.LinkSeconds,
         });
 
-    /// <summary>Prefers willing members. Those that would decline are used only to fill up the cohort.</summary>
+    /// <summary>
+    /// Selects members that are expected to accept the task. Members that would decline are used only to fill up the cohort.
+    /// </summary>
     private int[] DrawWillingFirst(RoundSetting setting, ReadOnlySpan<int> available, int count, int attempt)
     {
         if (limits.Unwilling.Count == 0 || setting.Options.Selection.Kind == SelectionKind.Poisson)

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// Decides the outcome of an update that its round no longer accepts: repeat the earlier answer, refuse it, add it to the open
-/// round, or queue it for the next. No update counts twice, and every update is answered.
+/// Handles an update whose round no longer accepts updates: repeats the earlier answer, refuses the update, adds it to the open
+/// round, or queues it for the next round. No update counts twice, and every update is answered.
 /// </summary>
 internal sealed class LateUpdates(RoundOptions options)
 {
@@ -20,26 +20,30 @@ internal sealed class LateUpdates(RoundOptions options)
     }
 
     /// <summary>
-    /// Records a round that another aggregator committed, so that its late updates may still count and none counts twice.
+    /// Records a round that another aggregator committed, so that late updates for that round may still count and none counts
+    /// twice.
     /// </summary>
     public void Recall(RoundRecord record) => _past.Recall(record);
 
     /// <summary>
-    /// Whether the client may continue that task from an earlier round: its update would count and has not been offered yet.
+    /// Whether the client may continue a task from an earlier round, because the task's update would still count and has not
+    /// been offered yet.
     /// </summary>
     public bool Expects(TaskKey key, ClientId client, Incarnation incarnation, RoundMachine? open, RoundNumber committed) =>
         MayCount(key.Round, committed) && !_waiting.Exists(late => late.Key == key && late.Client == client)
             && _past.Find(key, client, incarnation).WasAsked && TakenOf(open, key.Round, client) is null;
 
-    /// <summary>Returns the final answer to a late update, or null if the late-update policy lets it count.</summary>
+    /// <summary>
+    /// Returns the final answer to a late update, or null if the late-update policy allows the update to be counted.
+    /// </summary>
     /// <param name="open">The open round, or null between rounds.</param>
     /// <param name="announced">The number of examples that the site now announces.</param>
     public UpdateAnswer? FinalAnswer(LateUpdate late, RoundMachine? open, RoundNumber committed, long announced)
     {
         PastTask task = IsOf(open, late.Key) ? OpenTask(open!, late) : _past.Find(late.Key, late.Client, late.Incarnation);
 
-        // An update that a failed attempt counted was validated then. It stays valid even if its own attempt has since been
-        // forgotten.
+        // An update counted by a failed attempt has already been validated. It stays valid even if its original attempt has
+        // since been evicted from the history.
         if (!task.WasAsked && !late.WasCounted)
         {
             return late.Key.Round.Value <= committed.Value ? UpdateAnswer.RefusedLate : UpdateAnswer.RefusedUnknownTask;
@@ -59,18 +63,19 @@ internal sealed class LateUpdates(RoundOptions options)
     }
 
     /// <summary>
-    /// Whether this is the task's first refusal. Repeated offers are answered each time but reported only once.
+    /// Whether this is the first time the task's update is refused. Repeated offers are answered each time but reported only
+    /// once.
     /// </summary>
     public bool IsNews(LateUpdate late) => _past.Report(late.Key, late.Client, late.Incarnation);
 
-    /// <summary>Whether an update that may count can go into the open round now.</summary>
+    /// <summary>Whether an eligible late update can be added to the open round now.</summary>
     public static bool FitsInto(RoundMachine? open, LateUpdate late) =>
         open is { Phase: RoundPhase.Collecting, HasRoom: true } && !IsOf(open, late.Key);
 
     /// <summary>
-    /// Queues a late update for the next round. The queue holds at most one round's slots, because senders repeat their offers.
-    /// Updates that a failed attempt counted are not offered again, so they are always queued; that attempt's sum bounds their
-    /// number.
+    /// Queues a late update for the next round. The queue is limited to one round's number of slots, because senders repeat
+    /// their offers. Updates counted by a failed attempt are not offered again, so they are always queued; the capacity of that
+    /// attempt's sum limits their number.
     /// </summary>
     public void Wait(LateUpdate late)
     {
@@ -85,11 +90,14 @@ internal sealed class LateUpdates(RoundOptions options)
         }
     }
 
-    /// <summary>Whether a queued update of that client will not be offered again, so that its body must be kept.</summary>
+    /// <summary>
+    /// Whether the client has a queued update that will not be offered again, so that the update's body must be kept.
+    /// </summary>
     public bool Holds(ClientId client) => _waiting.Exists(waiting => waiting.Client == client && waiting.WasCounted);
 
     /// <summary>
-    /// Dequeues all waiting updates. Those counted before come first, so that no other update takes their place in the sum.
+    /// Dequeues all queued updates. Previously counted updates come first, so that no other update takes their place in the
+    /// sum.
     /// </summary>
     public IReadOnlyList<LateUpdate> TakeWaiting()
     {
@@ -102,7 +110,8 @@ internal sealed class LateUpdates(RoundOptions options)
         options.LatenessMax > 0 && committed.Value + 1 - round.Value <= options.LatenessMax;
 
     /// <summary>
-    /// Returns the client's update for that round if it is already counted, either in a committed round or in the open one.
+    /// Returns the client's update for the given round if it has already been counted, either in a committed round or in the
+    /// open one.
     /// </summary>
     private TakenUpdate? TakenOf(RoundMachine? open, RoundNumber round, ClientId client) =>
         _past.TakenOf(round, client)
@@ -111,7 +120,10 @@ internal sealed class LateUpdates(RoundOptions options)
     private static bool IsOf(RoundMachine? round, TaskKey key) =>
         round is not null && round.Plan.Round == key.Round && round.Plan.Attempt == key.Attempt;
 
-    /// <summary>Whether the open attempt requests the same work, so that counting the late update would count it twice.</summary>
+    /// <summary>
+    /// Whether the open attempt requests the same work as the late update, so that accepting the update would count the work
+    /// twice.
+    /// </summary>
     private static bool IsAskedAgain(LateUpdate late, RoundMachine? open)
     {
 #if FEDACTORS_PLANTED_BUG

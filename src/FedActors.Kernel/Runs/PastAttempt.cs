@@ -1,6 +1,6 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>The data about an ended attempt that is needed to validate its late updates.</summary>
+/// <summary>The data needed to validate late updates for an attempt that has ended.</summary>
 /// <param name="IsRecalled">
 /// Whether the attempt was led by another aggregator and read from the journal. The clients' incarnations and announced example
 /// counts are then unknown.
@@ -10,7 +10,7 @@ internal sealed record PastAttempt(RoundNumber Round, int Attempt, IReadOnlyList
     /// <summary>The counted updates for this round, by client.</summary>
     public Dictionary<ClientId, TakenUpdate> Taken { get; } = [];
 
-    /// <summary>Slots whose refusal was reported.</summary>
+    /// <summary>The slots for which a refused update has already been reported.</summary>
     public HashSet<int> Reported { get; } = [];
 
     /// <summary>Reconstructs the attempt from a committed record.</summary>

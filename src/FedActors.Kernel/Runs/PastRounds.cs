@@ -8,7 +8,7 @@ internal sealed class PastRounds(int attemptsMax)
 {
     private readonly Queue<PastAttempt> _attempts = new();
 
-    /// <summary>Records an attempt that has ended. Returns the attempt that was evicted for it, if any.</summary>
+    /// <summary>Records an attempt that has ended. Returns the attempt that was evicted to make room, if any.</summary>
     /// <param name="committed">The attempt's record, if it was committed.</param>
     public PastAttempt? Add(PastAttempt attempt, RoundRecord? committed)
     {
@@ -32,7 +32,7 @@ internal sealed class PastRounds(int attemptsMax)
         ? new PastTask(true, past.IsRecalled ? null : past.Slots[key.Slot].ExamplesMax)
         : default;
 
-    /// <summary>Returns the client's counted update for that round, from any attempt, or null if there is none.</summary>
+    /// <summary>Returns the client's counted update for the given round, from any attempt, or null if there is none.</summary>
     public TakenUpdate? TakenOf(RoundNumber round, ClientId client)
     {
         foreach (PastAttempt past in _attempts)
@@ -70,7 +70,7 @@ internal sealed class PastRounds(int attemptsMax)
             bool isOwn = update.Key.Round == record.Round && update.Key.Attempt == record.Attempt;
             var taken = new TakenUpdate(update.Body, isOwn ? UpdateAnswer.Counted : UpdateAnswer.CountedLate);
 
-            // Record it in every attempt at that round, because one attempt may be evicted before the others.
+            // Record the update in every attempt at the round, because one attempt may be evicted before the others.
             foreach (PastAttempt past in _attempts)
             {
                 if (past.Round == update.Key.Round)

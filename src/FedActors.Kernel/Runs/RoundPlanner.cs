@@ -18,7 +18,7 @@ internal static class RoundPlanner
 
         if (options.Late == LateUpdatePolicy.Carry)
         {
-            // Reserve the cohort's weight again for carried updates. Any beyond that are refused as late.
+            // Double the weight capacity to make room for carried-over updates. Updates that do not fit are refused as late.
             weightMax = Math.Max(weightMax, setting.WeightOf(Math.Max(1, options.ExamplesMax >> 8)));
             weightTotal = Math.Max(2 * weightTotal, weightMax);
         }
@@ -30,8 +30,8 @@ internal static class RoundPlanner
             Attempt = attempt,
             Model = model,
             Slots = slots,
-            // Poisson sampling waits for every sampled client. Closing on the first arrivals would invalidate the privacy
-            // accounting.
+            // With Poisson sampling, the round waits for every sampled client. Closing early, on the first updates to arrive,
+            // would invalidate the privacy accounting.
             UploadsWanted = options.Selection.Kind != SelectionKind.Poisson ? Math.Min(options.CohortSize, slots.Length)
                 : slots.Length,
             UploadsMin = options.UploadsMin,
@@ -48,7 +48,8 @@ internal static class RoundPlanner
         new(client, roster.IncarnationOf(client), roster.ExamplesOf(client));
 
     /// <summary>
-    /// Plans a version, which starts with an empty buffer and no slots. Members are invited as they become free.
+    /// Plans a model version of an asynchronous run, which starts with an empty buffer and no slots. Members are invited as
+    /// they become free.
     /// </summary>
     public static RoundPlan PlanVersion(
         RoundOptions options, VersionOptions versions, RoundNumber round, int attempt, Sha256Digest model, Instant now) => new()

@@ -15,7 +15,7 @@ public sealed class RunMachine
     private bool _hasReportedWaiting;
     private string? _stopReason;
 
-    /// <summary>Creates a machine that is idle until it receives <see cref="RunInput.Start"/>.</summary>
+    /// <summary>Creates a state machine that is idle until it receives <see cref="RunInput.Start"/>.</summary>
     /// <param name="strategy">Determines the weight of each update.</param>
     /// <param name="configuration">Digest of the effective configuration, written into every record.</param>
     public RunMachine(RoundOptions options, IUpdateWeighting strategy, ICohortSampler sampler, Sha256Digest configuration)
@@ -30,7 +30,7 @@ public sealed class RunMachine
         _schedule = Schedule.For(this);
     }
 
-    /// <summary>How the run ended, or null while it runs.</summary>
+    /// <summary>How the run ended, or null while the run is in progress.</summary>
     public RunEnd? End { get; private set; }
 
     /// <summary>The open round, or null between rounds.</summary>
@@ -42,7 +42,7 @@ public sealed class RunMachine
     /// <summary>The last committed round.</summary>
     public RoundNumber Committed => Setting.Committed;
 
-    // The internal members are for the schedule.
+    // The following internal members are used by the schedule.
 
     internal RoundSetting Setting { get; private set; }
 
@@ -62,7 +62,7 @@ public sealed class RunMachine
     /// <summary>Digest of the model that the next round starts from.</summary>
     internal Sha256Digest Model { get; set; }
 
-    /// <summary>The number of attempts at the next round that have started.</summary>
+    /// <summary>The number of attempts started so far for the next round to be committed.</summary>
     internal int Attempt { get; private set; }
 
     internal bool IsPaused { get; private set; }
@@ -74,7 +74,7 @@ public sealed class RunMachine
 
     private bool IsRunning => End is null && Setting.Epoch.Value != 0;
 
-    /// <summary>Returns the member's reported capabilities, or null if it reported no valid ones.</summary>
+    /// <summary>Returns the member's reported capabilities, or null if the member has not reported valid capabilities.</summary>
     public Capabilities? CapabilitiesOf(ClientId client) => Members.CapabilitiesOf(client);
 
     /// <summary>Processes one input and appends the resulting effects to <paramref name="effects"/>.</summary>
@@ -195,12 +195,12 @@ public sealed class RunMachine
                 break;
             case RunTimer.Retry: WaitsForRetry = false; break;
 
-            // These timers only trigger a step. The time is checked at the end of every step.
+            // These timers need no handling here, because their deadlines are checked at the end of every step.
             case RunTimer.Budget or RunTimer.Reconvene: break;
         }
     }
 
-    // Starting the run after the journal's last record.
+    // Starting the run, or resuming it after the journal's last record.
 
     private void OnStart(Instant now, RunInput.Start start)
     {
@@ -275,7 +275,7 @@ public sealed class RunMachine
     /// <summary>Whether the sum protocol works with a cohort of this size.</summary>
     internal bool CanSum(int cohort) => _limits.Allows(Setting, cohort);
 
-    /// <summary>Opens the planned round and hands control to its machine.</summary>
+    /// <summary>Opens the planned round and passes control to the round's state machine.</summary>
     internal void Begin(RoundPlan plan, Instant now)
     {
         _hasReportedWaiting = false;
@@ -293,7 +293,8 @@ public sealed class RunMachine
     }
 
     /// <summary>
-    /// Reports that members are missing. It is reported only once, so the required number must satisfy every constraint.
+    /// Reports that the run is waiting for members. The event is raised only once, so the reported number of required members
+    /// must satisfy every constraint.
     /// </summary>
     internal void ReportWaiting(int available)
     {
@@ -348,7 +349,7 @@ public sealed class RunMachine
 
     private void OnLate(LateUpdate late, Instant now)
     {
-        // Free the sender. Otherwise the next round could wait for it while it waits for an answer from that round.
+        // Mark the sender as free. Otherwise the next round and the sender could wait for each other indefinitely.
         if (!late.WasCounted && !_schedule.IsBusyUntilAnswered)
         {
             Roster.SetBusy(late.Client, Round?.Awaits(late.Client) == true);
@@ -429,8 +430,8 @@ public sealed class RunMachine
     }
 
     /// <summary>
-    /// Records task durations. In a retry and in the first round after a failover, finished updates arrive immediately, so only
-    /// tasks that missed the deadline are recorded.
+    /// Records task durations. In a retry or in the first round after a failover, already finished updates arrive immediately,
+    /// so only tasks that missed the deadline are recorded.
     /// </summary>
     private void LearnTimes(RoundMachine ended)
     {
@@ -495,7 +496,8 @@ public sealed class RunMachine
         bool isNew = outcome != JoinOutcome.StillHere;
         StepRound(now, new RoundInput.Greeted(client, incarnation, hello.Examples, hello.Working, IsBack: isNew || wasAway));
 
-        // A member is busy if the round waits for it. One without a task is free, even a straggler whose task was lost.
+        // A member is busy if the round is waiting for its update. A member without a task is free, even if it is a straggler
+        // whose task was lost.
         bool isAwaited = Round?.Awaits(client) == true || HasLateTask(client, hello.Working);
         if (isAwaited || isNew || hello.Working is null)
         {
@@ -512,7 +514,8 @@ public sealed class RunMachine
     }
 
     /// <summary>
-    /// Whether the member works on a task of an earlier round that can still count, whichever aggregator sent it.
+    /// Whether the member is working on an earlier round's task whose update can still count, regardless of which aggregator
+    /// sent the task.
     /// </summary>
     private bool HasLateTask(ClientId client, TaskKey? working) =>
         working is { } key && _late.Expects(key, client, Roster.IncarnationOf(client), Round, Committed)
@@ -556,7 +559,10 @@ public sealed class RunMachine
         }
     }
 
-    /// <summary>Removes that incarnation: its slot drops out, and its uploads are deleted unless they are still needed.</summary>
+    /// <summary>
+    /// Removes a lost member. The member's slot is marked as a dropout, and its uploads are deleted unless they are still
+    /// needed.
+    /// </summary>
     private void Lose(Instant now, LostMember lost)
     {
         if (!Members.Remove(lost, Effects))
@@ -573,7 +579,8 @@ public sealed class RunMachine
     }
 
     /// <summary>
-    /// Whether an upload of that client goes into the open round, or into the next attempt without a new offer.
+    /// Whether an upload from the given client is still needed, either by the open round or by the next attempt, which will not
+    /// receive a new offer.
     /// </summary>
     private bool Holds(ClientId client) => Round?.Holds(client) == true || _late.Holds(client);
 
@@ -596,8 +603,8 @@ public sealed class RunMachine
         (Setting, _hasReportedWaiting) = (Setting with { Options = change.ApplyTo(Options).Validated() }, false);
 
     /// <summary>
-    /// Steps down without notifying the clients. The next aggregator sends the same tasks, and they answer with their finished
-    /// updates.
+    /// Steps down without notifying the clients. The next aggregator sends the same tasks, and the clients answer with their
+    /// finished updates.
     /// </summary>
     private void OnStepDown(string reason)
     {
@@ -612,8 +619,8 @@ public sealed class RunMachine
     {
         if (Round is { Phase: RoundPhase.Committing } && _stopReason is null)
         {
-            // The journal may already have the record, and the run's end must state what is committed. Wait, unless this is a
-            // second request.
+            // The journal may already have the record, and the run's result must state which rounds are committed. Wait for the
+            // commit, unless this is a second stop request.
             _stopReason = reason;
             return;
         }
@@ -643,7 +650,7 @@ public sealed class RunMachine
                 Answer(late, UpdateAnswer.RefusedLate, "the run has ended");
             }
 
-            // A failed run may be resumed once its fault is fixed, so the clients keep their finished work.
+            // A failed run may be resumed once the cause is fixed, so the clients keep their finished work.
             if (reason != RunEndReason.Failed)
             {
                 Effects.Add(new RoundEffect.SendToAll(new ClientMessage.RunEnded(detail)));

@@ -1,15 +1,16 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// A run's members and their reported capabilities. A client joins with a heartbeat. Its membership ends when it leaves, fails
-/// to reconnect or times out.
+/// A run's members and their reported capabilities. A client joins by sending a heartbeat, and stops being a member when it
+/// leaves, fails to reconnect or times out.
 /// </summary>
 internal sealed class RunMembers(RoundOptions options, RoundRules rules)
 {
-    // The maximum number of members whose capabilities are stored. For the rest, displays and task sizing lack this data.
+    // The maximum number of members whose capabilities are stored. Capabilities of further members are unavailable for display
+    // and task sizing.
     private const int CapabilitiesMax = 1 << 16;
 
-    // A timer that fires this late indicates that the process was suspended.
+    // If a timer fires at least this late, the process is assumed to have been suspended.
     private static readonly TimeSpan StandstillMin = TimeSpan.FromSeconds(1);
 
     private readonly AwayMembers _away = new();
@@ -20,18 +21,20 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
 
     public Roster Roster { get; } = new();
 
-    /// <summary>Counts heartbeats and losses, so that a region can detect when its size may have changed.</summary>
+    /// <summary>
+    /// The number of heartbeats and member losses so far, which lets a region detect when its size may have changed.
+    /// </summary>
     public long Changes { get; private set; }
 
-    /// <summary>Returns the member's reported capabilities, or null if it reported no valid ones.</summary>
+    /// <summary>Returns the member's reported capabilities, or null if the member has not reported valid capabilities.</summary>
     public Capabilities? CapabilitiesOf(ClientId client) => _capabilities.GetValueOrDefault(client);
 
-    /// <summary>Returns the size of a member that is a region, or null for a single site.</summary>
+    /// <summary>Returns the number and weights of a region's sites, or null if the member is a single site.</summary>
     public RegionSize? RegionOf(ClientId client) => _regions.GetValueOrDefault(client);
 
     public bool HasRegions => _regions.Count > 0;
 
-    /// <summary>Processes a member's first or subsequent heartbeat.</summary>
+    /// <summary>Processes a heartbeat from a new or existing member.</summary>
     /// <param name="wasAway">Whether the member had lost its session.</param>
     /// <returns>The effect on membership. An older incarnation is notified that it has been superseded.</returns>
     public JoinOutcome Greet(Instant now, ClientId client, Incarnation incarnation, AggregatorMessage.Hello hello,
@@ -111,7 +114,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         }
         else if (options.TakesRegionSums)
         {
-            // If the run does not accept region sums, the region answers like a single site.
+            // Record the region's size only if the run accepts region sums. Otherwise the region acts as a single site.
             _regions[client] = region;
         }
     }
@@ -149,7 +152,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         }
     }
 
-    /// <summary>Returns the members that exceeded the silence limit or that the failure detector suspects.</summary>
+    /// <summary>Returns the members that exceeded the heartbeat timeout or that the failure detector suspects.</summary>
     public List<LostMember> Silent(Instant now)
     {
         if (now - _silenceDue is var standstill && standstill > StandstillMin)
@@ -184,7 +187,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
     }
 
     /// <summary>Removes a member.</summary>
-    /// <returns>False if that incarnation was not a member.</returns>
+    /// <returns>False if the given incarnation was not a member.</returns>
     public bool Remove(LostMember lost, List<RoundEffect> effects)
     {
         if (!Roster.Remove(lost.Client, lost.Incarnation))

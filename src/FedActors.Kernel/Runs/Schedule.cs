@@ -2,14 +2,17 @@ namespace FedActors.Core.Runs;
 
 /// <summary>
 /// The scheduling extension point: decides when a round starts and which members take part. <see cref="RunMachine"/> does
-/// everything else and calls these methods; only <see cref="StartRound"/> has no default. A schedule must be pure, like the
-/// machine.
+/// everything else and calls these methods; only <see cref="StartRound"/> has no default. Like the state machine, a schedule
+/// must have no side effects.
 /// </summary>
 internal abstract class Schedule(RunMachine run)
 {
     protected RunMachine Run { get; } = run;
 
-    /// <summary>Whether a member stays busy until its update is answered, instead of being free once it has offered it.</summary>
+    /// <summary>
+    /// Whether a member stays busy until its update is answered. If false, the member is free as soon as it has offered the
+    /// update.
+    /// </summary>
     public virtual bool IsBusyUntilAnswered => false;
 
     /// <summary>Creates the schedule that the run's options specify.</summary>
@@ -22,7 +25,7 @@ internal abstract class Schedule(RunMachine run)
     /// </summary>
     public abstract void StartRound(Instant now);
 
-    /// <summary>Called when this aggregator resumes a run that another one led up to that record.</summary>
+    /// <summary>Called when this aggregator takes over a run from another aggregator, after the given record.</summary>
     public virtual void OnTakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {
     }
@@ -31,14 +34,14 @@ internal abstract class Schedule(RunMachine run)
     {
     }
 
-    /// <summary>Handles an input that only this schedule knows; returns false for any other.</summary>
+    /// <summary>Handles an input that is specific to this schedule. Returns false for any other input.</summary>
     public virtual bool TryHandle(Instant now, RunInput input) => false;
 
-    /// <summary>Handles a member's message about a task that belongs to no round; returns false for any other.</summary>
+    /// <summary>Handles a member's message about a task that belongs to no round. Returns false for any other message.</summary>
     public virtual bool TryHandleMessage(RunInput.FromClient input) => false;
 
     /// <param name="working">The task that the member reports working on.</param>
-    /// <param name="isNew">False for the heartbeat of a known member.</param>
+    /// <param name="isNew">True if the member has just joined; false for the heartbeat of a known member.</param>
     public virtual void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew)
     {
     }
@@ -72,6 +75,6 @@ internal abstract class Schedule(RunMachine run)
 /// <summary>Implemented by options that supply a custom schedule.</summary>
 internal interface IScheduleFactory
 {
-    /// <returns>Null for the synchronous or buffered schedule.</returns>
+    /// <returns>The custom schedule, or null to use the built-in synchronous or buffered schedule.</returns>
     Schedule? CreateSchedule(RunMachine run);
 }

@@ -1,11 +1,11 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// Runs one round after another. Once enough members are free, a cohort is selected and gets its tasks at the same time.
+/// Runs one round after another. Once enough members are free, a cohort is selected and all its tasks are sent at once.
 /// </summary>
 internal class SynchronousSchedule(RunMachine run) : Schedule(run)
 {
-    // Nodes poll for the next run every five seconds.
+    // How long to wait for all sites to join. Nodes poll for the next run every five seconds.
     private static readonly TimeSpan PopulationWait = TimeSpan.FromSeconds(10);
 
     private Reconvening? _reconvening;
@@ -28,7 +28,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
     }
 
     /// <summary>
-    /// Selects the cohort and builds the plan of the next attempt. Returns null while the run waits for members.
+    /// Selects the cohort and builds the plan of the next attempt. Returns null while the run is waiting for members.
     /// </summary>
     protected RoundPlan? PlanRound(Instant now)
     {
@@ -60,7 +60,9 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         return RoundPlanner.Plan(Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline);
     }
 
-    /// <summary>Returns the number of members to select if that many are free, or 0 if they are too few for a round.</summary>
+    /// <summary>
+    /// Returns how many members to select, given the number of free members, or 0 if there are too few for a round.
+    /// </summary>
     protected int SlotsFor(int available)
     {
         RoundOptions options = Run.Options;

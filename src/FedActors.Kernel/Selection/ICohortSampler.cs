@@ -16,8 +16,8 @@ public interface ICohortSampler
 public sealed record CohortDraw(ulong Seed, RoundNumber Round, int Attempt)
 {
     /// <summary>
-    /// Each site's history from the committed rounds. It is kept only for the selection methods in
-    /// <see cref="SelectionOptions.Learns"/>; for others, reading it throws.
+    /// Each site's history from the committed rounds. The history is kept only for the selection methods in
+    /// <see cref="SelectionOptions.Learns"/>; for other methods, reading this property throws.
     /// </summary>
     [AllowNull]
     public ParticipationBook Known
@@ -32,7 +32,8 @@ public sealed record CohortDraw(ulong Seed, RoundNumber Round, int Attempt)
     public Func<ClientId, Capabilities?> CapabilitiesOf { get; init; } = _ => null;
 
     /// <summary>
-    /// Estimates the transfer time of the model and the update for a node, in seconds; 0 if its link has not been measured.
+    /// Estimates the transfer time of the model and the update for a node, in seconds; 0 if the node's link has not been
+    /// measured.
     /// </summary>
     public Func<Capabilities?, double> LinkSecondsOf { get; init; } = _ => 0;
 

@@ -2,7 +2,7 @@ namespace FedActors.Core.Selection;
 
 public sealed record OortOptions
 {
-    /// <summary>epsilon: the fraction of the first cohort that is given to unexplored sites, in [0, 1].</summary>
+    /// <summary>epsilon: the fraction of the first cohort that is reserved for unexplored sites, in [0, 1].</summary>
     public double Exploration { get; init; } = 0.9;
 
     /// <summary>The factor by which the exploration fraction decays each round, in (0, 1].</summary>
@@ -26,7 +26,8 @@ public sealed record OortOptions
     public double Fairness { get; init; }
 
     /// <summary>
-    /// A site that was counted more often than this is selected only if there are too few others; 0 for no limit.
+    /// A site whose updates have been counted more often than this is selected only if there are too few other sites; 0 for no
+    /// limit.
     /// </summary>
     public int CountedMax { get; init; }
 }

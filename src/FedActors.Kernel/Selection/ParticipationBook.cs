@@ -13,7 +13,7 @@ public sealed class ParticipationBook
     private readonly List<double> _utilities = [];
     private Epoch _epoch;
 
-    /// <summary>All sites that were ever selected or counted, unordered.</summary>
+    /// <summary>The history of every site that has ever been selected or had an update counted, in no particular order.</summary>
     public IReadOnlyDictionary<int, Participation> Centres => _centres;
 
     /// <summary>
@@ -32,7 +32,10 @@ public sealed class ParticipationBook
         return book;
     }
 
-    /// <summary>Returns the last round that includes an update from that site, or 0. Searches the journal backwards.</summary>
+    /// <summary>
+    /// Returns the last round that includes an update from the given site, or 0 if there is none. Searches the journal
+    /// backwards.
+    /// </summary>
     public static RoundNumber LastCountedOf(IRoundJournal journal, string runId, ClientId client)
     {
         // The round is usually among the last few, so the batch size starts small and grows.
@@ -142,19 +145,21 @@ public readonly record struct Participation
     /// <summary>The latest round for which the site trained an update that was counted.</summary>
     public RoundNumber LastCounted { get; init; }
 
-    /// <summary>The number of examples behind the site's last update.</summary>
+    /// <summary>The number of examples that the site's last update was trained on.</summary>
     public long Examples { get; init; }
 
-    /// <summary>The site's last reported loss; null if it reported none or records do not include losses.</summary>
+    /// <summary>The site's last reported loss; null if the site reported no loss or records do not include losses.</summary>
     public double? Loss { get; init; }
 
-    /// <summary>The duration of the site's last task in seconds, or a lower bound if it was late. Null if unknown.</summary>
+    /// <summary>
+    /// The duration of the site's last task in seconds, or a lower bound if the task was late. Null if unknown.
+    /// </summary>
     public double? Seconds { get; init; }
 }
 
 /// <summary>
-/// The last reported loss of each site. A site that reports none gets the median, so withholding its loss is neither rewarded
-/// nor penalised.
+/// The last reported loss of each site. A site that reports no loss is assigned the median, so withholding the loss is neither
+/// rewarded nor penalised.
 /// </summary>
 internal sealed class ReportedLosses
 {

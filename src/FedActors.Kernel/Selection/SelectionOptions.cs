@@ -27,7 +27,7 @@ public sealed record SelectionOptions
 /// <summary>The method that selects a round's cohort.</summary>
 public enum SelectionKind
 {
-    /// <summary>Poisson if client-level privacy with central noise requires it; otherwise uniform.</summary>
+    /// <summary>Poisson sampling if the run uses client-level privacy with central noise; otherwise uniform sampling.</summary>
     Auto,
 
     /// <summary>A fixed-size cohort, sampled uniformly.</summary>

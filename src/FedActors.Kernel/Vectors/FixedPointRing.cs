@@ -4,10 +4,14 @@ using System.Runtime.Intrinsics.X86;
 
 namespace FedActors.Core.Vectors;
 
-/// <summary>The inner loops of the integer ring. All SIMD and scalar paths give identical results, and each is tested.</summary>
+/// <summary>
+/// The inner loops for fixed-point addition in the integer ring. All SIMD and scalar paths give identical results, and each
+/// path is tested.
+/// </summary>
 internal static class FixedPointRing
 {
-    // Adding 1.5 * 2^52 to a number of magnitude at most 2^51 leaves its nearest integer, ties to even, in the low bits.
+    // Adding 1.5 * 2^52 to a number of magnitude at most 2^51 rounds the number to the nearest integer (ties to even) and
+    // leaves that integer in the low bits.
     private const double RoundingConstant = 6755399441055744.0;
 
     private const double TermMax = 1L << 51;
@@ -32,8 +36,8 @@ internal static class FixedPointRing
         return greatest <= BitConverter.SingleToInt32Bits(bound);
     }
 
-    // Each path returns the bits of the largest |x|. Without the sign bit, floats order like integers, with infinities and NaN
-    // last.
+    // Each implementation returns the bit pattern of the largest |x|. Without the sign bit, floats sort in the same order as
+    // integers, with infinities and NaN last.
     internal static int AddAvx512(ReadOnlySpan<float> x, Span<long> ring, double factor)
     {
         ref float source = ref MemoryMarshal.GetReference(x);
@@ -48,7 +52,8 @@ internal static class FixedPointRing
             greatest = Vector512.Max(greatest, values.AsInt32() & mask);
             PrefetchTwoLines(ref Unsafe.Add(ref target, i + PrefetchDistance));
 
-            // NaN and values outside int64 become -2^63 for either sign of the factor, and twice that is zero in the ring.
+            // NaN and values outside int64 become -2^63 for either sign of the factor. Adding -2^63 twice gives zero modulo
+            // 2^64, so the rollback is still exact.
             Vector512<double> first = Avx512F.ConvertToVector512Double(values.GetLower()) * scale;
             Vector512<double> second = Avx512F.ConvertToVector512Double(values.GetUpper()) * scale;
             (Vector512.LoadUnsafe(ref target, low) + Avx512DQ.ConvertToVector512Int64(first)).StoreUnsafe(ref target, low);
@@ -115,7 +120,7 @@ internal static class FixedPointRing
 
     private static unsafe void PrefetchTwoLines(ref long cell)
     {
-        // A prefetch is only a hint, so an address beyond the ring or one that the GC has moved is harmless.
+        // A prefetch is only a hint, so it is harmless if the address is beyond the ring or the GC has moved the array.
         byte* address = (byte*)Unsafe.AsPointer(ref cell);
         Sse.Prefetch0(address);
         Sse.Prefetch0(address + 64);
@@ -140,8 +145,8 @@ internal static class FixedPointRing
     }
 
     /// <summary>
-    /// Counts the values that are not finite or exceed <paramref name="bound"/> in magnitude, and gives the first one's index
-    /// or -1.
+    /// Counts the values that are not finite or exceed <paramref name="bound"/> in magnitude. Also outputs the index of the
+    /// first such value, or -1 if there is none.
     /// </summary>
     public static int CountOutside(ReadOnlySpan<float> x, float bound, out int firstIndex)
     {
@@ -149,7 +154,7 @@ internal static class FixedPointRing
         firstIndex = -1;
         for (int i = 0; i < x.Length; i++)
         {
-            // Written so that NaN counts as outside.
+            // The comparison is negated so that NaN counts as out of range.
             if (!(Math.Abs(x[i]) <= bound))
             {
                 firstIndex = count++ == 0 ? i : firstIndex;

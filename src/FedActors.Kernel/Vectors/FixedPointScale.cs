@@ -1,8 +1,9 @@
 namespace FedActors.Core.Vectors;
 
 /// <summary>
-/// How update values become integers of the ring: an update x with integer weight w contributes q = round(x * w * 2^s), to
-/// nearest and ties to even, as int64. Sums of such integers are exact, so they do not depend on order, threads or vector width.
+/// The fixed-point conversion of update values to ring integers: a value x with integer weight w contributes the int64 q =
+/// round(x * w * 2^s), rounded to nearest with ties to even. Sums of such integers are exact, so they do not depend on order,
+/// threads or vector width.
 /// </summary>
 /// <remarks>
 /// x has 24 significant bits and w fewer than 30, so x * w is exact in float64, and so is the scaling by 2^s: q is rounded
@@ -17,10 +18,12 @@ public readonly record struct FixedPointScale
     /// </summary>
     public const long WeightEnd = 1L << 29;
 
-    // Below 2^51 the conversion by adding 1.5 * 2^52 is exact, so that processors without an int64 conversion give the same bits.
+    // The maximum number of bits in one term. Below 2^51, converting by adding 1.5 * 2^52 is exact, so processors without an
+    // int64 conversion instruction give identical results.
     private const int TermBits = 51;
 
-    // The rounding of n <= W terms adds at most W / 2 < 2^62 to a sum below 2^62, so that int64 cannot overflow.
+    // The maximum number of bits in a sum. Rounding adds at most half the total weight, which is less than 2^62, to a sum below
+    // 2^62, so int64 cannot overflow.
     private const int SumBits = 62;
 
     private FixedPointScale(int exponent, float valueMax, long weightMax, long weightTotalMax)
@@ -31,10 +34,12 @@ public readonly record struct FixedPointScale
         WeightTotalMax = weightTotalMax;
     }
 
-    /// <summary>s: one unit of the ring is 2^-s.</summary>
+    /// <summary>The scale exponent s. One unit of the ring represents 2^-s.</summary>
     public int Exponent { get; }
 
-    /// <summary>R: the maximum admitted |x|, finite and positive. NaN and infinities are never admitted.</summary>
+    /// <summary>
+    /// R: the maximum magnitude of an update value; finite and positive. NaN and infinities are always refused.
+    /// </summary>
     public float ValueMax { get; }
 
     /// <summary>The maximum weight of one update: at least 1 and below <see cref="WeightEnd"/>.</summary>
@@ -50,7 +55,9 @@ public readonly record struct FixedPointScale
 
     public float NumberMax { get; private init; }
 
-    /// <summary>Returns the scale of the strategy scalars, which has the same weights but a separate bound and unit.</summary>
+    /// <summary>
+    /// Returns the scale of the strategy scalars, which has the same weight limits but a separate bound and unit.
+    /// </summary>
     public FixedPointScale OfNumbers() => For(NumberMax, WeightMax, WeightTotalMax);
 
     /// <summary>2^-s: the value of one unit of the ring.</summary>
@@ -60,13 +67,15 @@ public readonly record struct FixedPointScale
     public double ErrorBound => Math.ScaleB(1, -Exponent - 1);
 
     /// <summary>Chooses the finest scale at which no term exceeds 51 bits and no sum can overflow.</summary>
-    /// <param name="valueMax">R: bound on |x|, positive and finite in float32; rounded up to the next float32.</param>
-    /// <param name="weightMax">Bound on one update's weight, 1 or more and below <see cref="WeightEnd"/>.</param>
-    /// <param name="weightTotalMax">Bound on the sum of all weights, at least <paramref name="weightMax"/>.</param>
+    /// <param name="valueMax">
+    /// R: the maximum magnitude of an update value, positive and finite in float32. It is rounded up to the next float32.
+    /// </param>
+    /// <param name="weightMax">The maximum weight of one update: at least 1 and below <see cref="WeightEnd"/>.</param>
+    /// <param name="weightTotalMax">The maximum sum of all weights; at least <paramref name="weightMax"/>.</param>
     /// <exception cref="ArgumentOutOfRangeException">A bound is outside its range.</exception>
     public static FixedPointScale For(double valueMax, long weightMax, long weightTotalMax)
     {
-        // Written so that NaN is refused too.
+        // The comparison is negated so that NaN is refused too.
         if (!(valueMax > 0 && valueMax <= float.MaxValue))
         {
             throw new ArgumentOutOfRangeException(nameof(valueMax), valueMax,
@@ -99,16 +108,16 @@ public readonly record struct FixedPointScale
         ? this
         : new FixedPointScale(exponent, ValueMax, WeightMax, WeightTotalMax) { Numbers = Numbers, NumberMax = NumberMax };
 
-    /// <summary>Returns this scale for updates that end in <paramref name="count"/> strategy scalars.</summary>
+    /// <summary>Returns a copy of this scale for updates that end in <paramref name="count"/> strategy scalars.</summary>
     /// <param name="max">The bound on the scalars' magnitude, positive and finite in float32.</param>
     public FixedPointScale WithNumbers(int count, double max) => count == 0
         ? this
         : this with { Numbers = count, NumberMax = For(max, WeightMax, WeightTotalMax).ValueMax };
 
-    /// <summary>Returns w * 2^s exactly: the factor applied to an update of that weight.</summary>
+    /// <summary>Returns the exact factor w * 2^s that is applied to an update of weight w.</summary>
     public double Factor(long weight) => Math.ScaleB((double)weight, Exponent);
 
-    /// <summary>Returns the maximum magnitude of an element in a sum of that many updates with that total weight.</summary>
+    /// <summary>Returns the maximum magnitude of an element in a sum with the given number of updates and total weight.</summary>
     internal long SizeMax(int count, long weight) => (long)Math.ScaleB(Math.BitIncrement((double)ValueMax * weight), Exponent) + count;
 
     private static float RoundUp(double value)

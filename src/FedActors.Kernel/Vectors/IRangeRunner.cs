@@ -9,8 +9,8 @@ public interface IRangeRunner
 
     /// <summary>Runs <paramref name="body"/> once for each part and returns when all have ended.</summary>
     /// <param name="body">
-    /// Must be safe to run concurrently for different parts. If several parts throw, the exception of the lowest one is
-    /// rethrown.
+    /// The action to run for each part. It must be safe to run concurrently for different parts. If several parts throw, the
+    /// exception from the lowest-numbered part is rethrown.
     /// </param>
     void Run(int parts, Action<int> body);
 }

@@ -7,16 +7,16 @@ namespace FedActors.Core.Vectors;
 /// </summary>
 internal static class LargeVectors
 {
-    /// <summary>4 MiB of float32.</summary>
+    /// <summary>The number of values per chunk: 4 MiB of float32.</summary>
     public const int PieceValues = 1 << 20;
 
-    // From this size on, a full garbage collection costs less than filling the vector.
+    // The allocation size in bytes from which a full garbage collection costs less than filling the vector.
     private const long CollectedBytesMin = 1 << 27;
 
     /// <summary>Receives the next chunk of bytes.</summary>
     public delegate void Sink(ReadOnlySpan<byte> bytes);
 
-    /// <summary>A vector of zeros.</summary>
+    /// <summary>Allocates a vector of zeros.</summary>
     public static T[] Allocate<T>(int length)
         where T : unmanaged
     {
@@ -54,7 +54,7 @@ internal static class LargeVectors
         }
     }
 
-    /// <exception cref="EndOfStreamException">The stream has fewer values.</exception>
+    /// <exception cref="EndOfStreamException">The stream ends before all values have been read.</exception>
     public static void Read(Stream source, Span<float> values)
     {
         while (!values.IsEmpty)
@@ -65,7 +65,7 @@ internal static class LargeVectors
         }
     }
 
-    /// <summary>values -= model, without keeping a mapped model resident.</summary>
+    /// <summary>Subtracts the model from the values, without keeping a memory-mapped model resident.</summary>
     public static void Subtract(Span<float> values, ReadOnlySpan<float> model)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(values.Length, model.Length);

@@ -3,15 +3,15 @@ using System.IO.MemoryMappedFiles;
 namespace FedActors.Core.Vectors;
 
 /// <summary>
-/// A vector in a temporary file that is mapped into memory. A node keeps a large model in one, so that only its update needs memory.
+/// A vector in a memory-mapped temporary file. A node stores a large model this way, so that only the update needs RAM.
 /// </summary>
 /// <remarks>
-/// The mapping and its file are released when this object is garbage-collected. A span does not keep it alive, so hold the
-/// <see cref="ModelVector"/> while a span of it is in use.
+/// The mapping and its file are released when this object is garbage-collected. A span does not keep this object alive, so hold
+/// a reference to the <see cref="ModelVector"/> while any of its spans is in use.
 /// </remarks>
 internal sealed unsafe partial class MappedVector : MemoryManager<float>
 {
-    // A page fault also maps neighbouring pages, up to this far before the one that was read.
+    // A page fault also maps neighbouring pages, up to this many bytes before the page that was read.
     private const nuint NeighbourBytes = 1 << 21;
     private const int DontNeed = 4;
 
@@ -45,7 +45,7 @@ internal sealed unsafe partial class MappedVector : MemoryManager<float>
         {
             Directory.CreateDirectory(directory);
 
-            // Blocks are reserved now, because a write to a mapping cannot report a full disk.
+            // Reserve the disk blocks now, because a write to mapped memory cannot report a full disk.
             using var file = new FileStream(Path.Combine(directory, $"{Path.GetRandomFileName()}.mapped"), new FileStreamOptions
             {
                 Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose, PreallocationSize = bytes,
@@ -60,7 +60,7 @@ internal sealed unsafe partial class MappedVector : MemoryManager<float>
         }
     }
 
-    /// <summary>Evicts the values from resident memory, if they are mapped. They remain readable.</summary>
+    /// <summary>Evicts the values from resident memory, if they are memory-mapped. The values remain readable.</summary>
     public static void Evict(ReadOnlySpan<float> values)
     {
         var first = (float*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(values));
@@ -82,7 +82,7 @@ internal sealed unsafe partial class MappedVector : MemoryManager<float>
 
     public override void Unpin()
     {
-        // A mapping never moves.
+        // Mapped memory never moves, so there is nothing to unpin.
     }
 
     protected override void Dispose(bool disposing) => _view.Dispose();

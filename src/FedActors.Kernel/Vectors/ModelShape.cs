@@ -7,7 +7,8 @@ namespace FedActors.Core.Vectors;
 public sealed class ModelShape : IEquatable<ModelShape>
 {
     /// <summary>
-    /// The maximum number of elements in a model: the limit of a .NET array, less headroom for loops that step past its end.
+    /// The maximum number of elements in a model: the .NET array limit, minus headroom for loop indices that step past the end
+    /// of the array.
     /// </summary>
     public const int DimensionMax = 2_140_000_000;
 
@@ -32,7 +33,7 @@ public sealed class ModelShape : IEquatable<ModelShape>
     internal IReadOnlyList<TensorShape> Buffers { get; }
 
     /// <summary>Returns the shape of a model that is a single flat vector.</summary>
-    /// <param name="dimension">d, one or more.</param>
+    /// <param name="dimension">The number of elements, d; at least 1.</param>
     /// <param name="name">The name of the only tensor.</param>
     public static ModelShape Flat(int dimension, string name = "weights") => Of((name, [dimension]));
 
@@ -70,7 +71,7 @@ public sealed class ModelShape : IEquatable<ModelShape>
         return new ModelShape(laid.ToImmutable(), (int)offset);
     }
 
-    /// <summary>Lays out tensors from other shapes consecutively, preserving which of them are buffers.</summary>
+    /// <summary>Lays out tensors from other shapes consecutively, keeping each tensor's buffer flag.</summary>
     internal static ModelShape Pack(IReadOnlyList<TensorShape> tensors) =>
         Of([.. tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))])
             .WithBuffers(tensors.Where(tensor => tensor.IsBuffer).Select(tensor => tensor.Name).ToHashSet().Contains);
@@ -79,12 +80,13 @@ public sealed class ModelShape : IEquatable<ModelShape>
     internal static bool IsRunningStatistic(string name) => name[(name.LastIndexOf('.') + 1)..] is "running_mean" or RunningVariance;
 
     /// <summary>
-    /// Returns this shape with the matching tensors marked as buffers. The marks do not affect equality or the model's digest.
+    /// Returns a copy of this shape with the matching tensors flagged as buffers. The flags do not affect equality or the
+    /// model's digest.
     /// </summary>
     internal ModelShape WithBuffers(Func<string, bool> isBuffer) =>
         new([.. _tensors.Select(tensor => tensor with { IsBuffer = isBuffer(tensor.Name) })], Dimension);
 
-    /// <summary>Returns the tensor with that name, or null if there is none.</summary>
+    /// <summary>Returns the tensor with the given name, or null if there is none.</summary>
     public TensorShape? Find(string name) => _tensors.FirstOrDefault(tensor => tensor.Name == name);
 
     /// <inheritdoc/>
@@ -115,9 +117,9 @@ public sealed class ModelShape : IEquatable<ModelShape>
     }
 }
 
-/// <summary>One named tensor of a model: its dimensions in C order and where it starts in the flat vector.</summary>
+/// <summary>One named tensor of a model: its dimensions in row-major (C) order and its offset in the flat vector.</summary>
 /// <param name="Name">The name, unique within the model, as it appears in Python; for example <c>layers.0.weight</c>.</param>
-/// <param name="Dimensions">Positive sizes; empty for a scalar.</param>
+/// <param name="Dimensions">The size of each dimension, all positive; empty for a scalar.</param>
 /// <param name="Offset">Index of the first element in the flat float32[d].</param>
 /// <param name="Length">Number of elements: the product of the dimensions.</param>
 public sealed record TensorShape(string Name, IReadOnlyList<int> Dimensions, int Offset, int Length)
@@ -152,7 +154,7 @@ internal static class TensorPatterns
         patterns.FirstOrDefault(pattern => !FitAny([pattern], names)) is not { } none ? null
         : $"\"{none}\" matches no tensor of the model, which has {Some(names, NamesShown)}";
 
-    /// <summary>The first few names, for a message.</summary>
+    /// <summary>Formats the first few names for use in a message.</summary>
     public static string Some(IReadOnlyList<string> names, int shown) =>
         names.Count == 0 ? "none" : string.Join(", ", names.Take(shown)) + (names.Count > shown ? $" and {names.Count - shown} more" : "");
 

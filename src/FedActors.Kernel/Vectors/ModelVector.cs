@@ -24,7 +24,7 @@ public sealed class ModelVector
 
     internal ModelVector(ModelShape shape, MappedVector values) => (Shape, _values) = (shape, values.Memory);
 
-    /// <summary>The named tensors over the flat vector.</summary>
+    /// <summary>The layout of the named tensors within the flat vector.</summary>
     public ModelShape Shape { get; }
 
     public int Dimension => _values.Length;
@@ -46,7 +46,7 @@ public sealed class ModelVector
     }
 
     /// <summary>
-    /// Returns the underlying array, if possible without copying. The caller must not use this vector afterwards.
+    /// Returns the underlying array, without copying if possible. The caller must not use this vector afterwards.
     /// </summary>
     internal float[] TakeValues() => MemoryMarshal.TryGetArray<float>(_values, out var array) ? array.Array! : _values.ToArray();
 }

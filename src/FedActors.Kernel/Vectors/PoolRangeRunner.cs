@@ -16,7 +16,7 @@ internal sealed class PoolRangeRunner : IRangeRunner, IThreadPoolWorkItem
     private int _failedPart;
     private int _busy, _unclaimed, _unfinished, _helpersQueued;
 
-    /// <summary>Creates a runner of the given width.</summary>
+    /// <summary>Creates a runner with the given degree of parallelism.</summary>
     /// <param name="width">The number of threads that work concurrently, including the caller's; at least 1.</param>
     public PoolRangeRunner(int width)
     {
@@ -64,7 +64,8 @@ internal sealed class PoolRangeRunner : IRangeRunner, IThreadPoolWorkItem
 
     private void QueueHelpers(int wanted)
     {
-        // Helpers still queued from an earlier call serve this one, so at most Width - 1 are ever queued in the pool.
+        // Work items still queued from an earlier call also serve this call, so at most Width - 1 items are ever queued in the
+        // pool.
         while (Volatile.Read(ref _helpersQueued) < wanted)
         {
             Interlocked.Increment(ref _helpersQueued);
@@ -76,7 +77,8 @@ internal sealed class PoolRangeRunner : IRangeRunner, IThreadPoolWorkItem
     {
         while (TryClaim(out int part))
         {
-            // The call cannot end while a part is claimed, so the body read here belongs to that call.
+            // A call cannot end while one of its parts is claimed, so the delegate read here belongs to the same call as the
+            // claimed part.
             try
             {
                 _body!(part);

@@ -3,16 +3,17 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Core.Vectors;
 
 /// <summary>
-/// Sums over float32 vectors in a fixed order, so that every machine gives the same bits: element i is added in float64 to lane i
-/// mod 16, and the lanes are combined in a fixed tree (j with j + 8, then + 4, + 2, + 1).
+/// Computes sums over float32 vectors in a fixed order, so that every machine gives bit-identical results. Element i is added
+/// in float64 to accumulator i mod 16, and the accumulators are combined in a fixed tree (j with j + 8, then j + 4, j + 2 and j
+/// + 1).
 /// </summary>
 internal static class Reductions
 {
     private const int Lanes = 16, ChangeLanes = 8;
 
     /// <summary>
-    /// The dot product in float64. Each product is exact, and the error is below (d / 16 + 4) * 2^-53 times the sum of their
-    /// magnitudes. NaN propagates.
+    /// Returns the dot product in float64. Each product is exact, and the error is below (d / 16 + 4) * 2^-53 times the sum of
+    /// the products' magnitudes. NaN propagates.
     /// </summary>
     public static double Dot(ReadOnlySpan<float> x, ReadOnlySpan<float> y)
     {
@@ -89,7 +90,10 @@ internal static class Reductions
         return lanes[0];
     }
 
-    /// <summary>The squared distance of two vectors, from eight running totals in a fixed order: the same bits on every machine.</summary>
+    /// <summary>
+    /// Returns the squared Euclidean distance between two vectors. Eight accumulators are combined in a fixed order, so every
+    /// machine gives bit-identical results.
+    /// </summary>
     public static double ChangeSquared(ReadOnlySpan<float> before, ReadOnlySpan<float> after)
     {
         Vector512<double> totals = Vector512<double>.Zero;

@@ -7,7 +7,9 @@ internal static class Widened
 {
     private const int Lanes = 8;
 
-    /// <summary>total += factor * x, element by element; the product is rounded before the sum, on every machine.</summary>
+    /// <summary>
+    /// Computes total += factor * x, element by element. On every machine, the product is rounded before it is added.
+    /// </summary>
     public static void AddScaled(ReadOnlySpan<float> x, double factor, Span<double> total)
     {
         Invariant.Require(x.Length == total.Length);
@@ -29,7 +31,10 @@ internal static class Widened
         }
     }
 
-    /// <summary>sum (x - y)^2 in a fixed order: element i goes to lane i mod 8, and the lanes are added in order.</summary>
+    /// <summary>
+    /// Returns the sum of (x - y)^2 in a fixed order: element i is added to accumulator i mod 8, and the accumulators are then
+    /// added in order.
+    /// </summary>
     public static double SquaredDistance(ReadOnlySpan<float> x, ReadOnlySpan<double> y)
     {
         Invariant.Require(x.Length == y.Length);
