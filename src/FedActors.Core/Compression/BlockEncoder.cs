@@ -6,8 +6,8 @@ internal readonly ref struct BlockEncoder(UpdateCompression compression, ulong s
     private readonly LevelCode _levels = LevelCode.Of(compression);
 
     /// <summary>
-    /// Encodes an unrotated block with unbiased stochastic rounding. With error feedback it uses the nearest levels and the
-    /// least-squares scale instead, so that the error never exceeds the block's norm, as error feedback requires.
+    /// Encodes an unrotated block with unbiased stochastic rounding. Error feedback requires an error no larger than the
+    /// block's norm, so with error feedback the nearest levels and the least-squares scale are used instead.
     /// </summary>
     /// <remarks>S. P. Karimireddy et al., "Error feedback fixes SignSGD and other gradient compression schemes", ICML 2019, Assumption A.</remarks>
     /// <returns>The scale: zero if all values are nearly zero, or NaN if any value is not finite.</returns>

@@ -3,31 +3,37 @@ using System.Numerics;
 namespace FedActors.Core.Compression;
 
 /// <summary>
-/// The names and lengths of the tensors in a compressed update's file. They are determined by the run's settings and the model,
-/// so a file of the wrong length is refused before it is read.
+/// The names and lengths of the tensors in a compressed update's file. The run's settings and the model determine them, so a
+/// file of the wrong length can be refused without being read.
 /// </summary>
 public sealed class CodePlan
 {
-    /// <summary>The indices of the selected values: I32, ascending. Present only in sparse updates.</summary>
+    /// <summary>
+    /// The name of the tensor that holds the indices of the selected values (I32, ascending). Present only in sparse updates.
+    /// </summary>
     public const string IndicesTensor = "indices";
 
-    /// <summary>The values as floating-point numbers. Present only if they are not quantised.</summary>
+    /// <summary>
+    /// The name of the tensor that holds the values as floating-point numbers. Present only in unquantised updates.
+    /// </summary>
     public const string ValuesTensor = "values";
 
-    /// <summary>The quantised values: I8, or several per byte as U8.</summary>
+    /// <summary>The name of the tensor that holds the quantised values: I8, or U8 with several values per byte.</summary>
     public const string CodesTensor = "codes";
 
-    /// <summary>The scale of each block: F32.</summary>
+    /// <summary>The name of the tensor that holds the scale of each block (F32).</summary>
     public const string ScalesTensor = "scales";
 
-    /// <summary>The random seed for the rotation's signs: two I32 values, the lower half first.</summary>
+    /// <summary>
+    /// The name of the tensor that holds the random seed for the rotation's signs: two I32 values, the lower half first.
+    /// </summary>
     public const string SeedTensor = "seed";
 
-    /// <summary>The strategy scalars that follow the vectors: uncompressed F32.</summary>
+    /// <summary>The name of the tensor that holds the strategy's scalars (uncompressed F32).</summary>
     public const string NumbersTensor = "numbers";
 
-    /// <summary>Creates the plan for updates with that compression and layout.</summary>
-    /// <param name="compression">Valid options that are not plain.</param>
+    /// <summary>Creates the plan for updates with the given compression and layout.</summary>
+    /// <param name="compression">Valid options that enable some form of compression.</param>
     public CodePlan(UpdateCompression compression, UpdateParts parts)
     {
         if (compression.IsPlain || compression.Flaw() is not null)
@@ -61,8 +67,8 @@ public sealed class CodePlan
     internal bool IsSparse => Compression.TopShare < 1;
 
     /// <summary>
-    /// Returns the number of levels in a block. The last block is padded, because codes come in groups of 32 and rotations need
-    /// a power of two.
+    /// Returns the number of quantised values in a block. The last block is padded, because codes come in groups of 32 and a
+    /// rotation needs a length that is a power of two.
     /// </summary>
     internal int LevelsOf(int block)
     {
@@ -108,7 +114,7 @@ public sealed class CodePlan
 }
 
 /// <summary>
-/// The layout of an update: the differences of several equally long vectors, the model first, followed by some scalars.
+/// The layout of an update: the changes to several vectors of equal length, starting with the model, followed by some scalars.
 /// </summary>
 /// <param name="Numbers">The number of trailing scalars, which are never compressed.</param>
 public readonly record struct UpdateParts(int Vectors, int VectorLength, int Numbers)

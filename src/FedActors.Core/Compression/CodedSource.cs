@@ -6,7 +6,9 @@ namespace FedActors.Core.Compression;
 /// </summary>
 internal sealed class CodedSource(CodePlan plan, CodedLayout layout, UpdateLayout.FileReader file, ulong seed, int[]? starts) : IUpdateSource
 {
-    /// <summary>The number of values decoded at a time from a sparse update. It matches the chunk size of a sum.</summary>
+    /// <summary>
+    /// The number of values decoded at a time from a sparse update. It matches the chunk size in which updates are summed.
+    /// </summary>
     public const int PieceValues = 2048;
 
     private const int KeptAtOnce = 1024;

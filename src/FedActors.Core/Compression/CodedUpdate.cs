@@ -62,7 +62,7 @@ public sealed class CodedUpdate : IEncodedUpdate
     }
 
     /// <summary>Returns the update as its receiver decodes it.</summary>
-    /// <exception cref="SafetensorsException">A value was not finite.</exception>
+    /// <exception cref="SafetensorsException">The update contains a non-finite value.</exception>
     public IUpdateSource Open() => CodedLayout.Read(_head, Length, Plan).Open(CopyTo);
 
     /// <summary>Scales the encoded update without selecting or quantising its values again.</summary>

@@ -7,14 +7,14 @@ namespace FedActors.Core.Compression;
 /// have the same order on every machine.
 /// </summary>
 /// <remarks>
-/// DRIVE and EDEN apply it once. For a block with a few outliers, one application leaves the values far from normally
-/// distributed, which biases one-bit codes by up to a tenth. The second application removes that bias.
+/// DRIVE and EDEN apply the transform once. For a block with a few outliers, one application leaves the values far from
+/// normally distributed, which biases one-bit codes by up to 10%. The second application removes that bias.
 /// </remarks>
 internal static class Hadamard
 {
     private const int Lanes = 8, ValuesPerWord = 32;
 
-    /// <summary>Rotates a block, and multiplies it by n.</summary>
+    /// <summary>Rotates a block. The result is not normalised: it is scaled by the block length n.</summary>
     /// <param name="x">float32[n]; n is a power of two and 32 or more.</param>
     public static void Rotate(Span<float> x, CounterBits bits)
     {
@@ -24,7 +24,9 @@ internal static class Hadamard
         Transform(x);
     }
 
-    /// <summary>Inverts the rotation of a block, and multiplies it by n.</summary>
+    /// <summary>
+    /// Applies the inverse rotation to a block. The result is not normalised: it is scaled by the block length n.
+    /// </summary>
     public static void TurnBack(Span<float> x, CounterBits bits)
     {
         Transform(x);
@@ -33,7 +35,10 @@ internal static class Hadamard
         TurnSigns(x, bits, 0);
     }
 
-    /// <summary>The transform without its factor of 1 / sqrt(n), in place: applied twice it multiplies by n.</summary>
+    /// <summary>
+    /// Applies the unnormalised Walsh-Hadamard transform (without the factor 1 / sqrt(n)) in place. Applying it twice
+    /// multiplies the values by n.
+    /// </summary>
     public static void Transform(Span<float> x)
     {
         ref float first = ref MemoryMarshal.GetReference(x);

@@ -2,7 +2,7 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Compression;
 
-/// <summary>Four bits per value: levels -7 to 7, stored as 1 to 15.</summary>
+/// <summary>Quantises each value to four bits: levels -7 to 7, stored as 1 to 15.</summary>
 internal sealed class Int4Levels : LevelCode
 {
     private const float Max = 7;

@@ -17,12 +17,15 @@ internal abstract class LevelCode
             "Floating-point values have no quantisation levels."),
     };
 
-    /// <summary>A block with a smaller step is treated as all zeros, because the step's reciprocal could overflow.</summary>
+    /// <summary>
+    /// A block whose quantisation step is smaller than this is treated as all zeros, because the step's reciprocal could
+    /// overflow.
+    /// </summary>
     public const float StepMin = 1e-30f;
 
     public abstract int Bits { get; }
 
-    /// <summary>A byte whose codes all mean zero, or the level nearest to zero.</summary>
+    /// <summary>The byte in which every code represents zero, or the level nearest to zero.</summary>
     public virtual byte Zeros => 0;
 
     /// <summary>
@@ -31,12 +34,12 @@ internal abstract class LevelCode
     /// <param name="energy">The sum of the squared values. Only codes for rotated blocks use it.</param>
     public abstract float StepOf(ReadOnlySpan<float> block, double energy);
 
-    /// <summary>Writes the levels of a block.</summary>
+    /// <summary>Quantises a block and writes the code of each value.</summary>
     /// <param name="step">At least <see cref="StepMin"/>, and finite.</param>
     /// <param name="dither">The random bits for unbiased stochastic rounding; null rounds to the nearest level.</param>
     public abstract void Encode(ReadOnlySpan<float> block, float step, CounterBits? dither, Span<byte> codes);
 
-    /// <summary>Writes level times scale for each value.</summary>
+    /// <summary>Decodes a block by multiplying each value's level by the scale.</summary>
     /// <param name="codes">The codes of n values. Every bit pattern is valid.</param>
     public abstract void Decode(ReadOnlySpan<byte> codes, float scale, Span<float> block);
 }
@@ -57,7 +60,8 @@ internal static class EvenLevels
         Vector256<int> greatest = Vector256<int>.Zero, mask = Vector256.Create(int.MaxValue);
         for (int i = 0; i < block.Length; i += Lanes)
         {
-            // Without their sign floats order like integers, and infinities and NaN come last.
+            // With the sign bit cleared, floats sort in the same order as their integer bit patterns, with infinities and NaN
+            // last.
             greatest = Vector256.Max(greatest, Vector256.LoadUnsafe(ref first, (nuint)i).AsInt32() & mask);
         }
 
@@ -103,8 +107,8 @@ internal static class EvenLevels
     }
 
     /// <summary>
-    /// Computes floor(x / step + u), with u = (bits + 1/2) / 2^16 or u = 1/2. The bias from the finite bits and from rounding
-    /// the sum is below 2^-16 of a step.
+    /// Computes floor(x / step + u), with u = (bits + 1/2) / 2^16 or u = 1/2. The bias caused by the limited number of random
+    /// bits and by floating-point rounding is below 2^-16 of a step.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<int> Of8(ref float first, nuint at, Vector256<float> perStep, Vector256<float> max, bool isRandom, Vector256<uint> bits)
@@ -117,7 +121,7 @@ internal static class EvenLevels
     }
 }
 
-/// <summary>A signed byte for each value: -127 to 127.</summary>
+/// <summary>Quantises each value to a signed byte, from -127 to 127.</summary>
 internal sealed class Int8Levels : LevelCode
 {
     private const float Max = 127;

@@ -4,8 +4,8 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Core.Compression;
 
 /// <summary>
-/// Four bits per value of a rotated block, whose values are nearly normally distributed. The 16 levels minimise the squared
-/// error for that distribution. The lower three bits encode the magnitude, and the fourth the sign.
+/// Quantises each value of a rotated block to four bits. Rotated values are nearly normally distributed, and the 16 levels
+/// minimise the squared error for that distribution. The lower three bits encode the magnitude, and the fourth the sign.
 /// </summary>
 /// <remarks>
 /// J. Max, "Quantizing for minimum distortion", IRE Transactions on Information Theory 1960, table I, N = 16. Each level is the

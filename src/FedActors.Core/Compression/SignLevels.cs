@@ -3,7 +3,9 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Compression;
 
-/// <summary>One bit per value, set if the value is negative. The first value uses the lowest bit of its byte.</summary>
+/// <summary>
+/// Quantises each value to one bit, which is set if the value is negative. The first value uses the lowest bit of its byte.
+/// </summary>
 internal sealed class SignLevels : LevelCode
 {
     private const int Lanes = 8, ValuesPerWord = 32;

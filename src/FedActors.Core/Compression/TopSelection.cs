@@ -18,7 +18,7 @@ internal static class TopSelection
     /// Writes the indices of the largest |x| in ascending order. Infinities and NaN rank above all finite values.
     /// </summary>
     /// <param name="offset">Added to each index.</param>
-    /// <param name="indices">int32[k], filled completely; k is at most n.</param>
+    /// <param name="indices">int32[k], which receives exactly k indices; k must not exceed the number of values.</param>
     public static void Find(ReadOnlySpan<float> x, int offset, Span<int> indices)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(indices.Length, x.Length);

@@ -3,8 +3,7 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Compression;
 
 /// <summary>
-/// The site's side of compression: replaces an update with the values that the server will decode, and saves the compression
-/// error.
+/// Compresses an update at a site: replaces its values with those that the server will decode, and saves the compression error.
 /// </summary>
 internal static class UpdateCompressor
 {
@@ -18,7 +17,7 @@ internal static class UpdateCompressor
     /// <param name="memory">
     /// Holds the residual for error feedback. The new residual takes effect once this update has been counted.
     /// </param>
-    /// <param name="coded">The encoded update; null if its values are sent individually.</param>
+    /// <param name="coded">The encoded update; null if the update is sent as plain floating-point values.</param>
     /// <returns>The reason why compression failed, or null on success.</returns>
     public static string? Apply(TrainingTask task, UpdateParts parts, Span<float> update, ICentreMemory memory, out CodedUpdate? coded)
     {
@@ -59,7 +58,7 @@ internal static class UpdateCompressor
     {
         if (residual?.Length == values.Length)
         {
-            // A residual of a different length would belong to a different model.
+            // The lengths must match, because a residual of a different length would belong to a different model.
             TensorPrimitives.Add(values, residual, values);
         }
 

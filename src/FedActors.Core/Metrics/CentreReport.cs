@@ -15,21 +15,24 @@ public sealed record CentreReport(int Round, double? Accuracy = null, double? Lo
     [JsonIgnore]
     public PackedScores? Scores { get; init; }
 
-    /// <summary>The number of test rows behind the figures; null if the site does not disclose it.</summary>
+    /// <summary>The number of test rows on which the metrics are based; null if the site does not disclose it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Rows { get; init; }
 
-    /// <summary>A script's metrics for the global model; null if there are none.</summary>
+    /// <summary>The metrics that the site's script reported for the global model; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
-    /// <summary>The JSON form of <see cref="Scores"/>, if they include a confusion matrix or describe a regression.</summary>
+    /// <summary>
+    /// The value of <see cref="Scores"/> for JSON serialisation, if the scores include a confusion matrix or describe a
+    /// regression.
+    /// </summary>
     [JsonInclude, JsonPropertyName("scores"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal PackedScores? WholeScores { get => Scores?.Detail == ScoreDetail.Histograms ? null : Scores; init => Scores ??= value; }
 
     /// <summary>
-    /// The JSON form of <see cref="Scores"/> with histograms only. Seed nodes of earlier releases skip this key, but would
-    /// refuse such scores under "scores".
+    /// The value of <see cref="Scores"/> for JSON serialisation, if the scores contain only histograms. Seed nodes of earlier
+    /// releases ignore this key, but would refuse such scores under the key "scores".
     /// </summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal PackedScores? Histograms { get => Scores?.Detail == ScoreDetail.Histograms ? Scores : null; init => Scores ??= value; }

@@ -25,7 +25,7 @@ internal sealed record CentreRow
     /// <summary>The number of rounds that closed while the site was still working.</summary>
     public required int Late { get; init; }
 
-    /// <summary>The number of rounds in which the site was lost, left or declined.</summary>
+    /// <summary>The number of rounds in which the site disconnected, left the run or declined its task.</summary>
     public required int Vanished { get; init; }
 
     /// <summary>The number of the site's updates that failed validation.</summary>
@@ -37,7 +37,7 @@ internal sealed record CentreRow
     /// <summary>The last model's loss on the site's examples; null if not measured.</summary>
     public double? Loss { get; init; }
 
-    /// <summary>The number of test rows that the site evaluated; null if it does not disclose it.</summary>
+    /// <summary>The number of test rows that the site evaluated; null if the site does not disclose the number.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? TestRows { get; init; }
 
@@ -59,8 +59,8 @@ internal sealed record CentreRow
     public double? PersonalLoss { get; init; }
 
     /// <summary>
-    /// The total reduction in test loss from the site's updates, each compared with its round without that update; null unless
-    /// requested.
+    /// The total reduction in test loss due to the site's updates, measured by leaving each update out of its round; null
+    /// unless requested.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? LossGain { get; init; }

@@ -48,22 +48,25 @@ internal sealed record CentresSummary
     public int? MetricsCentres { get; init; }
 
     /// <summary>
-    /// The names of the sites included in <see cref="Metrics"/>; null if their scores were summed under masks, and in
+    /// The names of the sites included in <see cref="Metrics"/>; null if the scores were summed by secure aggregation, and in
     /// single-process runs.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? MetricsSites { get; init; }
 
-    /// <summary>The scripts' test metrics over all sites of a cluster, by name; null for none.</summary>
+    /// <summary>
+    /// The test metrics reported by the sites' scripts, pooled over all sites and keyed by name; null if there are none.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
 
-    /// <summary>The count behind each of the named metrics.</summary>
+    /// <summary>The count on which each named metric is based, keyed by the metric's name.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetricCounts { get; init; }
 
     /// <summary>
-    /// The round of the model that the named metrics describe. It is the exported model once sites have evaluated that.
+    /// The round of the model that the named metrics describe. This is the exported model's round once the sites have evaluated
+    /// the exported model.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? NamedMetricsRound { get; init; }
@@ -72,18 +75,23 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? NamedMetricsSites { get; init; }
 
-    /// <summary>A warning about probable label leakage; null unless a cluster's model is nearly perfect.</summary>
+    /// <summary>
+    /// A warning about probable label leakage; null unless a model trained on a cluster scores almost perfectly.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
 
     /// <summary>
-    /// For a cluster's regression on tables, a note that the result is not the pooled fit and how to get that fit; otherwise
-    /// null.
+    /// For a regression trained on tables on a cluster, a note explaining that the result differs from a fit on the pooled
+    /// data, and how to obtain that fit; otherwise null.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Approximate { get; init; }
 
-    /// <summary>The round of the model that <c>model export</c> gives: the best one with <c>run.best-by</c>, else the last.</summary>
+    /// <summary>
+    /// The round of the model that <c>model export</c> writes: the best model if <c>run.best-by</c> is set, otherwise the last
+    /// one.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ExportedRound { get; init; }
 
@@ -92,8 +100,8 @@ internal sealed record CentresSummary
     public int? MetricsRound { get; init; }
 
     /// <summary>
-    /// A lower bound, within 0.05, on the last model's accuracy or R2 at the worst site. Set only if sites disclose their
-    /// scores as a masked sum.
+    /// A lower bound, accurate to 0.05, on the last model's accuracy or R2 at the worst site. Set only if the sites disclose
+    /// their scores through secure aggregation.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? WorstFrom { get; init; }
@@ -103,13 +111,13 @@ internal sealed record CentresSummary
     public bool IsOfCentresOnly => Loss is null && Accuracy is null && (PersonalLoss ?? PersonalAccuracy) is not null;
 
     /// <summary>
-    /// The number of rounds that are missing from the sites' gains because they could not be evaluated; null unless gains were
-    /// requested.
+    /// The number of rounds that could not be evaluated and are therefore missing from the sites' contributions; null unless
+    /// contributions were requested.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RoundsMissed { get; init; }
 
-    /// <summary>The sites, ordered by number; empty if there are too many.</summary>
+    /// <summary>One row per site, ordered by site number; empty if there are too many sites.</summary>
     public IReadOnlyList<CentreRow> Rows { get; init; } = [];
 
     /// <summary>Creates a summary with participation counts only.</summary>
@@ -144,11 +152,13 @@ internal sealed record CentresSummary
     };
 }
 
-/// <summary>The distribution of a metric across sites, each weighted equally.</summary>
+/// <summary>The distribution of a metric across sites, with all sites weighted equally.</summary>
 /// <param name="Variance">The variance of the metric; 0 if the model performs equally at all sites.</param>
 /// <param name="WorstCentre">The site with the worst value; the first one in a tie.</param>
 /// <param name="BestCentre">The site with the best value; the first one in a tie.</param>
-/// <remarks>The measures of fairness of T. Li et al., "Fair resource allocation in federated learning", ICLR 2020, section 4.</remarks>
+/// <remarks>
+/// These are the fairness measures of T. Li et al., "Fair resource allocation in federated learning", ICLR 2020, section 4.
+/// </remarks>
 internal sealed record Spread(double Worst, double Best, double Mean, double Variance, int WorstCentre, int BestCentre)
 {
     /// <summary>The number of sites; 0 if a seed node of an earlier release did not report it.</summary>

@@ -25,8 +25,6 @@ internal sealed record ClassMetrics
     /// <summary>The harmonic mean of precision and recall; null if the class has neither examples nor predictions.</summary>
     public double? F1 => Examples + Predicted == 0 ? null : 2.0 * Found / (Examples + Predicted);
 
-    /// <summary>
-    /// The one-versus-rest area under the ROC curve; null if there are no examples of this class or none of the others.
-    /// </summary>
+    /// <summary>The one-versus-rest area under the ROC curve; null if none or all of the examples belong to this class.</summary>
     public double? Auc { get; init; }
 }

@@ -5,7 +5,9 @@ internal static class Measuring
 {
     /// <summary>Evaluates a model by the given measure.</summary>
     /// <param name="known">An existing evaluation of the model, or null.</param>
-    /// <returns>A finite number, or null if there is none, for example because the model has diverged.</returns>
+    /// <returns>
+    /// The value of the measure, or null if it has no finite value, for example because the model has diverged.
+    /// </returns>
     public static double? Of(this ModelMeasure measure, IEvaluator evaluator, ReadOnlyMemory<float> model, Evaluation? known = null)
     {
         double? value = measure switch

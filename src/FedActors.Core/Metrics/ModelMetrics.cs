@@ -50,8 +50,8 @@ internal sealed record ModelMetrics
     public double? MeanSquaredError { get; init; }
 
     /// <summary>
-    /// The fraction of the true values' variance that the model explains. Negative if predicting their mean would be better;
-    /// null if they are constant.
+    /// The fraction of the true values' variance that the model explains. Negative if always predicting the mean would be
+    /// better; null if the true values are constant.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? R2 { get; init; }
@@ -63,7 +63,10 @@ internal sealed record ModelMetrics
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? RarestClassExamples { get; init; }
 
-    /// <summary>Whether <see cref="Auc"/> and <see cref="CalibrationError"/> come from merged bins. All other figures are exact or absent.</summary>
+    /// <summary>
+    /// Whether <see cref="Auc"/> and <see cref="CalibrationError"/> were computed from merged bins. All other metrics are exact
+    /// or absent.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsApproximate { get; init; }
 

@@ -71,7 +71,7 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
             }
         }
 
-        // Classification counts must not be negative, although regression sums may be. There must be at least one example.
+        // Classification counts must not be negative, whereas regression sums can be. There must be at least one example.
         if (written != sums.Length || read != length || sums[0] < 0 || (isOfClasses && sums.Any(sum => sum is < 0 or > 1L << 60)))
         {
             return null;
@@ -121,9 +121,11 @@ public enum ScoreDetail
     Histograms,
 }
 
-/// <summary>A model's aggregated predictions over several sites, none of which discloses its own part.</summary>
+/// <summary>
+/// A model's aggregated predictions, summed over several sites without disclosing any individual site's counts.
+/// </summary>
 /// <param name="WorstFrom">
-/// A lower bound, within one of <see cref="ScoreDigits.Steps"/> steps, on the model's accuracy or R2 at the worst site; null if
-/// no site discloses its step.
+/// A lower bound on the model's accuracy or R2 at the worst site, rounded down to one of <see cref="ScoreDigits.Steps"/> equal
+/// intervals; null if no site discloses its interval.
 /// </param>
 public sealed record SummedScores(ScoreCounts Counts, int Sites, double? WorstFrom);

@@ -7,7 +7,7 @@ internal sealed class ReportPool
     private int _merged, _withoutAccuracy;
     private double _right;
 
-    /// <summary>The figures of one report; null if it has no scores.</summary>
+    /// <summary>Returns the metrics of one report, or null if the report has no scores.</summary>
     public static ModelMetrics? MetricsOf(CentreReport report, IReadOnlyList<string>? classNames = null)
     {
         var pool = new ReportPool();
@@ -23,7 +23,7 @@ internal sealed class ReportPool
     /// <summary>Subtracts a report that was added earlier.</summary>
     public void Remove(CentreReport report) => Add(report, -1);
 
-    /// <summary>The figures over the rows of all reports; null if there are none.</summary>
+    /// <summary>Returns the metrics over the rows of all reports, or null if there are no rows.</summary>
     public ModelMetrics? Metrics(IReadOnlyList<string>? classNames = null)
     {
         if (_sum is not { Examples: > 0 })

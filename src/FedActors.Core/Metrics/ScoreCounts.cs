@@ -11,7 +11,9 @@ namespace FedActors.Core.Metrics;
 /// </remarks>
 public sealed class ScoreCounts
 {
-    /// <summary>The maximum number of classes. With more, only the figures in <see cref="Evaluation"/> are computed.</summary>
+    /// <summary>
+    /// The maximum number of classes. For a model with more classes, only the metrics in <see cref="Evaluation"/> are computed.
+    /// </summary>
     public const int ClassesMax = 1000;
 
     /// <summary>
@@ -20,7 +22,7 @@ public sealed class ScoreCounts
     /// </summary>
     internal const int ConfidenceLevels = 15;
 
-    /// <summary>A confidence p counts as round(p 2^30).</summary>
+    /// <summary>The fixed-point scale of confidences: a confidence p is stored as round(p * 2^30).</summary>
     internal const double ConfidenceUnit = 1 << 30;
 
     // Bins are equally wide in log(p / (1 - p)), from -16 to 16, so that the small probabilities of rare events stay
@@ -46,7 +48,10 @@ public sealed class ScoreCounts
     /// <summary>Whether neighbouring bins were merged to hide small counts, so that AUC and calibration are approximate.</summary>
     internal bool IsMerged { get; set; }
 
-    /// <summary>Whether the confusion matrix and the confidence levels hold every example. A site withholds them if a cell is small.</summary>
+    /// <summary>
+    /// Whether the confusion matrix and the confidence levels cover every example. A site withholds both if any cell is below
+    /// its disclosure threshold.
+    /// </summary>
     internal bool HasConfusion => Classes > 0 && InConfusion == Examples;
 
     /// <summary>The flat vector of sums; vectors of the same model may be added element by element.</summary>
@@ -55,7 +60,9 @@ public sealed class ScoreCounts
     /// <summary>The number of histogram bins per class.</summary>
     internal int Bins => Math.Clamp(BinsOfAll / Classes, BinsMin, BinsMax);
 
-    /// <summary>The number of classes with probability histograms. In binary classification, the second class suffices.</summary>
+    /// <summary>
+    /// The number of classes with probability histograms. In binary classification, only the second class needs them.
+    /// </summary>
     internal int ScoredClasses => Classes == 2 ? 1 : Classes;
 
     private long InConfusion => Sum(_sums.AsSpan(0, Classes * Classes));
@@ -145,7 +152,8 @@ public sealed class ScoreCounts
     internal Span<long> ConfusionRow(int truth) => _sums.AsSpan(truth * Classes, Classes);
 
     /// <summary>
-    /// Returns the histogram of a class's predicted probability, in ascending order, over its own examples or over all others.
+    /// Returns the histogram of a class's predicted probability, in ascending order, over either the examples of that class or
+    /// all other examples.
     /// </summary>
     internal Span<long> HistogramOf(int scored, bool isOfClass) => _sums.AsSpan((Classes * Classes) + (((2 * scored) + (isOfClass ? 0 : 1)) * Bins), Bins);
 

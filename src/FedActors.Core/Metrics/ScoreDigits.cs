@@ -3,13 +3,14 @@ using System.Numerics;
 namespace FedActors.Core.Metrics;
 
 /// <summary>
-/// Encodes <see cref="ScoreCounts"/> as a float32 vector that sites can sum like an update, with or without masks. Each count
-/// is split into 12-bit digits, so sums over up to <see cref="SitesMax"/> sites are integers that float32 represents exactly.
+/// Encodes <see cref="ScoreCounts"/> as a float32 vector that can be summed like an update, with or without secure aggregation.
+/// Each count is split into 12-bit digits, so sums over up to <see cref="SitesMax"/> sites are integers that float32 represents
+/// exactly.
 /// </summary>
 /// <remarks>
-/// The vector starts with 1, the number of classes and the number of outputs, so that incompatible parts are detected in the
-/// sum. Next is a histogram of the sites by <see cref="ModelMetrics.Accuracy"/> or <see cref="ModelMetrics.R2"/>, in equal
-/// steps from 0 to 1, which bounds the model's quality at the worst site.
+/// The vector starts with the constant 1, the number of classes and the number of outputs, so that incompatible vectors can be
+/// detected from their sum. A histogram of the sites by <see cref="ModelMetrics.Accuracy"/> or <see cref="ModelMetrics.R2"/>
+/// follows, with equal intervals from 0 to 1. It gives a lower bound on the model's quality at the worst site.
 /// </remarks>
 public static class ScoreDigits
 {
@@ -45,7 +46,7 @@ public static class ScoreDigits
             long left = counts.Sums[at];
             for (int digits = DigitsAt(counts, at); digits > 0; digits--)
             {
-                // The remainder has the sign of the number.
+                // The remainder has the sign of the dividend, so a negative count has negative digits.
                 part[next++] = left % (ElementMax + 1);
                 left /= ElementMax + 1;
             }
@@ -93,11 +94,12 @@ public static class ScoreDigits
 /// An exact sum of float64 values, held as integer digits of 32 bits each. The order of addition does not matter, so the sites'
 /// sums, masked or not, add up to the exact total.
 /// </summary>
-/// <remarks>U. Kulisch's long accumulator, without carry propagation. It can hold 2^31 values.</remarks>
+/// <remarks>This is U. Kulisch's long accumulator, without carry propagation. Up to 2^31 values can be added.</remarks>
 internal static class WideSum
 {
     /// <summary>
-    /// The number of digits in a sum. They cover 2^-192, which squares of float32 values rarely reach, to 2^288.
+    /// The number of digits in a sum. The digits cover magnitudes from 2^-192 to 2^288; squares of float32 values are rarely
+    /// smaller than 2^-192.
     /// </summary>
     public const int Length = 15;
 
@@ -123,7 +125,7 @@ internal static class WideSum
         }
     }
 
-    /// <summary>The sum times 2^192.</summary>
+    /// <summary>Returns the sum multiplied by 2^192.</summary>
     public static BigInteger Scaled(ReadOnlySpan<long> sum)
     {
         BigInteger total = BigInteger.Zero;

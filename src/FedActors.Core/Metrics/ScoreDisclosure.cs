@@ -1,23 +1,27 @@
 namespace FedActors.Core.Metrics;
 
 /// <summary>
-/// Applies disclosure control to test metrics: no figure is based on fewer rows than the threshold, and no withheld count can
-/// be derived from the others.
+/// Applies disclosure control to test metrics: no statistic is based on fewer rows than the disclosure threshold, and no
+/// withheld count can be derived from the disclosed ones.
 /// </summary>
 /// <remarks>
 /// A count is small if it is from 1 to <c>cellMin - 1</c>. Histogram bins and confidence levels are merged until none is small.
 /// A confusion matrix with a small cell is withheld entirely, because its margins would reveal individual cells. Accuracy and
-/// loss are means over all test rows and are kept even if few rows are wrong, unless they reveal the class of those rows.
+/// loss are means over all test rows and are kept even if only a few rows are misclassified, unless they reveal the class of
+/// those rows.
 /// </remarks>
 internal static class ScoreDisclosure
 {
-    // The largest AUC error that merging may cause. With a handful of rows per class, merging yields one bin and a misleading
-    // AUC of 0.5, so the scores are withheld.
+    // The largest AUC error that merging may cause; with a larger error, the scores are withheld. With only a few rows per
+    // class, merging yields a single bin and a misleading AUC of 0.5.
     private const double AucErrorMax = 0.05;
 
-    /// <summary>Returns the disclosable part of a report. It is empty if the report has too few rows or no row count.</summary>
+    /// <summary>
+    /// Returns the part of a report that may be disclosed. The result is empty if the report has too few rows or no row count.
+    /// </summary>
     /// <param name="report">
-    /// The unfiltered report. The rules need its rows and scores, so apply them before a policy removes either.
+    /// The unfiltered report. Disclosure control needs the row count and the scores, so call this method before a policy
+    /// removes either.
     /// </param>
     public static CentreReport Limit(CentreReport report, int cellMin)
     {
@@ -44,16 +48,16 @@ internal static class ScoreDisclosure
     }
 
     /// <summary>
-    /// Whether an accuracy reveals a small cell of one class. That is possible if all rows have one class, or the model always
-    /// predicts one class.
+    /// Whether the accuracy reveals a small count for one class. This can happen if all rows have the same class, or if the
+    /// model always predicts the same class.
     /// </summary>
     public static bool TellsCell(ScoreCounts counts, double? accuracy, int cellMin) =>
         counts.HasConfusion && accuracy is { } share && (long)Math.Round(share * counts.Examples) is var right
         && (IsSmall(right, cellMin) || IsSmall(counts.Examples - right, cellMin)) && IsOneSided(counts);
 
     /// <summary>
-    /// Returns the part of these counts that may be disclosed together with their exact accuracy, or null for nothing. The
-    /// input is not modified.
+    /// Returns the part of the counts that may be disclosed together with the exact accuracy, or null if nothing may be
+    /// disclosed. The input is not modified.
     /// </summary>
     public static ScoreCounts? Limit(ScoreCounts counts, int cellMin)
     {
@@ -65,7 +69,8 @@ internal static class ScoreDisclosure
         int[] classes = [.. Enumerable.Range(0, counts.Classes)];
         if (!counts.HasConfusion)
         {
-            // These counts were already limited. Without the confusion matrix, nothing can be merged further.
+            // Disclosure control has already been applied to these counts. Without the confusion matrix, they cannot be merged
+            // further.
             return HasSmall(counts.Sums, cellMin) ? null : counts;
         }
 
@@ -108,8 +113,8 @@ internal static class ScoreDisclosure
     }
 
     /// <summary>
-    /// Bounds the number of misclassified rows of a class: it includes all with a probability below 1/classes and none above
-    /// 1/2.
+    /// Returns bounds on the number of misclassified rows of a class. A row is always misclassified if the probability of its
+    /// class is below 1/classes, and never if the probability is above 1/2.
     /// </summary>
     private static (long Least, long Most) MissedBounds(ScoreCounts merged, int truth)
     {
@@ -122,8 +127,8 @@ internal static class ScoreDisclosure
     }
 
     /// <summary>
-    /// Returns the maximum number of rows before a bin: all earlier groups, plus the rows of the next group that may lie before
-    /// that group's bin.
+    /// Returns an upper bound on the number of rows whose original bin precedes the given bin: all rows of earlier groups, plus
+    /// those rows of the next group that merging may have moved up.
     /// </summary>
     private static long MostBefore(long[] histogram, int bin, bool isAtMedians)
     {

@@ -3,7 +3,9 @@ namespace FedActors.Core.Metrics;
 /// <summary>Merges neighbouring cells of <see cref="ScoreCounts"/> into groups of a minimum size (microaggregation).</summary>
 internal static class ScoreMerging
 {
-    /// <param name="exact">No class may have fewer than <paramref name="cellMin"/> rows, unless it has none.</param>
+    /// <param name="exact">
+    /// The unmerged counts. Each class must have either no rows or at least <paramref name="cellMin"/> rows.
+    /// </param>
     /// <param name="keepsConfusion">If false, the confusion matrix and the confidence levels are omitted.</param>
     public static ScoreCounts Merge(ScoreCounts exact, int cellMin, bool keepsConfusion)
     {
@@ -35,14 +37,17 @@ internal static class ScoreMerging
         return merged;
     }
 
-    /// <summary>Whether this is the larger of a class's two histograms, whose groups are placed at their medians.</summary>
+    /// <summary>
+    /// Whether this is the larger of a class's two histograms. In the larger histogram, each merged group is placed in its
+    /// median bin.
+    /// </summary>
     public static bool IsAtMedians(ScoreCounts counts, int scored, bool isOfClass) =>
         isOfClass == ScoreCounts.Sum(counts.HistogramOf(scored, isOfClass: true)) > ScoreCounts.Sum(counts.HistogramOf(scored, isOfClass: false));
 
     private static List<Group> GroupsOf(ScoreCounts exact, int scored, bool isOfClass, int cellMin, bool keepsConfusion)
     {
-        // With two classes, the confusion matrix splits each histogram in two. A group across the split would reveal a small
-        // count as a difference.
+        // With two classes, the confusion matrix splits each histogram at the decision threshold. If a group spanned that
+        // threshold, a small count could be derived by subtraction.
         long belowCut = keepsConfusion && exact.Classes == 2 ? exact.ConfusionRow(isOfClass ? 1 : 0)[0] : 0;
         List<(int Bin, long Rows)> below = [], above = [];
         ReadOnlySpan<long> histogram = exact.HistogramOf(scored, isOfClass);
@@ -76,7 +81,10 @@ internal static class ScoreMerging
         return groups;
     }
 
-    /// <summary>For each bin, twice the number of rows below it plus those in it: its share of the Mann-Whitney statistic.</summary>
+    /// <summary>
+    /// Returns each bin's weight in the Mann-Whitney statistic: twice the number of rows below the bin, plus the number of rows
+    /// in it.
+    /// </summary>
     private static long[] Ranks(ReadOnlySpan<long> histogram)
     {
         var ranks = new long[histogram.Length];
@@ -91,7 +99,8 @@ internal static class ScoreMerging
     }
 
     /// <summary>
-    /// Places each group in the bin of its range that best preserves the AUC. Medians would overstate the AUC of a rare class.
+    /// Places each group in whichever of its bins best preserves the AUC. Using the median bin would overstate the AUC of a
+    /// rare class.
     /// </summary>
     private static void PlaceByRank(List<Group> groups, long[] exactRanks, long[] mergedRanks, Span<long> histogram)
     {
@@ -117,8 +126,8 @@ internal static class ScoreMerging
     }
 
     /// <summary>
-    /// Merges confidence levels. A group ends once the correct and wrong counts of both the group and the remaining levels are
-    /// not small.
+    /// Merges confidence levels into groups. A group ends once neither the group nor the remaining levels have a small count of
+    /// correct or wrong predictions.
     /// </summary>
     private static void MergeLevels(ScoreCounts exact, int cellMin, ScoreCounts merged)
     {

@@ -1,7 +1,8 @@
 namespace FedActors.Core.Edges;
 
 /// <summary>
-/// A site's record of its runs. It survives restarts, so that an aggregator cannot roll the site back. Thread-safe.
+/// A site's record of the runs that it has taken part in. The record survives restarts, so that an aggregator cannot roll the
+/// site back to an earlier round. Thread-safe.
 /// </summary>
 public interface ISiteMemory
 {
@@ -14,36 +15,38 @@ public interface ISiteMemory
     /// </summary>
     /// <param name="perDayMax">The maximum number of rounds per day, over all runs; null for no limit.</param>
     /// <param name="model">The round's starting model; null if it is not recorded.</param>
-    /// <param name="isLinked">Whether the task identifies the record that it continues from.</param>
+    /// <param name="isLinked">Whether the task identifies the preceding journal record.</param>
     /// <returns>False if today's limit has been reached, or if the new count could not be saved.</returns>
     bool Begin(string runId, RoundNumber round, int? perDayMax, Sha256Digest? model = null, bool isLinked = false);
 
     /// <summary>The privacy cost of this site's participation so far, over all runs.</summary>
     SpentPrivacy Spent { get; }
 
-    /// <summary>
-    /// Records the privacy cost of an update that is about to be sent, and whose sum will be released with noise.
-    /// </summary>
-    /// <param name="inverseSquare">1 / z^2 of the noise.</param>
+    /// <summary>Records the privacy cost of an update that is about to be sent for inclusion in a noisy sum.</summary>
+    /// <param name="inverseSquare">1 / z^2, where z is the noise multiplier.</param>
     /// <returns>False if the cost could not be recorded.</returns>
     bool Spend(double inverseSquare);
 
     /// <summary>
-    /// Returns the reason why this site will not help unmask that round again, in the wording that the aggregator matches, or
-    /// null if it may.
+    /// Returns the reason why this site refuses to help unmask the round again, or null if it may help. The aggregator matches
+    /// the exact wording of the reason.
     /// </summary>
-    /// <param name="model">The update's starting model, in any run; null if unknown.</param>
+    /// <param name="model">
+    /// The model from which the update was trained, which is compared across all runs; null if unknown.
+    /// </param>
     string? RevealFlaw(string runId, RoundNumber round, Sha256Digest? model);
 
     /// <summary>Records that this site is about to authorise the unmasking of a round's sum.</summary>
     /// <param name="model">The update's starting model; null if it is not recorded.</param>
-    /// <param name="inverseSquare">1 / z^2 of the noise on the sum; 0 if the run has no client-level privacy.</param>
-    /// <returns>False if the reveal limit has been reached, or if the reveal could not be recorded.</returns>
+    /// <param name="inverseSquare">
+    /// 1 / z^2, where z is the sum's noise multiplier; 0 if the run has no client-level privacy.
+    /// </param>
+    /// <returns>False if the limit on unmasking a round has been reached, or if this unmasking could not be recorded.</returns>
     bool Reveal(string runId, RoundNumber round, Sha256Digest? model = null, double inverseSquare = 0);
 
     /// <summary>
-    /// Records that this site is about to answer masked queries on a subject in this cohort. Repeating a known cohort does not
-    /// count towards the limit.
+    /// Records that this site is about to answer masked queries about a study as a member of this cohort. Repeating a known
+    /// cohort does not count towards the limit on cohorts.
     /// </summary>
     /// <returns>
     /// False if the site has already answered in the maximum number of cohorts, or if this one could not be recorded.

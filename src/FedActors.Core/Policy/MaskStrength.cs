@@ -4,12 +4,13 @@ namespace FedActors.Core.Policy;
 public sealed record MaskStrength
 {
     /// <summary>
-    /// The fraction of a cohort that must be able to collude with the aggregator without learning an update, in [0, 1).
+    /// The minimum collusion tolerance, in [0, 1): the fraction of a cohort that can collude with the aggregator without
+    /// learning any other site's update.
     /// </summary>
     public double CollusionMin { get; init; }
 
     /// <summary>
-    /// The minimum number of neighbours with which this site shares masks. A complete graph always satisfies it.
+    /// The minimum number of neighbours with which this site shares masks. A complete graph always meets this requirement.
     /// </summary>
     public int NeighboursMin { get; init; }
 
@@ -51,6 +52,9 @@ internal sealed record MaskPlan(int CohortMax, int ColludersMax, int Degree, int
     public static MaskPlan Of(SecAggSetting setting) =>
         new(setting.CohortMax, setting.ColludersMax, setting.Degree, setting.Threshold, setting.SurvivorsMin, setting.IsMasked);
 
-    /// <summary>Every pair of sites has a mask and no secret is shared, so it takes all other sites to unmask one.</summary>
+    /// <summary>
+    /// Every pair of sites shares a mask and there is no secret sharing, so unmasking one site's values requires all other
+    /// sites to collude.
+    /// </summary>
     public static MaskPlan OfFixedCohort(int sites) => new(sites, sites - 2, sites - 1, sites - 1, sites, IsMasked: true);
 }

@@ -3,8 +3,8 @@ namespace FedActors.Core.Policy;
 /// <summary>Controls which metrics a site discloses, and how much noise it adds to them.</summary>
 public sealed record MetricsPolicy
 {
-    // Noise is drawn as integers on a fine grid, because the low bits of floating-point noise reveal the value that it was
-    // added to (Mironov 2012).
+    // Noise is sampled as integers on a fine grid, because the low bits of a floating-point result can reveal the value before
+    // noise was added (Mironov 2012).
     private const int GridPerBound = 1 << 12;
 
     private static readonly MetricsPolicy s_everything = new() { Allowed = SiteMetrics.All, Bound = double.PositiveInfinity };
@@ -12,7 +12,8 @@ public sealed record MetricsPolicy
     public SiteMetrics Allowed { get; init; }
 
     /// <summary>
-    /// The positive cap on reported losses. Accuracies are capped at 1. If it is infinite, all metrics are reported unchanged.
+    /// The upper bound on reported losses; must be positive. Accuracies are capped at 1. If the bound is infinite, all metrics
+    /// are reported unchanged.
     /// </summary>
     public double Bound { get; init; } = 100;
 
@@ -22,7 +23,10 @@ public sealed record MetricsPolicy
     /// </summary>
     public double Noise { get; init; }
 
-    /// <summary>The disclosure threshold: the minimum number of rows behind a count or metric. 1 sets no limit.</summary>
+    /// <summary>
+    /// The disclosure threshold: the minimum number of rows on which a count or metric must be based. A value of 1 sets no
+    /// limit.
+    /// </summary>
     internal int CellMin { get; init; } = 1;
 
     /// <summary>Returns a site's metrics policy. A site without a policy discloses everything.</summary>
@@ -36,11 +40,14 @@ public sealed record MetricsPolicy
     /// <summary>Returns the example count that the site may announce: the true count, or at most 1 if it is withheld.</summary>
     public long Release(long examples) => Allows(SiteMetrics.Examples) && examples >= CellMin ? examples : Math.Min(1, examples);
 
-    // Rebuilds the note from the allowed fields. A field that is not listed here stays at the site.
+    // Copies only the allowed fields into a new note, so that a field that is not explicitly handled never leaves the site.
 
     public UpdateNote Release(UpdateNote note, ISecretRandomness? secrets) => For(note.Examples).Released(note, secrets);
 
-    /// <summary>Returns the policy for metrics over that many rows. Below the disclosure threshold, it allows nothing.</summary>
+    /// <summary>
+    /// Returns the policy for metrics that are based on the given number of rows. Below the disclosure threshold, the returned
+    /// policy allows no metrics.
+    /// </summary>
     internal MetricsPolicy For(long rows) => CellMin > 1 && rows < CellMin ? Within(SiteMetrics.None) : this;
 
     private UpdateNote Released(UpdateNote note, ISecretRandomness? secrets) => new(
@@ -58,7 +65,7 @@ public sealed record MetricsPolicy
         HasMetricProblem = note.HasMetricProblem && Allows(SiteMetrics.NamedMetrics),
     };
 
-    /// <summary>A script's test loss and accuracy need the same entries of the policy as those of any other model.</summary>
+    /// <summary>A script's test loss and accuracy require the same policy permissions as those of any other model.</summary>
     internal bool Allows(NamedMetric metric) => Allows(metric switch
     {
         { IsOfTraining: false, Name: "loss" } => SiteMetrics.TestLoss,
@@ -77,8 +84,8 @@ public sealed record MetricsPolicy
         .Select(metric => Blur(metric, secrets)).OrNull();
 
     /// <summary>
-    /// Caps a metric and adds noise. Without <see cref="SiteMetrics.Examples"/> its count becomes 1, so that all sites weigh
-    /// the same.
+    /// Caps a metric and adds noise. Unless <see cref="SiteMetrics.Examples"/> is allowed, the metric's count is set to 1, so
+    /// that all sites have equal weight.
     /// </summary>
     private NamedMetric Blur(NamedMetric metric, ISecretRandomness? secrets)
     {
@@ -110,7 +117,7 @@ public sealed record MetricsPolicy
         Metrics = Release(report.Metrics, secrets),
     };
 
-    /// <summary>Losses and errors use the loss bound; all other measures use the bound 1.</summary>
+    /// <summary>Loss and error measures are capped at the configured bound; all other measures are capped at 1.</summary>
     private double? Blur(ModelMeasure measure, double value, ISecretRandomness? secrets) =>
         measure.IsMoreBetter() ? Blur(SiteMetrics.TestAccuracy, value, 1, secrets) : Blur(SiteMetrics.TestLoss, value, Bound, secrets);
 

@@ -1,8 +1,10 @@
 namespace FedActors.Core.Queries;
 
-/// <summary>The terms of a computation that a site has approved. Its client declines every task that differs from them.</summary>
+/// <summary>
+/// The terms of a computation that a site has approved. The site declines every task that differs from these terms.
+/// </summary>
 /// <param name="Subject">
-/// Identifies the study independently of the run's name and cohort. Masked sums on one subject over different cohorts reveal
-/// their difference, so a site takes part in only a few.
+/// Identifies the study independently of the run's name and cohort. Subtracting two sums of the same study over different
+/// cohorts reveals the values of the sites in which they differ, so a site joins only a few cohorts per study.
 /// </param>
 internal sealed record QuerySite(bool IsMasked, Sha256Digest Subject);

@@ -2,13 +2,15 @@ namespace FedActors.Core.Policy;
 
 /// <summary>A site's record of a run that it has taken part in.</summary>
 /// <param name="Committed">The last round that the site saw committed; 0 if none.</param>
-/// <param name="NextModel">The model that this round produced; null if the aggregator did not report it.</param>
+/// <param name="NextModel">
+/// The digest of the model that the last committed round produced; null if the aggregator did not report it.
+/// </param>
 /// <param name="Revealed">The last round for which the site revealed unmasking shares; 0 if none.</param>
 public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, RoundNumber Revealed = default, int Reveals = 0)
 {
     /// <summary>
     /// The maximum number of times a site reveals shares for one round: once normally, and once more if the aggregator fails
-    /// before the commit. Two sums over different survivors reveal their difference.
+    /// before the commit. Subtracting two sums over different sets of sites would reveal the updates in which they differ.
     /// </summary>
     public const int RevealsMax = RevealLimit.Max;
 
@@ -21,7 +23,7 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
     public Sha256Digest? BegunModel { get; init; }
 
     /// <summary>
-    /// Whether the run's tasks have identified the record that they continue from. If so, all later tasks must too.
+    /// Whether any task of the run has identified the preceding journal record. If so, all later tasks must do the same.
     /// </summary>
     public bool IsLinked { get; init; }
 
@@ -30,20 +32,26 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
     /// </summary>
     public string? Flaw { get; init; }
 
-    /// <summary>Returns the message, matched by the aggregator, with which a site refuses to unmask that round again.</summary>
+    /// <summary>
+    /// Returns the message with which a site refuses to unmask the round again. The aggregator matches this wording.
+    /// </summary>
     public static string SpentWords(RoundNumber round) => RevealLimit.ReachedFor(round);
 
-    /// <summary>The refusal message for sums that start from the same model, even in differently named runs.</summary>
+    /// <summary>
+    /// The refusal message used when too many sums from the same starting model have been unmasked, even across runs with
+    /// different names.
+    /// </summary>
     public static string SpentModelWords => RevealLimit.ReachedForModel;
 
     /// <summary>
-    /// Whether shares may be revealed for that round again. They never may for a round before the last revealed one.
+    /// Whether the site may reveal shares for the round. It never reveals shares for a round earlier than the last one for
+    /// which it did so.
     /// </summary>
     public bool MayReveal(RoundNumber round) => round.CompareTo(Revealed) > 0 || (round == Revealed && Reveals < RevealsMax);
 
     /// <summary>
-    /// Returns a refusal if the task does not continue from the recorded state, or null. Rounds that this site did not see are
-    /// skipped.
+    /// Returns a refusal if the task does not continue from the recorded state; otherwise null. Rounds that this site missed
+    /// are not checked.
     /// </summary>
     public PolicyRefusal? Judge(ClientMessage.TrainTask task)
     {
@@ -80,10 +88,12 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
     }
 
     /// <summary>
-    /// Returns the state after a reported commit. Each commit must follow the previous one, and a round must not be reported in
-    /// two ways. Rounds that this site did not see are skipped.
+    /// Returns the state after a reported commit. Each commit must follow the previous one, and two reports of the same round
+    /// must agree. Rounds that this site missed are not checked.
     /// </summary>
-    /// <param name="committed">The reported commit. A receipt also reports a round and its record.</param>
+    /// <param name="committed">
+    /// The reported commit. It may come from a receipt, which also identifies a round and its record.
+    /// </param>
     public SeenRun After(ClientMessage.RoundCommitted committed)
     {
         int later = committed.Round.CompareTo(Committed);
@@ -115,15 +125,16 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
 }
 
 /// <summary>
-/// The total privacy loss of a site over all runs. Gaussian releases with multipliers z compose into one release whose 1 / z^2
-/// is the sum of theirs.
+/// The total privacy loss of a site over all runs. Gaussian mechanisms with noise multipliers z_i compose into a single one
+/// with 1 / z^2 = sum_i 1 / z_i^2.
 /// </summary>
 /// <param name="InverseSquares">
-/// The sum of 1 / z^2; 0 if nothing was spent. No amplification is claimed for rounds without this site.
+/// The sum of 1 / z^2 over all releases; 0 if there were none. Rounds in which this site was not sampled give no privacy
+/// amplification.
 /// </param>
 public readonly record struct SpentPrivacy(double InverseSquares)
 {
-    /// <summary>Returns the exact epsilon at that delta.</summary>
+    /// <summary>Returns the exact epsilon for the given delta.</summary>
     /// <param name="delta">Above 0 and below 1.</param>
     public double Epsilon(double delta) => InverseSquares == 0 ? 0 : GaussianMechanism.Epsilon(1 / Math.Sqrt(InverseSquares), delta);
 

@@ -11,27 +11,29 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     /// <summary>The maximum number of unmasked sums that are recorded by starting model, over all runs.</summary>
     public const int OpeningsMax = 1024;
 
-    // The number of changes by a run of many short rounds that a crash can lose.
+    // The maximum number of changes that a crash can lose while saves are batched.
     private const int UnsavedMax = 500;
 
     private readonly Lock _gate = new();
     private SiteState _state = state ?? SiteState.Empty;
 
-    // The last round started today, by run. Concurrent runs alternate, and a repeated task must not count as another round.
+    // The last round started today, by run. It is tracked per run because the tasks of concurrent runs interleave, and a
+    // repeated task must not count as another round.
     private readonly Dictionary<string, RoundNumber> _begunToday = [];
 
     private readonly HashSet<string> _batched = [];
     private int _unsaved;
 
     /// <summary>
-    /// Whether a total privacy cost is within the site's budget; null for no limit. Tasks are checked before training, but
-    /// another run may spend budget in the meantime.
+    /// Returns whether a total privacy cost is within the site's budget; null for no limit. The budget is also checked before
+    /// training, but another run may use part of it in the meantime.
     /// </summary>
     public Func<SpentPrivacy, bool>? Affords { get; init; }
 
     /// <summary>
-    /// Saves the round numbers of a run only now and then, until the result is disposed. This suits queries, whose rounds take
-    /// milliseconds and can be repeated without disclosing more. Limits, cohorts and contradictions are still saved at once.
+    /// Saves a run's round numbers in batches until the returned object is disposed. This suits queries, whose rounds take
+    /// milliseconds and can be repeated without disclosing more. Limits, cohorts and contradictions are still saved
+    /// immediately.
     /// </summary>
     public IDisposable SaveInBatches(string runId)
     {
@@ -140,16 +142,16 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
                 runs[index] = noted;
             }
 
-            // Honest runs often share an initial model, such as all zeros, so it is not recorded. A trained model is unique to
-            // one run, so presenting it as an initial model is a rollback.
+            // Honest runs often share an initial model, such as all zeros, so initial models are not recorded. A trained model
+            // is unique to one run, so a run that presents one as its initial model is treated as a rollback.
             IReadOnlyList<Sha256Digest> opened = model is { } start && (round.Value > 1 || _state.Opened.Contains(start)) ? [.. _state.Opened.Append(start).TakeLast(OpeningsMax)] : _state.Opened;
             return Change(_state with { Runs = [.. runs.TakeLast(RunsMax)], Spent = _state.Spent.With(inverseSquare), Opened = opened }, mustBeSaved: true);
         }
     }
 
     /// <remarks>
-    /// A cohort uses two entries in the list of unmasked sums, however many rounds it answers: one for itself and one for the
-    /// subject.
+    /// A cohort uses two entries in the list of unmasked sums, regardless of the number of rounds: one for the cohort and one
+    /// for the study.
     /// </remarks>
     bool ISiteMemory.AdmitCohort(Sha256Digest subject, IEnumerable<ClientId> cohort)
     {
@@ -225,7 +227,7 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     }
 }
 
-/// <summary>The persistent state of a site's memory.</summary>
+/// <summary>The persistent record of a site's runs and privacy cost.</summary>
 /// <param name="Day">The day on which a round was last started.</param>
 /// <param name="Runs">The site's runs, in the order in which it joined them; at most <see cref="SiteMemory.RunsMax"/>.</param>
 internal sealed record SiteState(

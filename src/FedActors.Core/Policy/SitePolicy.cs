@@ -4,7 +4,8 @@ namespace FedActors.Core.Policy;
 
 /// <summary>
 /// The rules that decide which tasks a site accepts. They are checked at the site before anything is fetched or trained. A
-/// policy is an allow-list: without <see cref="Runs"/> it allows no run. It is pure except for <see cref="ISiteMemory"/>.
+/// policy is an allow-list: without <see cref="Runs"/> it allows no run. Its decisions depend on no state other than
+/// <see cref="ISiteMemory"/>.
 /// </summary>
 public sealed record SitePolicy
 {
@@ -12,18 +13,18 @@ public sealed record SitePolicy
     public IReadOnlyList<string> Runs { get; init; } = [];
 
     /// <summary>
-    /// The models at which the site may join a run. A task must start from one of them unless the site has already taken part
-    /// in the run. Empty allows any.
+    /// The digests of the models from which the site may join a run. A task must start from one of them unless the site has
+    /// already taken part in the run. An empty list allows any model.
     /// </summary>
     public IReadOnlyList<Sha256Digest> Models { get; init; } = [];
 
-    /// <summary>The allowed parameter counts of a model; empty allows any.</summary>
+    /// <summary>The allowed parameter counts of a model; an empty list allows any count.</summary>
     public IReadOnlyList<int> Dimensions { get; init; } = [];
 
     /// <summary>The minimum number of updates in any released sum that includes this site's update.</summary>
     public int CohortMin { get; init; } = 1;
 
-    /// <summary>The minimum unit that differential privacy must protect.</summary>
+    /// <summary>The weakest unit of differential privacy (example or client) that the site accepts.</summary>
     public PrivacyUnit PrivacyRequired { get; init; }
 
     /// <summary>The maximum epsilon budget of a run; null allows any, including runs without differential privacy.</summary>
@@ -81,8 +82,8 @@ public sealed record SitePolicy
     }
 
     /// <summary>
-    /// Returns the first rule that a run's terms violate, before any task exists. Models and rounds per day are checked per
-    /// task.
+    /// Returns the first rule that a run's terms violate, before any task exists. The rules on starting models and rounds per
+    /// day are checked later, for each task.
     /// </summary>
     internal PolicyRefusal? JudgePromises(RunTerms terms, LocalTraining local, bool isMasked, MaskPlan? masks, ISiteMemory memory)
     {
@@ -108,7 +109,7 @@ public sealed record SitePolicy
             return Refusal("runs", terms, $"its masks belong to run {masked.Setting.RunId}", "only masks of the same run");
         }
 
-        // Round 1 starts from the initial model, which a run may change until its first commit, so it is always checked.
+        // A run may change its initial model until its first commit, so the starting model of round 1 is always checked.
         bool isFollowed = memory.Find(terms.RunId) is not null && task.Key.Round.Value > 1;
         if (Models.Count > 0 && !Models.Contains(task.Model) && !isFollowed)
         {
@@ -120,7 +121,9 @@ public sealed record SitePolicy
             : null;
     }
 
-    /// <summary>Checks the smallest possible sum. Even in a large cohort, a sum could contain only this site's update.</summary>
+    /// <summary>
+    /// Checks the minimum number of updates in a sum. Even in a large cohort, a sum could contain only this site's update.
+    /// </summary>
     private PolicyRefusal? JudgeCohort(RunTerms terms, MaskPlan? masks)
     {
         int least = Math.Min(Math.Min(terms.Cohort, terms.UploadsMin), masks?.SurvivorsMin ?? int.MaxValue);
@@ -172,7 +175,10 @@ public sealed record SitePolicy
     internal static double CostOf(ClientMessage.TrainTask task) =>
         task.Terms?.Privacy is { Unit: PrivacyUnit.Client } privacy && MultiplierOf(task, privacy) is > 0 and var multiplier ? 1 / (multiplier * multiplier) : 0;
 
-    /// <summary>Checks the total budget. Runs can each stay within their own budgets and together exceed the site's.</summary>
+    /// <summary>
+    /// Checks the site's total privacy budget. Several runs can each stay within their own budget and still exceed the site's
+    /// budget together.
+    /// </summary>
     private PolicyRefusal? JudgeTotal(ClientMessage.TrainTask task, RunTerms terms, ISiteMemory memory)
     {
         if (TotalEpsilonMax is not { } most)
@@ -185,7 +191,9 @@ public sealed record SitePolicy
             $"after this round all runs together would have spent {(cost == 0 ? "epsilon without a bound" : $"epsilon {after:0.####}")} on this site", $"at most {most} at delta {TotalDelta}");
     }
 
-    /// <summary>Returns the epsilon of one round at that noise multiplier, using the run's stated population size.</summary>
+    /// <summary>
+    /// Returns the epsilon of one round for the given noise multiplier, using the run's stated population size.
+    /// </summary>
     private static double OneRound(double multiplier, int cohort, PrivacyTerms privacy)
     {
         if (!(multiplier > 0 && privacy is { Delta: > 0 and < 1 }))
@@ -198,8 +206,8 @@ public sealed record SitePolicy
     }
 
     /// <summary>
-    /// Returns the stated noise multiplier. With distributed noise, it is capped at what the minimum number of honest survivors
-    /// would add with this task's share.
+    /// Returns the noise multiplier that the run states. With distributed noise, the result is capped at the noise that the
+    /// minimum number of honest surviving sites would add if each contributed this task's share.
     /// </summary>
     private static double MultiplierOf(ClientMessage.TrainTask task, PrivacyTerms? privacy)
     {

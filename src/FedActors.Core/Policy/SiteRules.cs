@@ -1,6 +1,6 @@
 namespace FedActors.Core.Policy;
 
-/// <summary>Applies a site's policy and memory to the tasks of one client.</summary>
+/// <summary>Applies a site's policy, and its record of earlier runs, to the tasks of one client.</summary>
 internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
 {
     // The run of the last accepted task, and the last task whose privacy cost was recorded.
@@ -73,13 +73,17 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
             ?? $"secure aggregation: this site reveals no shares for round {task.TrainedFor}, because it could not record the "
                 + "reveal or its node.policy.total-epsilon-max is used up";
 
-    /// <summary>Records that the site is about to answer masked queries among these sites. Returns why it must not, or null.</summary>
+    /// <summary>
+    /// Records that the site is about to answer masked queries in this cohort. Returns the reason for a refusal, or null if the
+    /// site may answer.
+    /// </summary>
     public string? AdmitCohort(ClientId[] cohort) => site.Memory?.AdmitCohort(site.Queries!.Subject, cohort) != false ? null
         : $"{QueryWork.Refused}the site has answered this study in {SeenRun.RevealsMax} other sets of sites, or cannot record this one. "
             + "Sums over different sites disclose their difference; run it with the same sites as before";
 
     /// <summary>
-    /// Checks that the task continues the chain of records that this site has seen, and if so records its round as started.
+    /// Checks that the task continues the chain of records that this site has seen and, if so, records the task's round as
+    /// started.
     /// </summary>
     private PolicyRefusal? FollowChain(ClientMessage.TrainTask task, List<ClientEffect> effects)
     {
@@ -102,7 +106,7 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
                 "rounds-per-day", $"run {run}: today's {perDay} rounds are used up, or could not be counted");
         }
 
-        // The first call recorded nothing if the site has only just joined the run.
+        // Record the commit again: the call above had no effect if the site has only just joined the run.
         Remember(run, last, effects);
         return null;
     }

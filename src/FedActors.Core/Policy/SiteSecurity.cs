@@ -7,7 +7,8 @@ internal sealed record SiteSecurity
     public ISecretRandomness? Secrets { get; init; }
 
     /// <summary>
-    /// The site's identity and its means of verifying others; null if the site accepts no masked tasks and signs no receipts.
+    /// The site's identity and the means to verify other sites' identities; null if the site accepts no masked tasks and signs
+    /// no receipts.
     /// </summary>
     public ISiteTrust? Trust { get; init; }
 
@@ -21,7 +22,8 @@ internal sealed record SiteSecurity
     public int? Dimension { get; init; }
 
     /// <summary>
-    /// The metrics that may be sent with updates. A node also applies its disclosure threshold to the policy's list.
+    /// The policy for the metrics that are sent with updates. A node adds its disclosure threshold to the site policy's list of
+    /// allowed metrics.
     /// </summary>
     public MetricsPolicy Metrics { get => field ?? MetricsPolicy.Of(Policy); init; }
 

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// Runs a computation as the aggregator's work. Each record stores the next query as its next model, and the state as its
-/// server vectors. The last record stores the result and no state.
+/// The aggregator's work in a computation. Each journal record stores the next query in its next-model field, and the
+/// computation's state in its server-vectors field. The last record stores the result and no state.
 /// </summary>
 internal sealed class QueryAggregation(
     string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states)
@@ -75,8 +75,8 @@ internal sealed class QueryAggregation(
     private QueryTask? TaskOf(Position position) => position.Query is { } query ? options.TaskOf(query) : null;
 
     /// <summary>
-    /// The sites must answer the committed query next. If the checkpoint is older, that round's sum is discarded, and the
-    /// computation continues from the checkpoint.
+    /// Restores the computation after the last committed round. The next round must use the committed query. If the checkpoint
+    /// predates that query, the round's sum is discarded and the computation resumes from the checkpoint.
     /// </summary>
     private Position Resume(RoundRecord last, Sha256Digest checkpoint)
     {
@@ -107,7 +107,7 @@ internal sealed class QueryAggregation(
             $"run {runId}", $"round {last.Round} is committed, but its blob {digest.Short} is not in "
             + "the store. Restore the store from a copy that has it.");
 
-    /// <param name="Query">Null if the computation has finished.</param>
+    /// <param name="Query">The next query; null if the computation has finished.</param>
     /// <param name="Blob">The packed query, or the packed result.</param>
     private sealed record Position(byte[] State, Query? Query, ModelVector Blob)
     {

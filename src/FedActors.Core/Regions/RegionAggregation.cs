@@ -16,7 +16,7 @@ internal sealed class RegionAggregation(
     // The last model from the parent run, and the one before it.
     private (Sha256Digest Digest, ModelVector Model) _given, _before;
 
-    // The cached digest of an empty sum, for the many missed rounds that a region may have to catch up on.
+    // The cached digest of an empty sum. A region needs it for every missed round, and may have many rounds to catch up on.
     private (int Exponent, Sha256Digest Digest)? _empty;
 
     // The digest of the last sum sent to the parent run.
@@ -47,7 +47,7 @@ internal sealed class RegionAggregation(
     }
 
     /// <remarks>
-    /// Buffer tensors are not summed separately, because a region sends its ring, which must hold the whole sum.
+    /// Buffer tensors are not summed separately, because a region sends a single integer sum that must cover the whole model.
     /// </remarks>
     public void OpenSum(RoundEffect.OpenSum attempt) => sums.Open(attempt, Dimension, buffers: []);
 
@@ -120,8 +120,8 @@ internal sealed class RegionAggregation(
     }
 
     /// <summary>
-    /// Returns the mean update, which a region sends if the parent run inspects individual updates. Its norm is at most the
-    /// largest of its sites' norms.
+    /// Returns the mean update, which a region sends if the parent run inspects individual updates. The mean's norm is at most
+    /// the largest norm among the sites' updates.
     /// </summary>
     private static float[] MeanOf(IClosedSum sum)
     {

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// Connects a region's two roles. To the parent run it is a client, whose training is one round of the region. To its sites it
-/// is an aggregator, whose next models come from the parent run. Each leader of the region has its own bridge. Thread-safe.
+/// Connects a region's two roles. In the parent run, the region is a client, and each training task becomes one round of the
+/// region. For its own sites, the region is an aggregator that receives each next model from the parent run. Each leader of the
+/// region has its own bridge. Thread-safe.
 /// </summary>
 internal sealed class RegionBridge : ITrainingService
 {
@@ -13,7 +14,9 @@ internal sealed class RegionBridge : ITrainingService
     private Question? _question;
     private RoundNumber _counted;
 
-    /// <summary>Connects the two sides, and delivers any size that was announced earlier.</summary>
+    /// <summary>
+    /// Connects the region's aggregator and client, and forwards the region's size if it has already been announced.
+    /// </summary>
     public void Connect(IInbox<RunInput> aggregator, IInbox<ClientInput> client)
     {
         lock (_lock)
@@ -32,7 +35,8 @@ internal sealed class RegionBridge : ITrainingService
     {
         lock (_lock)
         {
-            // The task's value overrides the local one, which may stem from an attempt that has since failed.
+            // The task's last counted round overrides the locally recorded one, which may come from an attempt that has since
+            // failed.
             _counted = task.Region!.LastCounted ?? _counted;
             RegionTask region = task.Region with { LastCounted = _counted, ExamplesMax = _size!.Examples };
             _question = new Question(key, region, replyTo);
@@ -40,7 +44,9 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
-    /// <summary>The parent run's time limit has expired, so the region closes its round with the updates that it has.</summary>
+    /// <summary>
+    /// Closes the region's round with the updates received so far, because the parent run's time limit has expired.
+    /// </summary>
     public void Finish(TaskKey key)
     {
         lock (_lock)
@@ -52,7 +58,10 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
-    /// <summary>Records that the parent's round includes this region's sum, unless that attempt fails.</summary>
+    /// <summary>
+    /// Records that the parent's round includes this region's sum. This is provisional, because the parent's attempt may still
+    /// fail.
+    /// </summary>
     public void Settle(ClientId client, RoundNumber round)
     {
         lock (_lock)
@@ -74,10 +83,10 @@ internal sealed class RegionBridge : ITrainingService
     }
 
     /// <summary>Ends the region's run because the parent run has ended.</summary>
-    /// <param name="last">The parent run's final model, which also becomes the region's.</param>
+    /// <param name="last">The parent run's final model, which also becomes the region's final model.</param>
     /// <param name="counted">
-    /// The last parent round that includes a sum from this region. If the parent does not report it, this is null and the local
-    /// value is used.
+    /// The last parent round that includes a sum from this region; null if the parent does not report it, in which case the
+    /// locally recorded round is used.
     /// </param>
     /// <param name="reason">A description of why the run ended.</param>
     public void End(RoundNumber rounds, Sha256Digest digest, ModelVector last, RoundNumber? counted, string reason)

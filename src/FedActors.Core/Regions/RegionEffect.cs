@@ -19,8 +19,10 @@ internal static class RegionEffect
     }
 
     /// <summary>Send the region's sum to the parent run; answered by <see cref="RoundInput.HandedUp"/>.</summary>
-    /// <param name="Note">What the sites reported, without digest, count and weight.</param>
-    /// <param name="Closed">The round's record without the digests of its sum and next model. It is stored first.</param>
+    /// <param name="Note">The metrics that the sites reported. The digest, count and weight are added later.</param>
+    /// <param name="Closed">
+    /// The round's record without the digests of its sum and next model. The record is stored before the sum is sent.
+    /// </param>
     public sealed record HandUp(RoundPlan Plan, UpdateNote Note, ClosedRound Closed) : RoundEffect.Job
     {
         public override RoundInput Failed(string reason, bool mayPass) =>

@@ -1,7 +1,8 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// A region's work in a computation: it stores the parent's queries and adds its sites' answers. It has no state.
+/// A region's work in a computation: it stores the parent run's queries and sums its sites' answers. It keeps no computation
+/// state.
 /// </summary>
 internal sealed class RegionQueryAggregation(bool isMasked, RegionBridge parent, IModelStore queries) : IAggregation
 {
@@ -12,7 +13,7 @@ internal sealed class RegionQueryAggregation(bool isMasked, RegionBridge parent,
 
     public ISumWork Sum => _sum;
 
-    /// <remarks>The length of the last sum; it only decides on which thread an answer is added.</remarks>
+    /// <remarks>The length of the last sum. It is used only to choose the thread on which an answer is added.</remarks>
     public int Dimension => _sum.Dimension;
 
     public void Open(RoundRecord? last) => _given = last?.NextModel ?? default;
@@ -36,7 +37,7 @@ internal sealed class RegionQueryAggregation(bool isMasked, RegionBridge parent,
 
     public void Advance(RoundRecord committed)
     {
-        // The sum stays until the next attempt opens another.
+        // Nothing to do: the sum is kept until the next attempt opens a new one.
     }
 
     public void Notify(RoundEffect.Notice notice)

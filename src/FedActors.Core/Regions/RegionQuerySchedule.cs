@@ -1,8 +1,9 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// The schedule of a region in a computation: it forwards each query of the parent run to its sites and returns their sum.
-/// Sites check that a round starts from the last record's next model, so an empty round first commits the new query.
+/// The schedule of a region in a computation: it forwards each query of the parent run to the region's sites and returns the
+/// sum of their answers. Sites accept only the query named in the last committed record, so each new query is first committed
+/// in an empty round.
 /// </summary>
 /// <remarks>The same query always has the same sum, so a new leader restores no state and queries its sites again.</remarks>
 internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) : QuerySchedule(run, queries)
@@ -65,8 +66,8 @@ internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) 
     }
 
     /// <summary>
-    /// A region joins once all its sites are present. While one is missing it announces no examples, so that the parent run
-    /// reports the region as missing.
+    /// A region joins the parent run once all its sites are present. While a site is missing, the region announces zero
+    /// examples, so that the parent run reports the region as missing.
     /// </summary>
     public override void OnStepEnded(Instant now)
     {

@@ -1,7 +1,8 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// How a region's round ends: its sum goes to the parent run, and the model that the parent sends next is its result.
+/// Ends a region's round: the round's sum is sent to the parent run, and the next model from the parent becomes the round's
+/// result.
 /// </summary>
 /// <param name="Task">The parent run's task; null for a round that the region missed.</param>
 internal sealed record RegionRound(RegionTask? Task) : IRoundEnding
@@ -42,7 +43,8 @@ internal sealed record RegionRound(RegionTask? Task) : IRoundEnding
     }
 
     /// <summary>
-    /// Combines the notes of the region's sites into one. The digest, count and weight are added later from their sum.
+    /// Combines the update notes of the region's sites into one. The digest, count and weight are filled in later from the sum
+    /// of the updates.
     /// </summary>
     private static UpdateNote NoteOf(RoundPlan plan, RoundSlots slots)
     {

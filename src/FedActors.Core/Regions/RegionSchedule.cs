@@ -6,7 +6,8 @@ namespace FedActors.Core.Regions;
 /// </summary>
 internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : SynchronousSchedule(run)
 {
-    // The fraction of the parent round's remaining time that the region's round may use. The rest is for uploading its sum.
+    // The fraction of the parent round's remaining time that the region's round may use. The rest is reserved for uploading the
+    // region's sum.
     private const double TimeShare = 0.8;
 
     private RegionTask? _task;
@@ -20,7 +21,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     private (long Changes, bool IsPaused) _announcedFor;
     private RoundOptions _announcedWith = run.Options;
 
-    /// <summary>The time within which a region starts a task, allowing for its sites to reconnect.</summary>
+    /// <summary>The maximum time that a region may take to start a task, including time for its sites to reconnect.</summary>
     private TimeSpan BeginMax => Run.Options.ReconnectGrace + Run.Options.ReconveneMax + Run.Options.RetryDelay;
 
     public override void OnStarted(Instant now, RunInput.Start start) => _closed = start.Closed;
@@ -80,7 +81,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         bool isHandedUp = open.Phase == RoundPhase.Closing;
         if (!before.AsksTheSameAs(task))
         {
-            // A parent attempt that counted the sum may have failed since. The parent then requests the same round again.
+            // The parent's attempt may have failed after counting the sum. In that case, the parent requests the same round
+            // again.
             bool hasCounted = isHandedUp && task.Round != before.Round && task.LastCounted == before.Round;
             Run.StepRound(now, hasCounted
                 ? new RoundInput.NextGiven(task.Model)
@@ -164,7 +166,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
             Scale = task.Order?.Scale ?? plan.Scale,
             Local = task.Local,
 
-            // The sums of masked updates are masked again and added up by the parent, all in one ring.
+            // With secure aggregation, the region's sum is masked again and added to the parent's sum, so both levels must use
+            // the same ring encoding.
             Masked = task is { Order: not null, Masked: { } parent } && plan.Masked is { } own
                 ? own with { Setting = own.Setting with { Encoding = parent.Setting.Encoding } }
                 : plan.Masked,
@@ -172,7 +175,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     }
 
     /// <summary>
-    /// Plans an empty round for a parent round that this region missed, or whose sum an earlier aggregator sent.
+    /// Plans an empty round for a parent round that this region missed, or for which an earlier aggregator has already sent the
+    /// sum.
     /// </summary>
     private RoundPlan PlanMissed(RoundNumber round, RegionTask next, Instant now) => new()
     {
@@ -266,7 +270,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
 
     /// <param name="examples">The example count of each site.</param>
     /// <param name="asked">
-    /// The number of sites that a round would select. With 0, the parent run sends no task until a round can start again.
+    /// The number of sites that a round would select. If it is 0, the parent run sends no task until the region can start a
+    /// round again.
     /// </param>
     private void Announce(long[] examples, int asked)
     {

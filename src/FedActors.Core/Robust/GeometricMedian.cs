@@ -8,9 +8,10 @@ namespace FedActors.Core.Robust;
 /// distances, and the updates are read twice for any number of iterations.
 /// </remarks>
 /// <param name="Iterations">
-/// The number of iterations; at least 1. The paper uses 3 to 4 because each needs a round trip, but here they are almost free.
+/// The number of iterations; at least 1. The paper uses only 3 to 4 because each needs a round trip to the clients, but here
+/// they cost almost nothing.
 /// </param>
-/// <param name="Smoothing">nu: the positive lower bound on distances.</param>
+/// <param name="Smoothing">The smoothing parameter nu: a positive lower bound on distances.</param>
 internal sealed record GeometricMedian(int Iterations, double Smoothing) : IRobustRule
 {
     public string Name => "geometric-median";

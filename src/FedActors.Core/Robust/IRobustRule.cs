@@ -21,7 +21,8 @@ public interface IRobustRule
     /// <param name="updates">At least <see cref="UpdatesMin"/> updates: n rows of float32[d], all finite.</param>
     /// <param name="aggregate">
     /// float64[d], which receives the result. On entry it holds zeros, or the model's last change if
-    /// <see cref="StartsFromLastChange"/> is set. The result must not depend on the order of arrival or the thread count.
+    /// <see cref="StartsFromLastChange"/> is set. The result must not depend on the updates' order of arrival or on the thread
+    /// count.
     /// </param>
     void Combine(KeptUpdates updates, double[] aggregate);
 }

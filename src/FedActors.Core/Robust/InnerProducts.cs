@@ -85,7 +85,7 @@ internal sealed class InnerProducts
         _products[(i * _edge) + j + 1] += Sum(right);
     }
 
-    /// <summary>Adds the lanes in the same order on every machine.</summary>
+    /// <summary>Adds the vector's four elements in the same order on every machine.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static double Sum(Vector256<double> lanes) => lanes[0] + lanes[1] + lanes[2] + lanes[3];
 }

@@ -4,7 +4,7 @@ namespace FedActors.Core.Aggregation.Robust;
 
 /// <summary>
 /// A round's updates as the input of a robust rule: n rows in slot order, processed block by block on all threads. Each thread
-/// uses O(block x n) memory, and O(n^2) for distances. The order of summation depends only on n and d.
+/// uses O(block size * n) memory, plus O(n^2) for distances. The order of summation depends only on n and the update length d.
 /// </summary>
 public sealed class KeptUpdates
 {
@@ -13,7 +13,7 @@ public sealed class KeptUpdates
     // A thread reads 4 MiB at once, and all threads together hold at most 64 MiB of sums.
     private const int BlockLengthMin = 64, BlockCellsMax = 1 << 20, SumCellsMax = 1 << 23, StripsMax = 64;
 
-    // These sizes keep the data that is sorted or mixed at once in the L1 cache.
+    // These sizes let the data for one sorting or weighted-sum step fit in the L1 cache.
     private const int SortedCellsMax = 1 << 12, MixedLength = 1 << 10;
 
     private readonly IUpdateSource[] _rows;
@@ -37,7 +37,10 @@ public sealed class KeptUpdates
 
     public KeptUpdates Only(IEnumerable<int> rows) => new([.. rows.Select(row => _rows[row])], _runner, _seed, _round);
 
-    /// <summary>||x_i - x_j||^2 for all pairs, float64[n, n]; equal updates are exactly 0 apart. Takes n^2 d / 2 products.</summary>
+    /// <summary>
+    /// Returns ||x_i - x_j||^2 for all pairs of updates, as float64[n, n]. The distance between equal updates is exactly 0.
+    /// Takes n^2 d / 2 multiplications.
+    /// </summary>
     /// <remarks>
     /// The distances are computed from inner products in float64, with an error below d 2^-50 times the squared norms.
     /// </remarks>
@@ -56,7 +59,7 @@ public sealed class KeptUpdates
         return distances;
     }
 
-    /// <summary>||x_i - point|| for every update, float64[n].</summary>
+    /// <summary>Returns ||x_i - point|| for every update, as float64[n].</summary>
     public double[] DistancesTo(double[] point)
     {
         double[] squares = Sum(Count, () => new double[Count], (sums, block) =>
@@ -72,7 +75,7 @@ public sealed class KeptUpdates
     /// <summary>Sets the aggregate to the mean of the given updates.</summary>
     public void Mean(int[] rows, double[] aggregate) => Only(rows).Mix([.. Enumerable.Repeat(1.0 / rows.Length, rows.Length)], aggregate);
 
-    /// <summary>aggregate = kept aggregate + sum_i shares_i x_i.</summary>
+    /// <summary>Computes a weighted sum in place: aggregate = kept * aggregate + sum_i shares_i * x_i.</summary>
     public void Mix(double[] shares, double[] aggregate, double kept = 0) => Walk(StripsMax, (_, block) =>
     {
         for (int offset = 0; offset < block.Length; offset += MixedLength)
@@ -157,7 +160,9 @@ public sealed class KeptUpdates
         return total;
     }
 
-    /// <summary>Splits the columns into at most that many strips, and visits the blocks of each strip in order.</summary>
+    /// <summary>
+    /// Splits the columns into at most the given number of strips, and visits the blocks of each strip in order.
+    /// </summary>
     private void Walk(int strips, Action<int, ColumnBlock> body)
     {
         int blocks = (int)(((long)Dimension + _blockLength - 1) / _blockLength);

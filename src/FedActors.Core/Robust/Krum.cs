@@ -24,13 +24,15 @@ internal sealed record Krum(int Attackers) : IRobustRule
     }
 }
 
-/// <summary>The mean of the m updates with the best Krum scores, which are computed once.</summary>
+/// <summary>Averages the m updates with the best Krum scores. The scores are computed once, not after each selection.</summary>
 /// <remarks>
 /// P. Blanchard, E. M. El Mhamdi, R. Guerraoui, J. Stainer, "Machine learning with adversaries: Byzantine tolerant gradient descent", NeurIPS
 /// 2017, section 6.
 /// </remarks>
 /// <param name="Attackers">f: the number of malicious updates to tolerate; at least 1.</param>
-/// <param name="Chosen">m, from 1 to n - f - 2; null for n - f - 2, the largest safe value.</param>
+/// <param name="Chosen">
+/// m: the number of updates to average, from 1 to n - f - 2; null for n - f - 2, the largest safe value.
+/// </param>
 internal sealed record MultiKrum(int Attackers, int? Chosen = null) : IRobustRule
 {
     public string Name => "multi-krum";
@@ -70,7 +72,8 @@ internal sealed class KrumScores
     }
 
     /// <summary>
-    /// Returns the sum of the squared distances to the nearest n - f - 2 remaining updates, and to at least one.
+    /// Returns the sum of the squared distances from an update to its n - f - 2 nearest remaining neighbours. At least one
+    /// neighbour is always included.
     /// </summary>
     public double Of(int update)
     {

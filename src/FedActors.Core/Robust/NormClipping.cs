@@ -7,8 +7,8 @@ namespace FedActors.Core.Robust;
 /// from the run's random seed, which the sites know, so it provides no privacy. If S is not set, the median of the round's
 /// norms is used.
 /// </remarks>
-/// <param name="ClipNorm">S, positive; null for the median of the norms.</param>
-/// <param name="Noise">sigma, zero or more: the noise's standard deviation.</param>
+/// <param name="ClipNorm">The clip bound S, which must be positive; null to use the median of the updates' norms.</param>
+/// <param name="Noise">The noise's standard deviation sigma; must not be negative.</param>
 internal sealed record NormClipping(double? ClipNorm, double Noise) : IRobustRule
 {
     public string Name => "norm-clipping";
@@ -28,8 +28,8 @@ internal sealed record NormClipping(double? ClipNorm, double Noise) : IRobustRul
 /// <summary>Computes each update's weight in a clipped mean.</summary>
 internal static class Clip
 {
-    /// <summary>min(1, bound / length) / n for each length; 1 / n for a length of zero.</summary>
-    /// <param name="bound">Positive; null for the lower median of the lengths.</param>
+    /// <summary>Returns each update's weight: min(1, bound / length) / n, or 1 / n if the update's length is zero.</summary>
+    /// <param name="bound">The positive clip bound; null to use the lower median of the lengths.</param>
     public static double[] Shares(double[] lengths, double? bound)
     {
         double most = bound ?? lengths.Order().ElementAt((lengths.Length - 1) / 2);
@@ -47,7 +47,7 @@ internal static class Clip
 /// 1, it equals the last aggregate. In the paper, clients send momentum; here they send the change from a whole round of local
 /// training. If tau is not set, the median of the distances is used, which a minority of the updates cannot move far.
 /// </remarks>
-/// <param name="Radius">tau, positive; null for the median of the distances.</param>
+/// <param name="Radius">The clipping radius tau, which must be positive; null to use the median of the distances.</param>
 /// <param name="Iterations">
 /// The number of clipping iterations per round, each centred on the previous result; 1 in the paper.
 /// </param>

@@ -2,7 +2,7 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Aggregation.Robust;
 
-/// <summary>Some columns of a round's updates, each sorted in ascending order.</summary>
+/// <summary>A subset of the columns of a round's updates, with each column sorted in ascending order.</summary>
 public readonly ref struct SortedColumns
 {
     private readonly ReadOnlySpan<float> _values;
@@ -55,10 +55,12 @@ public readonly ref struct SortedColumns
 }
 
 /// <summary>Reduces each column to one value.</summary>
-/// <param name="result">float64, zeros: one element for each column.</param>
+/// <param name="result">Receives one float64 value per column. It holds zeros on entry.</param>
 public delegate void ColumnRule(SortedColumns sorted, Span<double> result);
 
-/// <summary>Sorts many columns at once: whole rows are compared and exchanged, sixteen columns in a step and without a branch.</summary>
+/// <summary>
+/// Sorts many columns at once by branch-free compare-and-exchange operations on whole rows, sixteen columns at a time.
+/// </summary>
 /// <remarks>
 /// K. E. Batcher, "Sorting networks and their applications", AFIPS 1968; generalised to any number of rows as in D. E. Knuth,
 /// "The art of computer programming", volume 3, 5.2.2, Algorithm M.

@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace FedActors.Core.Robust;
 
 /// <summary>
-/// An anonymous temporary file for updates that do not fit into memory. The operating system reclaims it however the process
-/// ends. The same columns of all updates are stored together, so a rule reads the file sequentially.
+/// An anonymous temporary file for updates that do not fit into memory. The operating system deletes it even if the process
+/// crashes. The same columns of all updates are stored together, so a rule reads the file sequentially.
 /// </summary>
 internal sealed class StackFile : IDisposable
 {

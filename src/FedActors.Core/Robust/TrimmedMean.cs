@@ -13,7 +13,7 @@ internal sealed record TrimmedMean(double Trim) : IRobustRule
 
     public string Name => "trimmed-mean";
 
-    /// <remarks>With fewer updates, nothing would be trimmed.</remarks>
+    /// <remarks>With fewer updates than this, no values would be trimmed.</remarks>
     public int UpdatesMin => (int)Math.Ceiling((1 / Trim) - Rounding);
 
     public string UpdatesMinReason => $"with fewer updates, a fraction of {Trim} is less than one update, so nothing would be "
@@ -37,7 +37,9 @@ internal sealed record Median : IRobustRule
 {
     public string Name => "median";
 
-    /// <remarks>The median of two updates is their mean, which either one can move arbitrarily.</remarks>
+    /// <remarks>
+    /// At least three updates are needed: the median of two is their mean, which either update can move arbitrarily far.
+    /// </remarks>
     public int UpdatesMin => 3;
 
     public string UpdatesMinReason => "with two updates, either one can move the median arbitrarily";

@@ -24,7 +24,8 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
     private StackFile? _file;
     private int _rowsInFile;
 
-    // Reused across rounds. New buffers would coexist with the old ones until the next garbage collection.
+    // These buffers are reused across rounds, because new ones would coexist with the old ones until the next garbage
+    // collection.
     private readonly List<float[]> _copies = [];
     private int _copiesInUse;
     private long _memoryBytes;
@@ -45,7 +46,7 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
 
     public long TotalWeight { get; private set; }
 
-    /// <summary>Whether a rule has computed the aggregate. The individual updates have then been released.</summary>
+    /// <summary>Whether a rule has computed the aggregate. If so, the individual updates have been released.</summary>
     public bool IsCombined => _isCombined;
 
     public void Reset()
@@ -55,7 +56,9 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
     }
 
     /// <summary>Stores an update. A refused update leaves the stack unchanged.</summary>
-    /// <param name="key">The update's task, which determines its position regardless of the order of arrival.</param>
+    /// <param name="key">
+    /// The key of the update's task. It determines the update's position, regardless of the order of arrival.
+    /// </param>
     /// <param name="update">
     /// float32[d]. An in-memory update is kept by reference, so the caller must not modify it afterwards.
     /// </param>
@@ -142,7 +145,7 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
     {
         _rows.Clear();
 
-        // The file is not truncated: the next round needs the same space, and freeing it takes as long as computing a median.
+        // The file is not truncated: the next round needs the same space, and truncating takes as long as computing a median.
         (_memoryBytes, _rowsInFile, _copiesInUse) = (0, 0, 0);
     }
 

@@ -13,7 +13,8 @@ internal sealed class RecentModels
 
     /// <summary>Creates the retention state for a new or resumed run.</summary>
     /// <param name="keptMax">
-    /// The number of committed, and of uncommitted, models to retain besides the initial one; at least 2.
+    /// The number of committed models to retain besides the initial one; at least 2. The same limit applies separately to
+    /// uncommitted models.
     /// </param>
     /// <param name="first">The run's initial model; null to use the first model that is stored.</param>
     public RecentModels(int keptMax, Sha256Digest? first = null)

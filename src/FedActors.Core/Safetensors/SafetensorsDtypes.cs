@@ -30,7 +30,9 @@ internal static class SafetensorsDtypes
     }
 }
 
-/// <summary>The element types, in the format's canonical order. Writers sort tensors by it, in descending order.</summary>
+/// <summary>
+/// The element types, in the format's canonical order. Writers sort tensors by element type, in descending order.
+/// </summary>
 internal enum SafetensorsDtype
 {
     Bool,

@@ -15,7 +15,7 @@ public enum SafetensorsFault
     InvalidHeader,
     InvalidHeaderDeserialization,
 
-    /// <summary>Tensors overlap, leave a hole, do not begin at 0, or end before they begin.</summary>
+    /// <summary>Tensors overlap, leave a gap, do not begin at offset 0, or have an end offset below their start offset.</summary>
     InvalidOffset,
 
     /// <summary>The size implied by a tensor's shape and type differs from that implied by its offsets.</summary>
@@ -27,7 +27,7 @@ public enum SafetensorsFault
     /// <summary>A tensor with sub-byte elements does not end on a byte boundary.</summary>
     MisalignedSlice,
 
-    /// <summary>The file is shorter or longer than header and tensors together.</summary>
+    /// <summary>The file's length differs from the combined length of the header and the tensors.</summary>
     MetadataIncompleteBuffer,
     DuplicateName,
     TypeNotSupported,
@@ -53,7 +53,7 @@ public sealed class SafetensorsException(SafetensorsFault fault, string message,
     /// <summary>The message, truncated to fit a log line or a reply.</summary>
     public string ShortMessage => ShownText.Shorten(Message, MessageMax, " ...");
 
-    /// <summary>Converts this to an exception that names the file and starts with the fault's name.</summary>
+    /// <summary>Converts this exception to one whose message includes the file's name and the fault code.</summary>
     internal MalformedInputException In(string source) => new(source, $"{Fault}: {ShortMessage}");
 }
 

@@ -17,7 +17,7 @@ internal sealed class SafetensorsFile : IUpdateSource
         _layout = SafetensorsLayout.Of(header, Shape);
     }
 
-    /// <summary>The tensors in the order of their bytes.</summary>
+    /// <summary>The file's tensors, ordered by byte offset.</summary>
     public ModelShape Shape { get; }
 
     public int Length => Shape.Dimension;
@@ -51,7 +51,7 @@ internal sealed class SafetensorsFile : IUpdateSource
         }
     }
 
-    /// <summary>The model's <see cref="ModelFile.Digest"/>.</summary>
+    /// <summary>Returns the model's <see cref="ModelFile.Digest"/>.</summary>
     public Sha256Digest Digest()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

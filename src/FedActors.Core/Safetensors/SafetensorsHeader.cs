@@ -2,13 +2,16 @@ using System.Text.Unicode;
 
 namespace FedActors.Core.Safetensors;
 
-/// <summary>A header that has been validated against its file. Its tensors are in byte order, without gaps or overlaps.</summary>
+/// <summary>
+/// A safetensors header that has been validated against its file. Its tensors are ordered by byte offset, without gaps or
+/// overlaps.
+/// </summary>
 internal sealed class SafetensorsHeader
 {
     /// <summary>The maximum header length in bytes, as in the reference library.</summary>
     public const int LengthMax = 100_000_000;
 
-    /// <summary>The bytes before the header: its length as little-endian uint64.</summary>
+    /// <summary>The size in bytes of the length prefix, a little-endian uint64 that precedes the header.</summary>
     public const int PrefixLength = sizeof(ulong);
 
     private SafetensorsHeader(IReadOnlyList<SafetensorsEntry> entries, IReadOnlyDictionary<string, string> metadata, int length)
@@ -23,7 +26,7 @@ internal sealed class SafetensorsHeader
     /// <summary>The file's metadata; empty if it has none.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; }
 
-    /// <summary>Where the first tensor's bytes begin in the file.</summary>
+    /// <summary>The file offset at which the first tensor's data begins.</summary>
     public long DataOffset { get; }
 
     /// <summary>Reads the header's stated length, and validates it against the limit and the file length.</summary>
@@ -46,7 +49,8 @@ internal sealed class SafetensorsHeader
         SafetensorsFault.InvalidHeader.Require(Utf8.IsValid(json), $"the header is not UTF-8.");
         SafetensorsHeaderJson.Read(json, out List<SafetensorsEntry> entries, out SortedDictionary<string, string> metadata);
 
-        // The end offset orders an empty tensor before a neighbour with the same start. The name makes the order unique.
+        // Sorting by end offset puts an empty tensor before a neighbour with the same start offset. The name breaks any
+        // remaining tie.
         entries.Sort((a, b) => (a.Begin, a.End).CompareTo((b.Begin, b.End)) is not 0 and int order
             ? order
             : string.CompareOrdinal(a.Name, b.Name));
@@ -95,5 +99,7 @@ internal sealed class SafetensorsHeader
 /// </summary>
 internal sealed record SafetensorsEntry(string Name, SafetensorsDtype Dtype, IReadOnlyList<ulong> Shape, ulong Begin, ulong End);
 
-/// <summary>A tensor to be written: its header entry without the offsets, which the tensor order determines.</summary>
+/// <summary>
+/// A tensor to be written: its header entry without the offsets, which are computed from the order of the tensors.
+/// </summary>
 internal sealed record SafetensorsTensor(string Name, SafetensorsDtype Dtype, IReadOnlyList<ulong> Shape, ulong ByteLength);

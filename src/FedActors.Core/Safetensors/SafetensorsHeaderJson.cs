@@ -5,7 +5,7 @@ internal static class SafetensorsHeaderJson
 {
     public const string MetadataKey = "__metadata__";
 
-    // Header, tensor, shape: nothing in the format nests deeper.
+    // The format has only three levels of nesting: header, tensor and shape.
     private const int DepthMax = 3;
 
     /// <summary>Reads all entries in document order. Memory use is proportional to the size of the JSON.</summary>
@@ -18,7 +18,7 @@ internal static class SafetensorsHeaderJson
             var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = DepthMax });
             using JsonDocument header = JsonDocument.ParseValue(ref reader);
 
-            // Nothing but white space follows the object.
+            // Only white space may follow the JSON object.
             RequireForm(!reader.Read(), $"unexpected data follows the JSON object.");
             ReadAll(header.RootElement, entries, metadata);
         }

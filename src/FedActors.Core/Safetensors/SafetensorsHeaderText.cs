@@ -1,7 +1,7 @@
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// Writes the header's JSON exactly as the reference library does: compact, in its key order, and with minimal escaping.
+/// Writes the header's JSON exactly as the reference library does: compact, with the same key order and minimal escaping.
 /// </summary>
 internal static class SafetensorsHeaderText
 {
@@ -15,8 +15,10 @@ internal static class SafetensorsHeaderText
         .ThenBy(pair => pair.Name, Comparer<byte[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b)))
         .Select(pair => pair.Tensor);
 
-    /// <summary>The header without padding.</summary>
-    /// <exception cref="ArgumentException">A tensor has the reserved name, or a string is not valid Unicode.</exception>
+    /// <summary>Returns the header's bytes, without padding.</summary>
+    /// <exception cref="ArgumentException">
+    /// A tensor uses the name reserved for metadata, or a string is not valid Unicode.
+    /// </exception>
     public static List<byte> Of(IReadOnlyList<SafetensorsTensor> tensors, IReadOnlyDictionary<string, string>? metadata)
     {
         var text = new List<byte>();

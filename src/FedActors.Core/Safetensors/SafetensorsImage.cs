@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// A virtual safetensors file of a vector. Any byte range is generated from the values on demand, so an upload can resume at
-/// any byte without a second copy of the model.
+/// Presents a vector as a virtual safetensors file. Any byte range is generated from the values on demand, so an upload can
+/// resume at any byte without a second copy of the model.
 /// </summary>
 internal sealed class SafetensorsImage
 {
@@ -15,7 +15,7 @@ internal sealed class SafetensorsImage
     private readonly ImmutableArray<Place> _places;
     private readonly int _dimension;
 
-    /// <summary>Creates the image for vectors of that shape.</summary>
+    /// <summary>Creates the virtual file for vectors of the given shape.</summary>
     /// <param name="values">The floating-point type in which values are written, rounded to nearest.</param>
     /// <param name="numbers">
     /// The number of trailing tensors that hold strategy scalars, which are always written as float32.
@@ -56,11 +56,13 @@ internal sealed class SafetensorsImage
 
     public long Length { get; }
 
-    /// <summary>Returns the image of a masked update: one tensor of ring elements, each held in the bits of a float.</summary>
+    /// <summary>
+    /// Returns the virtual file for a masked update: one tensor of ring elements, each stored in the bits of a float.
+    /// </summary>
     public static SafetensorsImage OfRing(int elements) => new(ModelShape.Flat(elements, SafetensorsLayout.RingTensor), SafetensorsDtype.U32, numbers: 0);
 
     /// <summary>
-    /// Returns the image of a region's sum: one int64 tensor, with each element held in the bits of two floats.
+    /// Returns the virtual file for a region's sum: one int64 tensor, with each element stored in the bits of two floats.
     /// </summary>
     /// <param name="places">The length of the sum's <see cref="RegionBody"/>.</param>
     public static SafetensorsImage OfSum(int places) =>
@@ -106,7 +108,7 @@ internal sealed class SafetensorsImage
             scoped ReadOnlySpan<byte> bytes;
             if (size == sizeof(float))
             {
-                // Slice first, because a byte span has at most 2^31 - 1 elements.
+                // Slice before converting to bytes, because a byte span is limited to 2^31 - 1 elements.
                 bytes = MemoryMarshal.AsBytes(rest[..(int)Math.Min(rest.Length, ((long)destination.Length / size) + 2)]);
             }
             else

@@ -1,11 +1,11 @@
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// Parses a model's safetensors file as it streams in, directly into the model, without a second copy or a temporary file. It
-/// accepts only float32, in which models are stored.
+/// Parses a streamed safetensors file directly into a model, without a second copy or a temporary file. Only float32, the type
+/// in which models are stored, is accepted.
 /// </summary>
 /// <param name="fileLength">The file's total length in bytes, as stated by the sender.</param>
-/// <param name="expected">The tensors that the file must contain exactly; null accepts any.</param>
+/// <param name="expected">The exact set of tensors that the file must contain; null accepts any tensors.</param>
 /// <param name="mappedIn">A directory in which the model is kept as a <see cref="MappedVector"/>; null keeps it in memory.</param>
 internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, string sourceName, string? mappedIn = null)
 {
@@ -38,7 +38,9 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
     }
 
     /// <summary>Reproduces the bytes received so far, so that an interrupted download can be saved.</summary>
-    /// <returns>The number of bytes written, which may be fewer than are available; 0 at <see cref="Position"/>.</returns>
+    /// <returns>
+    /// The number of bytes written, which may be fewer than are available; 0 once the offset reaches <see cref="Position"/>.
+    /// </returns>
     public int CopyTo(long from, Span<byte> destination)
     {
         destination = destination[..(int)Math.Min(destination.Length, Position - from)];
@@ -53,7 +55,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
             long within = from - begin, length = (long)tensor.Length * sizeof(float);
             if (within < length)
             {
-                // Index by values, because a tensor can have more bytes than a span.
+                // Index by element instead of by byte, because a tensor can exceed the maximum length of a byte span.
                 Span<float> rest = _model![tensor][(int)(within / sizeof(float))..];
                 rest = rest[..(int)Math.Min(rest.Length, ((long)destination.Length / sizeof(float)) + 2)];
                 return Copy(MemoryMarshal.AsBytes(rest)[(int)(within % sizeof(float))..], destination);
@@ -143,7 +145,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
         Invariant.Require(BitConverter.IsLittleEndian);
         TensorShape tensor = _places![_place].Tensor;
 
-        // Index by values, because a tensor can have more bytes than a span.
+        // Index by element instead of by byte, because a tensor can exceed the maximum length of a byte span.
         Span<float> rest = _model![tensor][(int)(_filled / sizeof(float))..];
         int within = (int)(_filled % sizeof(float));
         Span<byte> target = MemoryMarshal.AsBytes(rest[..(int)Math.Min(rest.Length, ((long)bytes.Length / sizeof(float)) + 2)])[within..];

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace FedActors.Core.Safetensors;
 
 /// <summary>
-/// The positions of a model's parameters in a safetensors file that is not held in memory. It is built from the file's header,
-/// validated against the model, and can then read any range of the flat vector. Thread-safe.
+/// The positions of a model's parameters in a safetensors file that is not held in memory. The layout is built from the file's
+/// header and validated against the model. It can then read any range of the flat vector. Thread-safe.
 /// </summary>
 internal sealed class SafetensorsLayout : UpdateLayout
 {
@@ -129,7 +129,7 @@ internal sealed class SafetensorsLayout : UpdateLayout
         }
     }
 
-    /// <summary>Returns the index of the tensor that contains that offset. Tensors are never empty.</summary>
+    /// <summary>Returns the index of the tensor that contains the given offset. Tensors are never empty.</summary>
     private int IndexOf(int offset)
     {
         int low = 0, high = _places.Length - 1;

@@ -2,7 +2,7 @@ namespace FedActors.Core.Safetensors;
 
 internal static class SafetensorsModelShape
 {
-    /// <summary>The shape of the file's tensors in the order of their bytes.</summary>
+    /// <summary>Returns the model shape formed by the file's tensors, ordered by byte offset.</summary>
     public static ModelShape Of(SafetensorsHeader header)
     {
         var tensors = new (string Name, int[] Dimensions)[header.Entries.Count];

@@ -27,7 +27,7 @@ internal static class SafetensorsReader
         }
     }
 
-    /// <summary>Reads a model, taking its shape from the file's tensors in byte order.</summary>
+    /// <summary>Reads a model, taking its shape from the file's tensors, ordered by byte offset.</summary>
     public static ModelVector ReadModel(byte[] file, string sourceName)
     {
         using var stream = new MemoryStream(file, writable: false);
@@ -41,7 +41,7 @@ internal static class SafetensorsReader
         return ReadModel(stream, expected, sourceName);
     }
 
-    /// <summary>Reads a model, taking its shape from the file's tensors in byte order.</summary>
+    /// <summary>Reads a model, taking its shape from the file's tensors, ordered by byte offset.</summary>
     /// <param name="file">
     /// A seekable stream, which is read from its start. Lengths are checked before anything is allocated.
     /// </param>
@@ -104,7 +104,7 @@ internal static class SafetensorsReader
         Span<byte> prefix = stackalloc byte[SafetensorsHeader.PrefixLength];
         int length = SafetensorsHeader.ReadLength(prefix[..file.ReadAtLeast(prefix, prefix.Length, throwOnEndOfStream: false)], file.Length);
 
-        // The length has just been checked against the file's length.
+        // This allocation is safe, because the header's length has just been checked against the file's length.
         var json = new byte[length];
         ReadExactly(file, json);
         return SafetensorsHeader.Read(json, file.Length - SafetensorsHeader.PrefixLength - length);

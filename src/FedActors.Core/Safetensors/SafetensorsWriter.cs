@@ -20,7 +20,7 @@ internal static class SafetensorsWriter
     public static void Write(Stream destination, ModelVector model, IReadOnlyDictionary<string, string>? metadata = null) =>
         Write(destination.Write, model, metadata);
 
-    /// <summary>The model's file in memory.</summary>
+    /// <summary>Returns the model's safetensors file as a byte array.</summary>
     /// <param name="model">float32[d] of fewer than about 500 million elements, because an array has at most 2^31 bytes.</param>
     public static byte[] ToArray(ModelVector model, IReadOnlyDictionary<string, string>? metadata = null)
     {
@@ -29,7 +29,7 @@ internal static class SafetensorsWriter
         return stream.GetBuffer();
     }
 
-    /// <summary>The length of the model's file in bytes, without writing it.</summary>
+    /// <summary>Returns the length in bytes that the model's file would have, without writing the file.</summary>
     public static long LengthOf(ModelVector model, IReadOnlyDictionary<string, string>? metadata = null) =>
         LayoutOf(model.Shape, metadata).Head.Length + ((long)model.Dimension * sizeof(float));
 
@@ -45,8 +45,8 @@ internal static class SafetensorsWriter
     }
 
     /// <summary>
-    /// Reads a file that this writer produced for that shape without metadata, skipping the parser. Returns null for any other
-    /// file.
+    /// Reads a file without parsing its header, if this writer produced it for the given shape and without metadata. Returns
+    /// null for any other file.
     /// </summary>
     internal static ModelVector? ReadBack(ReadOnlySpan<byte> file, ModelShape shape)
     {
@@ -107,7 +107,7 @@ internal static class SafetensorsWriter
             Tensors = [.. SafetensorsHeaderText.InWriterOrder(tensors).Select(tensor => places[tensor.Name])];
         }
 
-        /// <summary>The file up to the first value.</summary>
+        /// <summary>The bytes that precede the first value: the length prefix and the header.</summary>
         public byte[] Head { get; }
 
         public TensorShape[] Tensors { get; }

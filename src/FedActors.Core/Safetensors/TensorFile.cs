@@ -42,7 +42,7 @@ internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnly
         });
     }
 
-    /// <summary>The tensors of a file in the order of their bytes, without empty ones.</summary>
+    /// <summary>Returns the non-empty tensors of a file, ordered by byte offset.</summary>
     public static TensorFile Of(SafetensorsHeader header, UpdateLayout.FileReader read) => new(
         [.. header.Entries.Where(entry => entry.End > entry.Begin).Select(entry => Stored(entry, header.DataOffset, read))],
         header.Metadata);
@@ -62,8 +62,8 @@ internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnly
     public void Save(string path) => DurableFile.Replace(path, stream => Write(stream.Write), isDurable: false);
 
     /// <summary>
-    /// Returns the file's SHA-256 digest. Without metadata, it equals the <see cref="ModelFile.Digest"/> of a model with these
-    /// tensors.
+    /// Returns the file's SHA-256 digest. If the file has no metadata, this equals the <see cref="ModelFile.Digest"/> of a
+    /// model with these tensors.
     /// </summary>
     public Sha256Digest Digest()
     {

@@ -6,7 +6,7 @@ namespace FedActors.Core.Safetensors;
 /// </summary>
 internal abstract class UpdateLayout
 {
-    /// <summary>Fills the destination with the file's bytes from that position.</summary>
+    /// <summary>Fills the destination with the file's bytes, starting at the given position.</summary>
     public delegate void FileReader(long position, Span<byte> destination);
 
     public long DataOffset { get; protected init; }

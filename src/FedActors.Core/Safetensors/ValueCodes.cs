@@ -1,9 +1,11 @@
 namespace FedActors.Core.Safetensors;
 
-/// <summary>The file types of the floating-point value encodings.</summary>
+/// <summary>Maps the floating-point value encodings to safetensors element types.</summary>
 internal static class ValueCodes
 {
-    /// <summary>Returns the element type in a file; F32 for quantised encodings, which have no type of their own.</summary>
+    /// <summary>
+    /// Returns the safetensors element type of an encoding; F32 for quantised encodings, which have no corresponding type.
+    /// </summary>
     public static SafetensorsDtype Dtype(this ValueCode code) => code switch
     {
         ValueCode.Float16 => SafetensorsDtype.F16,

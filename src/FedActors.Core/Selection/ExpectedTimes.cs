@@ -1,9 +1,9 @@
 namespace FedActors.Core.Selection;
 
 /// <summary>
-/// Estimates each site's task duration. A known site is expected to take as long as last time. For a new site, the estimate
-/// uses the median speed of the known sites, its examples and cores, and its transfer time. A false core count affects only
-/// that site, and only until it is first selected.
+/// Estimates each site's task duration. A known site is expected to take as long as it did last time. For a new site, the
+/// estimate uses the median speed of the known sites and the new site's example count, core count and transfer time. A false
+/// core count affects only the site that reported it, and only until that site is first selected.
 /// </summary>
 internal sealed class ExpectedTimes
 {

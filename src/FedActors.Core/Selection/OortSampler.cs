@@ -1,9 +1,9 @@
 namespace FedActors.Core.Selection;
 
 /// <summary>
-/// Selects the sites with the highest utility. A site's utility is its example count times its last loss, increased the longer
-/// it has not been selected, and reduced if it is slower than the preferred duration. A decaying fraction of each cohort goes
-/// to unexplored sites.
+/// Selects the sites with the highest utility. A site's utility is its example count times its last loss. The utility grows
+/// with the time since the site was last selected, and is reduced if the site takes longer than the preferred duration. A
+/// decaying fraction of each cohort is reserved for unexplored sites.
 /// </summary>
 /// <remarks>
 /// F. Lai et al., "Oort: efficient federated learning via guided participant selection", OSDI 2021, Algorithm 1 and section 4.4
@@ -14,8 +14,8 @@ namespace FedActors.Core.Selection;
 /// </remarks>
 internal sealed class OortSampler(OortOptions options) : ICohortSampler
 {
-    // As in the paper, utilities are capped at the 95th percentile, and any site with 95% of the cut-off utility may be
-    // sampled.
+    // As in the paper, utilities are capped at the 95th percentile, and any site with at least 95% of the cut-off utility may
+    // be sampled.
     private const double ClipQuantile = 0.95, CutOff = 0.95;
 
     public int[] Sample(ReadOnlySpan<int> available, int slots, CohortDraw draw)
@@ -24,7 +24,8 @@ internal sealed class OortSampler(OortOptions options) : ICohortSampler
         List<int> known = [], unknown = [], spent = [];
         foreach (int client in available)
         {
-            // A site that was selected but never counted is also explored: it is known to be slow or unreliable.
+            // A site that was selected but never had an update counted is treated as explored, because it is known to be slow
+            // or unreliable.
             Participation centre = draw.Known.Of(client);
             (centre.Asked == 0 ? unknown : options.CountedMax > 0 && centre.Counted > options.CountedMax ? spent : known).Add(client);
         }
@@ -77,8 +78,9 @@ internal sealed class OortSampler(OortOptions options) : ICohortSampler
     }
 
     /// <summary>
-    /// Returns the preferred duration T in seconds. Its quantile rises each time a window of rounds has less utility than the
-    /// one before (Algorithm 1, lines 6 to 8). T is infinite once the quantile reaches 1.
+    /// Returns the preferred duration T in seconds, a quantile of the observed durations. The quantile rises each time a window
+    /// of rounds has less utility than the previous window (Algorithm 1, lines 6 to 8). T is infinite once the quantile reaches
+    /// 1.
     /// </summary>
     internal double Preferred(ParticipationBook known)
     {

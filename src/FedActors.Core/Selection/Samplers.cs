@@ -9,10 +9,13 @@ internal static class WeightedDraw
     /// <summary>
     /// Samples <paramref name="count"/> clients, each with probability proportional to its weight among those remaining.
     /// </summary>
-    /// <param name="weightOf">Finite and non-negative. Clients with zero weight come last.</param>
+    /// <param name="weightOf">
+    /// Returns a client's weight, which must be finite and non-negative. Clients with zero weight are sampled last.
+    /// </param>
     public static int[] Take(SeededRandom random, List<int> clients, Func<int, double> weightOf, int count)
     {
-        // Give each client an exponential arrival time with rate w. The order of arrival is then a weighted sample.
+        // Give each client an exponentially distributed arrival time whose rate is its weight. The order of arrival is then a
+        // weighted sample.
         (double Time, int Client)[] arrivals = [.. clients.Select(client => (random.NextExponential(1) / Math.Max(weightOf(client), 1e-300), client))];
         return [.. arrivals.OrderBy(arrival => arrival.Time).Take(count).Select(arrival => arrival.Client)];
     }
@@ -23,14 +26,16 @@ internal static class WeightedDraw
 /// Cohort sizes vary. A secret sample may be empty and is used anyway, because resampling would invalidate the accounting.
 /// Without privacy accounting, an empty sample is drawn again.
 /// </summary>
-/// <param name="rate">q in (0, 1]; null chooses the rate that gives the target cohort size on average.</param>
+/// <param name="rate">
+/// The sampling probability q, in (0, 1]; null chooses the probability that gives the target cohort size on average.
+/// </param>
 /// <param name="secrets">
 /// The randomness for a secret sample; null derives a predictable sample from the run's random seed.
 /// </param>
 /// <remarks>B. McMahan et al., "Learning differentially private recurrent language models", ICLR 2018, Algorithm 1.</remarks>
 internal sealed class PoissonSampler(double? rate = null, ISecretRandomness? secrets = null) : ICohortSampler
 {
-    // A 53-bit uniform is compared with q: the probability differs from q by less than 2^-53.
+    // A 53-bit uniform random number is compared with q, so the actual sampling probability differs from q by less than 2^-53.
     private const double Unit = 1.0 / (1L << 53);
 
     public int[] Sample(ReadOnlySpan<int> available, int slots, CohortDraw draw)
@@ -76,7 +81,7 @@ internal sealed class PowerOfChoiceSampler(double candidates) : ICohortSampler
         return [.. drawn.OrderByDescending(client => draw.Known.Of(client).Counted == 0 ? double.PositiveInfinity : losses.Of(client)).Take(slots)];
     }
 
-    /// <summary>Returns d, the number of candidates for that many slots.</summary>
+    /// <summary>Returns d, the number of candidates to sample for the given number of slots.</summary>
     internal static int CountOf(int slots, double factor, int available) => (int)Math.Clamp(Math.Ceiling(slots * factor), slots, available);
 }
 

@@ -5,7 +5,8 @@ public interface ICentreReports
 {
     /// <summary>Stores a site's report. A report for an earlier round than the stored one is ignored.</summary>
     /// <param name="bestRound">
-    /// The round of the run's best model, if it tracks one. A report for that round replaces any other and is never replaced.
+    /// The round of the run's best model, if the run tracks one. A report for that round replaces any other report and is never
+    /// replaced.
     /// </param>
     void Keep(string runId, ClientId client, CentreReport report, int? bestRound = null);
 

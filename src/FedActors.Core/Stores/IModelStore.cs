@@ -1,14 +1,14 @@
 namespace FedActors.Core.Edges;
 
-/// <summary>Global models by digest. A stored model never changes.</summary>
+/// <summary>Stores global models by digest. A stored model never changes.</summary>
 public interface IModelStore
 {
     /// <summary>Stores a model durably and returns its digest. Idempotent.</summary>
     Sha256Digest Put(ModelVector model);
 
     /// <summary>
-    /// Marks a model as committed. It is retained until the store's configured number of later models have been committed.
-    /// Uncommitted models, from failed attempts or fenced aggregators, are evicted first and never displace committed ones.
+    /// Marks a model as committed. It is retained until a configured number of later models have been committed. Uncommitted
+    /// models, from failed attempts or fenced aggregators, are evicted first and never displace committed ones.
     /// </summary>
     void Keep(Sha256Digest digest);
 

@@ -6,7 +6,10 @@ namespace FedActors.Core.Stores;
 /// </summary>
 internal sealed record ServerLimits
 {
-    /// <summary>The maximum size of a body that is sent inline. In base64, it fills a third of the largest message.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a body that is sent inline in a message. Encoded as base64, such a body takes a third of
+    /// the maximum message size.
+    /// </summary>
     public const int EnclosedBytesTop = 1 << 14;
 
     private const long MiB = 1 << 20;

@@ -42,7 +42,7 @@ internal abstract class AdaptiveStrategy : Strategy
 }
 
 /// <summary>
-/// Adagrad at the server: v = v + delta^2, so learning rates only decrease. See <see cref="AdaptiveStrategy"/>.
+/// Server-side Adagrad: v = v + delta^2, so learning rates can only decrease. See <see cref="AdaptiveStrategy"/>.
 /// </summary>
 /// <param name="settings">
 /// <c>beta1</c>, which is 0 in the paper, and <c>tau</c>, for which smaller values are more adaptive.
@@ -60,7 +60,7 @@ internal sealed class FedAdagrad(IStrategySettings settings) : AdaptiveStrategy(
     }
 }
 
-/// <summary>Adam at the server: v = beta_2 v + (1 - beta_2) delta^2. See <see cref="AdaptiveStrategy"/>.</summary>
+/// <summary>Server-side Adam: v = beta_2 v + (1 - beta_2) delta^2. See <see cref="AdaptiveStrategy"/>.</summary>
 internal sealed class FedAdam(IStrategySettings settings) : AdaptiveStrategy(settings, serverRate: 0.01, beta1: 0.9)
 {
     private readonly double _beta2 = settings.Number("beta2", 0.99, 0, 0.99999, "The decay rate of the average of squared "
@@ -77,7 +77,10 @@ internal sealed class FedAdam(IStrategySettings settings) : AdaptiveStrategy(set
     }
 }
 
-/// <summary>Yogi at the server: v = v - (1 - beta_2) delta^2 sign(v - delta^2), which forgets large steps more slowly than Adam. See <see cref="AdaptiveStrategy"/>.</summary>
+/// <summary>
+/// Server-side Yogi: v = v - (1 - beta_2) delta^2 sign(v - delta^2), so the effect of large steps decays more slowly than with
+/// Adam. See <see cref="AdaptiveStrategy"/>.
+/// </summary>
 internal sealed class FedYogi(IStrategySettings settings) : AdaptiveStrategy(settings, serverRate: 0.01, beta1: 0.9)
 {
     private readonly double _beta2 = settings.Number("beta2", 0.99, 0, 0.99999, "The decay rate of the average of squared "

@@ -3,15 +3,15 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// Tracks how a round's training changed a model's buffers. The server averages buffers directly, so their changes must be sent
-/// unscaled, however a strategy scales the rest of its update.
+/// Tracks how a round's training changed a model's buffers (its non-trainable tensors). The server averages buffers directly,
+/// so their changes must be sent unscaled even if a strategy scales the rest of the update.
 /// </summary>
 internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
 {
     private float[][]? _changes;
     private bool _isCarried;
 
-    /// <summary>Records the buffer changes of a training that started from the received model.</summary>
+    /// <summary>Records the buffer changes made by a training pass that started from the received model.</summary>
     public void Note(ReadOnlySpan<float> change)
     {
         (_changes, _isCarried) = (new float[buffers.Count][], false);
@@ -47,8 +47,8 @@ internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
     }
 
     /// <summary>
-    /// Writes the recorded changes into the update. A buffer that the strategy has cleared is skipped, because it must stay at
-    /// the site.
+    /// Writes the recorded changes into the update. A buffer that the strategy has zeroed is skipped, because its values must
+    /// not leave the site.
     /// </summary>
     public void Restore(Span<float> update)
     {

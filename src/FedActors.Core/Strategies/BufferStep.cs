@@ -25,8 +25,8 @@ internal static class BufferStep
     }
 
     /// <summary>
-    /// Keeps the current value of any variance that would become negative. Noise, rounding or stale updates can cause that, and
-    /// every prediction would then be NaN.
+    /// Keeps the current value of any variance that would become negative. Noise, rounding or stale updates can produce a
+    /// negative variance, which would make every prediction NaN.
     /// </summary>
     public static void KeepValid(TensorShape buffer, ReadOnlySpan<float> current, Span<float> next)
     {

@@ -17,7 +17,7 @@ public sealed class CentreWork
     internal CentreWork(
         Strategy strategy, ITrainer trainer, TrainingTask task, ModelVector received, float[] update, ICentreMemory memory, CancellationToken cancellation)
     {
-        // Cap the learning rate here, so that a strategy that computes with it sees the rate actually used.
+        // Cap the learning rate here, so that strategies whose formulas include the rate see the value that is actually used.
         double most = trainer.LearningRateMax(task.Local);
         task = task.Local.LearningRate > most ? task with { Local = task.Local with { LearningRate = most } } : task;
         if (received.Shape.Buffers is { Count: > 0 } buffers)
@@ -39,7 +39,7 @@ public sealed class CentreWork
     /// <summary>The site's number of training examples.</summary>
     public long Examples => _trainer.Examples;
 
-    /// <summary>The tensors of the received vector, starting with the model's.</summary>
+    /// <summary>The tensors of the received vector, with the model's tensors first.</summary>
     public ModelShape Shape => _received.Shape;
 
     /// <summary>The state that this site keeps between rounds.</summary>
@@ -56,26 +56,26 @@ public sealed class CentreWork
     /// </summary>
     public ReadOnlySpan<float> Shared(int vector) => _received.Values.Slice(vector * Length, Length);
 
-    /// <summary>Returns that vector's part of the update, float32[d]. It is zero until written.</summary>
+    /// <summary>Returns the part of the update that belongs to the given vector, float32[d]. It is zero until written.</summary>
     public Span<float> ChangeOf(int vector) => _update.AsSpan(vector * Length, Length);
 
     /// <summary>Sets this site's value for one of <see cref="Strategy.SharedNumbers"/>.</summary>
     public void Tell(int number, double value) => _update[(Length * (1 + _vectors)) + number] = (float)value;
 
     /// <summary>
-    /// Returns the last round's aggregate of that shared number, which is the same for all sites; 0 in the first round.
+    /// Returns the last round's aggregate of the given shared number, which is the same for all sites; 0 in the first round.
     /// </summary>
     public double Told(int number) => _received.Values[(Length * (1 + _vectors)) + number];
 
     /// <summary>
-    /// Returns the float32[d] vector that this site saved under that name in an earlier round, or null if there is none of this
-    /// model's length.
+    /// Returns the float32[d] vector that this site saved under the given name in an earlier round, or null if there is none or
+    /// its length differs from the model's.
     /// </summary>
     public float[]? Recall(string name) => Memory.Find(name, Task.Round) is { } kept && kept.Length == Length ? kept : null;
 
     /// <summary>
-    /// Computes the gradient of one batch, or of all examples if the task uses full batches. If the task requests evaluation,
-    /// it is done only for a gradient at <see cref="Model"/> itself.
+    /// Computes the gradient of one batch, or of all examples if the task uses full batches. An evaluation requested by the
+    /// task is performed only if the gradient is computed at <see cref="Model"/> itself.
     /// </summary>
     /// <param name="at">The model at which the gradient is computed, float32[d].</param>
     /// <param name="gradient">float32[d], which receives the gradient.</param>
@@ -88,8 +88,8 @@ public sealed class CentreWork
         return outcome;
     }
 
-    /// <summary>Writes the difference to a given model into <see cref="Change"/>, without training.</summary>
-    /// <param name="model">float32[d]; null for the received one.</param>
+    /// <summary>Writes the given model minus the received model into <see cref="Change"/>, without training.</summary>
+    /// <param name="model">The model, float32[d]; null for the received model, which gives a zero change.</param>
     public TrainingOutcome Take(float[]? model)
     {
         if (model is null)
@@ -108,11 +108,11 @@ public sealed class CentreWork
     /// <param name="objective">Additional terms of the local objective; null for none.</param>
     public TrainingOutcome Train(LocalObjective? objective = null) => Train(Model, Change, objective);
 
-    /// <summary>Trains from any model. A strategy may call it several times.</summary>
+    /// <summary>Trains from the given model. A strategy may call this method several times per round.</summary>
     /// <param name="start">The model to start from, float32[d].</param>
     /// <param name="change">float32[d], which receives the trained model minus the starting model.</param>
     /// <param name="objective">Additional terms of the local objective; null for none.</param>
-    /// <param name="local">The training settings; null uses the task's.</param>
+    /// <param name="local">The training settings; null uses the task's settings.</param>
     /// <param name="draw">
     /// Selects the shuffle of the examples. Different values give different batches, and plain training uses 0.
     /// </param>
@@ -142,14 +142,15 @@ public sealed class CentreWork
             .Sum(tensor => Reductions.NormSquared(Change.Slice(tensor.Offset, tensor.Length)));
 }
 
-/// <summary>The amount of local training in an update: the sum of the weights of its gradients, FedNova's |a|.</summary>
+/// <summary>Measures the amount of local training in an update as the sum of its gradients' weights (|a| in FedNova).</summary>
 internal static class LocalWork
 {
     /// <summary>
-    /// Returns the number of steps for plain SGD. With momentum, each gradient also contributes to later steps.
+    /// Returns the amount of local training. For plain SGD, this is the number of steps. With momentum it is larger, because
+    /// each gradient also contributes to later steps.
     /// </summary>
     /// <param name="proximal">
-    /// The mu of a proximal term, which reduces the weight of earlier gradients. Valid only with plain SGD.
+    /// The coefficient mu of a proximal term, which reduces the weight of earlier gradients. Valid only with plain SGD.
     /// </param>
     public static double Of(int steps, LocalTraining local, double proximal = 0)
     {

@@ -3,8 +3,8 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// Each site trains a personal model in addition to the global one, regularised towards it: v_k = v_k - eta (grad F_k(v_k) +
-/// lambda (v_k - w(t))). The personal model never leaves the site.
+/// Each site trains a personal model in addition to the global one, regularised towards the global model: v_k = v_k - eta (grad
+/// F_k(v_k) + lambda (v_k - w(t))). The personal model never leaves the site.
 /// </summary>
 /// <remarks>
 /// T. Li, S. Hu, A. Beirami, V. Smith, "Ditto: fair and robust federated learning through personalization", ICML 2021,

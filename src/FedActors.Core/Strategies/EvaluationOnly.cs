@@ -4,7 +4,9 @@ namespace FedActors.Core.Strategies;
 /// The strategy for the single round of an evaluation-only run: sites train nothing, and the model never changes. The round
 /// goes through each site's policy and approval, and the sites then evaluate the model as they do after any run.
 /// </summary>
-/// <remarks>Tasks name it as their strategy, so that a node of an earlier release declines them instead of training.</remarks>
+/// <remarks>
+/// Tasks name this strategy explicitly, so that a node of an earlier release declines them instead of training.
+/// </remarks>
 internal sealed class EvaluationOnly : Strategy
 {
     public static StrategyTerms Terms { get; } = new("evaluation-only", []);

@@ -6,7 +6,7 @@ namespace FedActors.Core.Strategies;
 /// data", AISTATS 2017, Algorithm 1. n is the sum over the clients whose updates were accepted. With a server learning rate eta_g of 1
 /// this is the paper's rule; other values are the generalised form of Reddi et al. 2021 with plain SGD at the server.
 /// </remarks>
-/// <param name="serverLearningRate">eta_g, positive; 1 in the paper.</param>
+/// <param name="serverLearningRate">The server's learning rate eta_g, which must be positive; 1 in the paper.</param>
 internal sealed class FedAvg(double serverLearningRate = 1) : AveragingStrategy(serverLearningRate)
 {
     public override string Name => "fedavg";

@@ -5,8 +5,8 @@ namespace FedActors.Core.Strategies;
 /// </summary>
 /// <remarks>
 /// T. Li, A. K. Sahu, M. Zaheer, M. Sanjabi, A. Talwalkar, V. Smith, "Federated optimization in heterogeneous networks", MLSys
-/// 2020, Algorithm 2. The paper's partial work by stragglers is <c>run.task-sizing</c>. With mu = 0, it equals FedAvg bit for
-/// bit.
+/// 2020, Algorithm 2. The setting <c>run.task-sizing</c> enables the paper's partial work by stragglers. With mu = 0, this
+/// strategy equals FedAvg bit for bit.
 /// </remarks>
 /// <param name="settings"><c>mu</c>, zero or more: 1 for strongly non-IID sites, 0.001 for similar ones.</param>
 internal sealed class FedProx(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))

@@ -29,6 +29,6 @@ public interface IStrategySettings
     /// </summary>
     IReadOnlyList<string> Patterns(string name, string sentence) => [];
 
-    /// <summary>Returns eta_g, the server's learning rate, or the fallback if none is configured.</summary>
+    /// <summary>Returns eta_g, the server's learning rate, or the fallback if no rate is configured.</summary>
     double ServerRate(double fallback);
 }

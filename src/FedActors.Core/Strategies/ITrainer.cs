@@ -8,11 +8,14 @@ public interface ITrainer
     /// <summary>The site's number of training examples, which is its update's weight in FedAvg.</summary>
     long Examples { get; }
 
-    /// <summary>Returns the highest learning rate that is stable for this data. A task's higher rate is reduced to it.</summary>
+    /// <summary>
+    /// Returns the highest learning rate that is stable for this data. If a task specifies a higher rate, this rate is used
+    /// instead.
+    /// </summary>
     /// <param name="local">The task's training settings.</param>
     double LearningRateMax(LocalTraining local) => double.PositiveInfinity;
 
-    /// <summary>Trains from <paramref name="model"/> and writes the difference.</summary>
+    /// <summary>Trains from <paramref name="model"/> and writes the resulting update.</summary>
     /// <param name="task">
     /// The task: epochs, batch size, learning rate, the random seeds for the batch order, and any additional objective.
     /// </param>

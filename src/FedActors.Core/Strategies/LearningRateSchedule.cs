@@ -11,7 +11,8 @@ public sealed record LearningRateSchedule(ScheduleKind Kind, int Rounds, double 
     public static LearningRateSchedule Constant { get; } = new(ScheduleKind.Constant, 1, 1, 0);
 
     /// <summary>
-    /// Resolves the schedule for a run with that many rounds, which <see cref="ScheduleKind.Settle"/> depends on.
+    /// Resolves the schedule for a run with the given number of rounds. <see cref="ScheduleKind.Settle"/> depends on that
+    /// number.
     /// </summary>
     public LearningRateSchedule Over(int rounds) => Kind == ScheduleKind.Settle ? this with { Kind = ScheduleKind.Cosine, Rounds = Math.Max(1, rounds - WarmUp - 1), Factor = 0.02 } : this;
 
@@ -44,12 +45,12 @@ public enum ScheduleKind
     /// <summary>The rate decays linearly and then stays constant.</summary>
     Linear,
 
-    /// <summary>The rate decays along half a cosine and then stays constant.</summary>
+    /// <summary>The rate follows a cosine decay and then stays constant.</summary>
     Cosine,
 
     /// <summary>
-    /// The rate decays along half a cosine to a fiftieth in the run's last round, so that the noise of individual batches
-    /// averages out in the final model.
+    /// The rate follows a cosine decay that reaches 1/50 of the full rate in the run's last round, so that the noise of
+    /// individual batches averages out in the final model.
     /// </summary>
     Settle,
 }

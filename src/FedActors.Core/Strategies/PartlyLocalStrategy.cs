@@ -68,7 +68,7 @@ internal abstract class PartlyLocalStrategy : AveragingStrategy
 /// <summary>Infers the order of a model's layers from its tensors.</summary>
 internal static class LayerOrder
 {
-    // By convention, convolutions come before dense layers. Other names imply no order.
+    // By convention, convolutional layers precede dense layers. No order is inferred from other layer names.
     private static readonly string[] Kinds = ["conv", "fc"];
 
     /// <summary>Returns the layers from first to last, or null if the order cannot be inferred.</summary>
@@ -77,7 +77,7 @@ internal static class LayerOrder
         string[] layers = LayersOf(model);
         if (!model.Tensors.Select(tensor => tensor.Name).SequenceEqual(model.Tensors.Select(tensor => tensor.Name).Order(StringComparer.Ordinal)))
         {
-            // Tensors that are not sorted by name are assumed to be in network order.
+            // If the tensors are not sorted by name, assume that they are listed from the first layer to the last.
             return layers;
         }
 
@@ -92,7 +92,7 @@ internal static class LayerOrder
 
     public static string[] LayersOf(ModelShape model) => [.. model.Tensors.Select(LayerOf).Distinct()];
 
-    /// <summary>Tensors are named LAYER.weight, LAYER.bias and the like.</summary>
+    /// <summary>Returns the layer part of a tensor name such as LAYER.weight or LAYER.bias.</summary>
     public static string LayerOf(TensorShape tensor) => tensor.Name.LastIndexOf('.') is > 0 and var dot ? tensor.Name[..dot] : tensor.Name;
 
     /// <summary>Returns the number at the end of a layer's name, so that "fc10" sorts after "fc2".</summary>

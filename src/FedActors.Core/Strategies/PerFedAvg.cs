@@ -39,7 +39,7 @@ public sealed class PerFedAvg(IStrategySettings settings) : AveragingStrategy(se
         TrainingOutcome outcome;
         do
         {
-            // theta = w - alpha grad f(w; D), then the gradient there on D'.
+            // Compute theta = w - alpha grad f(w; D), then the gradient at theta on a second batch D'.
             outcome = work.Gradient(done == 0 ? work.Model : w, gradient, ++draw);
             received ??= (outcome as TrainingOutcome.Trained)?.GlobalModel;
             TensorPrimitives.MultiplyAdd(gradient, (float)-_alpha, w, adapted);
@@ -68,7 +68,9 @@ public sealed class PerFedAvg(IStrategySettings settings) : AveragingStrategy(se
     public override TrainingOutcome Personalise(CentreWork work) =>
         work.Train(work.Model, work.Change, local: work.Task.Local with { Epochs = 1, BatchSize = 0, StepsMax = 1, LearningRate = _alpha });
 
-    /// <summary>Approximates H g by a central difference of gradients around w, on a third batch.</summary>
+    /// <summary>
+    /// Approximates the Hessian-vector product H g by a central difference of gradients around w, on a third batch.
+    /// </summary>
     private TrainingOutcome Curvature(CentreWork work, float[] w, float[] gradient, float[] product, int draw)
     {
         var place = new float[w.Length];

@@ -18,8 +18,8 @@ internal sealed class QFedAvg(IStrategySettings settings) : Strategy
     // Added to the loss, as in the authors' code, so that a zero loss does not give 0^(q-1).
     private const double LossMin = 1e-10;
 
-    // Smaller values vanish in the fixed-point sum. If all losses fall far below the last round's, the model pauses until the
-    // unit has caught up.
+    // Smaller values are rounded to zero in the fixed-point sum. If all losses fall far below those of the last round, the
+    // model stays unchanged until the sites' common divisor has adapted.
     private const double StepBoundMin = 1e-9;
 
     private readonly double _serverRate = settings.ServerRate(1);
@@ -46,8 +46,8 @@ internal sealed class QFedAvg(IStrategySettings settings) : Strategy
     }
 
     /// <summary>
-    /// Returns the logarithm of the divisor that all sites use. In the first round, it assumes the loss of a model that
-    /// predicts all classes equally.
+    /// Returns the logarithm of the divisor that all sites use. The first round's divisor is based on the loss of a model that
+    /// gives all classes equal probability.
     /// </summary>
     private double LogUnit(CentreWork work) => work.Told(0) == 0 && work.Told(1) == 0
         ? _q * Math.Log(Math.Log(Math.Max(2, LayerOrder.OutputsOf(SharedLayout.ModelOf(work.Shape)))))

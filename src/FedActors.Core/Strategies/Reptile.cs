@@ -8,7 +8,7 @@ namespace FedActors.Core.Strategies;
 /// A. Nichol, J. Achiam, J. Schulman, "On first-order meta-learning algorithms", 2018, Algorithm 2 (batched version). epsilon
 /// is the server's learning rate. All sites have equal weight. A site's personal model is phi after its local training.
 /// </remarks>
-/// <param name="settings">Only the server's learning rate.</param>
+/// <param name="settings">The strategy's settings. Only the server's learning rate is read.</param>
 public sealed class Reptile(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(0.5))
 {
     public override string Name => "reptile";

@@ -9,24 +9,28 @@ internal static class RoundClose
 
     /// <summary>Writes the next model and the strategy's shared vectors and numbers.</summary>
     /// <param name="strategy">The strategy whose server step is applied.</param>
-    /// <param name="sum">The ring sum of the accepted updates. It must contain at least one update, or noise.</param>
+    /// <param name="sum">
+    /// The exact integer sum of the accepted updates. It must contain at least one update or privacy noise.
+    /// </param>
     /// <param name="current">The round's starting vector: the model, float32[d], followed by the strategy's shared data.</param>
     /// <param name="next">
     /// Receives the next round's starting vector. It may be <paramref name="current"/> itself, so that a round needs no memory
     /// beyond the model and the sum.
     /// </param>
-    /// <param name="denominator">A fixed divisor for the sum, as private averaging needs; null lets the strategy choose.</param>
+    /// <param name="denominator">
+    /// A fixed divisor for the sum, as differentially private averaging requires; null lets the strategy choose.
+    /// </param>
     /// <param name="round">The round's context for the step; null for the defaults.</param>
     /// <param name="own">
     /// The strategy's server vectors, float32[d] each, which are updated in place; empty if it has none.
     /// </param>
     /// <param name="isOfModels">
-    /// Whether the sum contains whole models instead of differences. The step then moves the current model towards them, by
-    /// their weight divided by the denominator.
+    /// Whether the sum contains whole models instead of differences. If so, the step moves the current model towards their mean
+    /// by a fraction equal to their total weight divided by the denominator.
     /// </param>
     /// <param name="shape">Identifies the buffer tensors; null if there are none.</param>
     /// <returns>
-    /// The Euclidean norm of the next model minus the current one. It is summed in index order, so it does not depend on the
+    /// The Euclidean norm of the change to the model. Its terms are summed in index order, so the result does not depend on the
     /// thread count.
     /// </returns>
     public static double Run(
@@ -82,7 +86,7 @@ internal static class RoundClose
             sum.MeanInto(aggregate[..length], (whole.Vector * whole.Next.Length) + offset, divisor);
             if (modelShare != 0)
             {
-                // Subtracting the weighted current model turns the weighted models into a difference.
+                // Subtract the weighted current model to convert the weighted sum of models into a difference.
                 Widened.AddScaled(before[..length], -modelShare, aggregate[..length]);
             }
 

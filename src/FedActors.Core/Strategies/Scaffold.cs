@@ -11,7 +11,7 @@ namespace FedActors.Core.Strategies;
 /// With momentum, K in option II is the total weight of the gradients in the update (<see cref="LocalWork"/>), so c_i is still
 /// a mean of gradients.
 /// </remarks>
-/// <param name="settings">Only the server's learning rate.</param>
+/// <param name="settings">The strategy's settings. Only the server's learning rate is read.</param>
 public sealed class Scaffold(IStrategySettings settings) : Strategy
 {
     private const int Control = 1;

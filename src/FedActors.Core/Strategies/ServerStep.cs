@@ -7,7 +7,10 @@ internal static class ServerStep
 {
     private const int Stretch = 1024;
 
-    /// <summary>next = float32(current + rate * aggregate), element by element; the product is rounded before the sum, on every machine.</summary>
+    /// <summary>
+    /// Computes next = float32(current + rate * aggregate) element by element. The product is rounded before the addition, so
+    /// the result is the same on every machine.
+    /// </summary>
     [SkipLocalsInit]
     public static void Apply(in ServerSlice slice, double rate)
     {

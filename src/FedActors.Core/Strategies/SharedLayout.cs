@@ -9,7 +9,7 @@ internal static class SharedLayout
     /// <summary>The name prefix of tensors that do not belong to the model.</summary>
     public const string Prefix = "strategy.";
 
-    /// <summary>The tensors of the whole vector.</summary>
+    /// <summary>Returns the shape of the whole vector: the model plus the strategy's shared data.</summary>
     public static ModelShape Of(ModelShape model, Strategy strategy) => Of(model, strategy.SharedVectors, strategy.SharedNumbers);
 
     /// <summary>Returns the shape of the whole vector, given the names of the shared vectors and numbers.</summary>
@@ -91,13 +91,13 @@ public readonly ref struct ServerSlice
     /// <summary>The vector's index: 0 is the model; higher indices are <see cref="Strategy.SharedVectors"/>.</summary>
     public int Vector { get; init; }
 
-    /// <summary>The values the round started from, float32[n].</summary>
+    /// <summary>The values at the start of the round, float32[n].</summary>
     public required ReadOnlySpan<float> Current { get; init; }
 
     /// <summary>The aggregate of the updates, usually their mean, float64[n].</summary>
     public required ReadOnlySpan<double> Aggregate { get; init; }
 
-    /// <summary>float32[n], receives the next values; may be <see cref="Current"/> itself.</summary>
+    /// <summary>Receives the next values, float32[n]. It may be the same span as <see cref="Current"/>.</summary>
     public required Span<float> Next { get; init; }
 
     /// <summary>The aggregate of each of <see cref="Strategy.SharedNumbers"/>.</summary>

@@ -8,7 +8,7 @@ namespace FedActors.Core.Strategies;
 /// </summary>
 public abstract class Strategy : IUpdateWeighting
 {
-    // Cached, because it is needed for every training.
+    // Cached, because it is read for every training task.
     private readonly bool _hasOwnTraining;
 
     /// <summary>Detects whether the subclass overrides <see cref="Train"/>.</summary>
@@ -36,14 +36,14 @@ public abstract class Strategy : IUpdateWeighting
     public virtual IReadOnlyList<(string Name, float Initial)> ServerVectors => [];
 
     /// <summary>
-    /// Whether sites just train and send the difference, so that tasks need not name a strategy. It is false automatically if
-    /// the strategy overrides <see cref="Train"/> or has shared data.
+    /// Whether sites only train and send the difference, so that tasks need not name a strategy. By default it is false if the
+    /// strategy overrides <see cref="Train"/> or has shared data.
     /// </summary>
     public virtual bool TrainsPlainly => !_hasOwnTraining && SharedVectors.Count + SharedNumbers.Count == 0;
 
     /// <summary>
-    /// Whether sites keep state between rounds with these settings. If not, a simulation of a million sites needs no memory for
-    /// it.
+    /// Whether sites keep state between rounds with these settings. If not, a simulation allocates no per-site state, which
+    /// matters with a million sites.
     /// </summary>
     public bool NeedsMemory(LocalTraining local) => !TrainsPlainly || local.Compression.ErrorFeedback;
 
@@ -55,7 +55,7 @@ public abstract class Strategy : IUpdateWeighting
     /// <summary>Returns the reason why this model is incompatible with this strategy, or null if it is compatible.</summary>
     public virtual string? Flaw(ModelShape model) => null;
 
-    /// <summary>The site's side: trains and fills the update.</summary>
+    /// <summary>Runs at the site: trains the model and writes the update.</summary>
     /// <param name="work">The received model, the update buffer and the trainer.</param>
     public virtual TrainingOutcome Train(CentreWork work) => work.Train();
 
@@ -63,8 +63,8 @@ public abstract class Strategy : IUpdateWeighting
     public virtual bool HasPersonalModels => false;
 
     /// <summary>
-    /// Whether the global model is trained as a whole. If some layers are local to the sites it is not, and its accuracy is
-    /// meaningless.
+    /// Whether all layers of the global model are trained. If some layers are local to the sites, this is false and the global
+    /// model's accuracy is meaningless.
     /// </summary>
     public virtual bool HasGlobalModel => true;
 
@@ -75,14 +75,14 @@ public abstract class Strategy : IUpdateWeighting
     public virtual TrainingOutcome Personalise(CentreWork work) => work.Take(null);
 
     /// <summary>The integer weight of an update in the sum.</summary>
-    /// <param name="examples">The number of local examples behind the update; at least 1.</param>
+    /// <param name="examples">The number of local examples on which the update was trained; at least 1.</param>
     public virtual long WeightOf(long examples) => examples;
 
     /// <summary>Returns the divisor of the weighted sum of the updates: the total weight for a mean, or 1 for a sum.</summary>
     /// <param name="totalWeight">The sum of the accepted updates' weights, one or more.</param>
     public virtual double DivisorOf(long totalWeight) => totalWeight;
 
-    /// <summary>The server's side: applies the step to a range of one vector, element by element.</summary>
+    /// <summary>Runs at the server: applies the server step to a range of one vector, element by element.</summary>
     /// <param name="slice">The range, with all inputs of the step.</param>
     public abstract void Step(in ServerSlice slice);
 }
@@ -91,7 +91,7 @@ public abstract class Strategy : IUpdateWeighting
 /// The server side of <see cref="FedAvg"/>, for strategies that change only the site's side: w(t+1) = w(t) + eta_g mean_k (w_k
 /// - w(t)).
 /// </summary>
-/// <param name="serverLearningRate">eta_g, positive.</param>
+/// <param name="serverLearningRate">The server's learning rate eta_g, which must be positive.</param>
 public abstract class AveragingStrategy(double serverLearningRate) : Strategy
 {
     /// <inheritdoc/>

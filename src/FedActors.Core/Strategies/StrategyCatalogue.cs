@@ -31,7 +31,7 @@ internal sealed class StrategyCatalogue
     /// <summary>All names, in the order in which they were added.</summary>
     public IReadOnlyList<string> Names => [.. _makers.Select(maker => maker.Name)];
 
-    /// <summary>Returns this catalogue with one more strategy.</summary>
+    /// <summary>Returns a copy of this catalogue with the given strategy added.</summary>
     /// <param name="name">Lower-case letters, digits and hyphens.</param>
     /// <param name="make">Creates the strategy. It must read each setting once, always in the same order.</param>
     /// <exception cref="ArgumentException">The name is taken or malformed.</exception>
@@ -48,7 +48,7 @@ internal sealed class StrategyCatalogue
             : new StrategyCatalogue([.. _makers, (name, make)]);
     }
 
-    /// <summary>Creates the strategy with that name.</summary>
+    /// <summary>Creates the strategy with the given name.</summary>
     /// <exception cref="ArgumentException">The name is unknown, or a setting is out of range.</exception>
     public Strategy Create(string name, IStrategySettings settings, out StrategyTerms terms)
     {
@@ -59,7 +59,7 @@ internal sealed class StrategyCatalogue
     }
 
     /// <summary>Creates the strategy that a task names.</summary>
-    /// <param name="serverRate">eta_g; null for the strategy's default.</param>
+    /// <param name="serverRate">The server's learning rate eta_g; null for the strategy's default.</param>
     /// <exception cref="ArgumentException">This release does not support the strategy or its settings.</exception>
     public Strategy Create(StrategyTerms terms, double? serverRate = null)
     {

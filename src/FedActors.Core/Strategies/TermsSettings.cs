@@ -31,7 +31,9 @@ internal sealed class TermsSettings(StrategyTerms terms, double? serverRate) : I
 
     public bool Flag(string name, bool fallback) => Number(name, 0, 0, 1) != 0;
 
-    /// <remarks>Patterns are sent only if there are any, so that earlier releases understand all other tasks.</remarks>
+    /// <remarks>
+    /// An empty list of patterns is omitted from the task, so that earlier releases can read tasks that use no patterns.
+    /// </remarks>
     public IReadOnlyList<string> Patterns(string name, string sentence)
     {
         if (_read >= terms.Settings.Count || terms.Settings[_read] is not { Patterns: { } patterns } setting || setting.Name != name)

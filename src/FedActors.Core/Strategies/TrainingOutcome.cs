@@ -1,6 +1,6 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>How local training ended: with an update, or with a reason why there is none.</summary>
+/// <summary>The result of local training: an update, or the reason why none was produced.</summary>
 public abstract record TrainingOutcome
 {
     private TrainingOutcome()

@@ -3,7 +3,7 @@ namespace FedActors.Core.Execution;
 /// <summary>The external services that the aggregator of a training run uses.</summary>
 public sealed record AggregatorPorts : RoundPorts
 {
-    /// <summary>Global models by digest.</summary>
+    /// <summary>The store of global models, keyed by digest.</summary>
     public required IModelStore Models { get; init; }
 
     /// <summary>
@@ -28,8 +28,8 @@ public sealed record AggregatorPorts : RoundPorts
 
     /// <summary>
     /// Returns the initial model. Called once, after <see cref="RoundPorts.Lead"/>, and only if no round is committed. With
-    /// several seed nodes, it must return the model that the first leader stored, because initialisation may differ between
-    /// machines.
+    /// several seed nodes, the function must return the model that the first leader stored, because initialisation may differ
+    /// between machines.
     /// </summary>
     public required Func<ModelVector> InitialModel { get; init; }
 
@@ -39,7 +39,10 @@ public sealed record AggregatorPorts : RoundPorts
     /// </summary>
     public bool ClosesInPlace { get; init; }
 
-    /// <summary>Chooses the queries of a computation, whose states go to <see cref="ServerVectors"/>; null for training.</summary>
+    /// <summary>
+    /// Chooses the queries of a computation; null for training. The computation's states are stored in
+    /// <see cref="ServerVectors"/>.
+    /// </summary>
     internal IQuerySource? Queries { get; init; }
 
     /// <summary>The connection to the parent run if this aggregator leads a region; otherwise null.</summary>
@@ -55,8 +58,8 @@ public sealed record AggregatorPorts : RoundPorts
     public IRangeRunner? Ranges { get; init; }
 
     /// <summary>
-    /// Receives each step that nodes can download instead of the next model: the previous model's digest, the next model's
-    /// digest, and the step.
+    /// Called with each compressed model difference that nodes can download instead of the next model. The arguments are the
+    /// previous model's digest, the next model's digest and the difference.
     /// </summary>
     public Action<Sha256Digest, Sha256Digest, CodedUpdate>? Stepped { get; init; }
 

@@ -14,7 +14,7 @@ internal static class BestModels
     /// <param name="found">The model that the round evaluated; null if there is none.</param>
     public static BestModel? After(BestModel? before, MetricGoal? goal, BestModel? found)
     {
-        // Values of another measure or direction are not comparable.
+        // The previous best value is comparable only if it has the same metric and direction.
         BestModel? held = before?.Goal == goal ? before : null;
         return found is null || (held is not null && !found.Goal.IsBetter(found.Value, held.Value)) ? held : found;
     }
@@ -23,8 +23,10 @@ internal static class BestModels
     /// Returns the model that was evaluated when a round closed, whether or not it is the best; null if none was.
     /// </summary>
     /// <param name="result">The round's result, which includes an evaluation if the aggregator has test examples.</param>
-    /// <param name="scores">The sites' scores for the round's starting model. Used if the aggregator evaluates nothing.</param>
-    /// <param name="metrics">The sites' pooled metrics for that model. Used if they send no scores.</param>
+    /// <param name="scores">
+    /// The sites' scores for the round's starting model. Used if the aggregator has no evaluation of its own.
+    /// </param>
+    /// <param name="metrics">The sites' pooled metrics for the round's starting model. Used if the sites send no scores.</param>
     public static BestModel? Found(RunOptions options, RoundPlan plan, CloseResult result, IEnumerable<SiteScore?> scores, RoundMetrics metrics)
     {
         if (options is not { BestBy: { } by, Goal: { } goal })
@@ -40,8 +42,8 @@ internal static class BestModels
     }
 
     /// <summary>
-    /// Returns the unweighted median, taking the worse of two middle values. Scores are unverified, so a minority of sites must
-    /// not be able to choose the best model or end the run with an unbeatable score.
+    /// Returns the unweighted median, taking the worse of two middle values. Scores are unverified, and the median prevents a
+    /// minority of sites from choosing the best model or ending the run with an unbeatable score.
     /// </summary>
     private static double? Median(ModelMeasure measure, IEnumerable<SiteScore?> notes)
     {

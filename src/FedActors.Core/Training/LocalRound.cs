@@ -5,7 +5,7 @@ namespace FedActors.Core.Training;
 /// <summary>The client's side of a round: train, clip and compress, then compute the update's digest.</summary>
 internal static class LocalRound
 {
-    /// <summary>The strategy for tasks that name none: sites train and send the difference.</summary>
+    /// <summary>The default strategy for tasks that do not name one: sites train and send the difference.</summary>
     public static Strategy Plain { get; } = new FedAvg();
 
     /// <summary>
@@ -25,7 +25,7 @@ internal static class LocalRound
             return new LocalUpdate.None(missing);
         }
 
-        // Evaluate the received model first, because training may take longer than the round lasts.
+        // Evaluate the received model first, because training may not finish before the round closes.
         IEvaluator? tests = strategy.HasGlobalModel ? centre.Tests : null;
         Evaluation? tested = task.Local.WantsMetrics ? tests?.Evaluate(model.Memory) : null;
         SiteScore? score = task.Local.Measure is { } measure && tests is not null
@@ -42,7 +42,7 @@ internal static class LocalRound
         var trained = (TrainingOutcome.Trained)outcome;
         if (strategy is EvaluationOnly && trained.Examples == UpdateNote.ExamplesOpen)
         {
-            // The script counts its examples only while it trains.
+            // A script reports its example count only during training, so use the number of test examples instead.
             trained = trained with { Examples = Math.Clamp(tested?.Examples ?? 1, 1, trained.Examples) };
         }
 
@@ -58,7 +58,7 @@ internal static class LocalRound
             TensorPrimitives.Add(update, model.Values, update);
         }
 
-        // Compress last but before the digest, so that the digest covers the values that the aggregator decodes.
+        // Compress before computing the digest, so that the digest covers the values that the aggregator decodes.
         CodedUpdate? coded = null;
         if (!task.Local.Compression.IsNone
             && UpdateCompressor.Apply(task, SharedLayout.PartsOf(model.Shape), update, centre.Memory, out coded) is { } failure)
@@ -88,7 +88,7 @@ internal static class LocalRound
     /// Computes the site's personal model as a difference from the received model. The result never leaves the site.
     /// </summary>
     /// <param name="centre">The site's trainer and saved state.</param>
-    /// <param name="task">The training settings, with the round after the last one.</param>
+    /// <param name="task">The training settings. The task's round is the one after the run's last round.</param>
     /// <param name="model">The last received vector.</param>
     /// <param name="change">
     /// Receives the difference. It is as long as the received vector, but only the model's part is meaningful.
@@ -99,7 +99,7 @@ internal static class LocalRound
         strategy.Personalise(new CentreWork(
             strategy, centre.Trainer, task with { IsPersonalising = true }, model, change, centre.Memory, cancellation));
 
-    /// <summary>Creates the strategy that the task names, or plain training if it names none.</summary>
+    /// <summary>Creates the strategy that the task names, or the default strategy if the task names none.</summary>
     private static Strategy? StrategyOf(LocalCentre centre, TrainingTask task, out string? refusal)
     {
         refusal = null;

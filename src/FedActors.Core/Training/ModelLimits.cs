@@ -1,6 +1,6 @@
 namespace FedActors.Core.Training;
 
-/// <summary>The size limits of features that support fewer values than <see cref="ModelShape.DimensionMax"/>.</summary>
+/// <summary>The model size limits of features whose maximum is below <see cref="ModelShape.DimensionMax"/>.</summary>
 internal static class ModelLimits
 {
     /// <summary>A region needs two float32 slots for each element of its sum.</summary>
@@ -9,7 +9,9 @@ internal static class ModelLimits
     /// <summary>The four-byte indices of a sparse update must fit into one byte array.</summary>
     public const int SparseValuesMax = ModelShape.DimensionMax / sizeof(int);
 
-    /// <exception cref="MalformedInputException">The message names the feature and its limit.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The model is too large for a feature of the run. The message names the feature and its limit.
+    /// </exception>
     public static void Require(RunOptions run, int dimension)
     {
         if (run.IsRegion && dimension > RegionValuesMax)

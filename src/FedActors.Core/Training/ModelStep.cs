@@ -12,13 +12,13 @@ internal static class ModelStep
     // The number of values added per chunk.
     private const int PieceValues = 1 << 14;
 
-    /// <summary>A byte for each parameter.</summary>
+    /// <summary>Quantisation to 8 bits per parameter.</summary>
     public static UpdateCompression Int8 { get; } = new() { Values = ValueCode.Int8 };
 
-    /// <summary>Half a byte for each parameter.</summary>
+    /// <summary>Quantisation to 4 bits per parameter.</summary>
     public static UpdateCompression Int4 { get; } = new() { Values = ValueCode.Int4, Rotation = true };
 
-    /// <summary>Quantises a round's step.</summary>
+    /// <summary>Quantises the change that a round makes to the model.</summary>
     /// <param name="compression"><see cref="Int8"/> or <see cref="Int4"/>.</param>
     /// <param name="next">
     /// On entry, the unrounded next model. On return, <paramref name="before"/> plus the quantised step.
@@ -45,8 +45,11 @@ internal static class ModelStep
         return coded;
     }
 
-    /// <summary>Reconstructs the next model from the previous one and a step file.</summary>
-    /// <returns>Null if the file is not a step for this model shape. The caller must verify the result's digest.</returns>
+    /// <summary>Reconstructs the next model from the previous model and a file with the compressed difference.</summary>
+    /// <returns>
+    /// The next model, or null if the file is not a valid difference for this model shape. The caller must verify the result's
+    /// digest.
+    /// </returns>
     public static ModelVector? Take(byte[] file, ModelVector before)
     {
         foreach (UpdateCompression compression in (UpdateCompression[])[Int8, Int4])

@@ -3,12 +3,13 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Scales an update down to at most the clip bound in Euclidean norm: update / max(1, norm / bound), rounded down.
+/// Scales an update so that its Euclidean norm is at most the clip bound: update / max(1, norm / bound), with the factor
+/// rounded down.
 /// </summary>
 /// <remarks>B. McMahan et al., "Learning differentially private recurrent language models", ICLR 2018, FlatClip.</remarks>
 internal static class NormClip
 {
-    // Three half units in the last place of a float32.
+    // Three times the unit roundoff of float32 (2^-24).
     private const double RoundingRoom = 3 * 5.9604644775390625e-8;
 
     /// <returns>Whether the update was within the bound before clipping.</returns>

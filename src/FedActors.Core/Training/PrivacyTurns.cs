@@ -1,8 +1,9 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Serialises the runs of one privacy population. A run reads the population's ledger once, when it opens, so concurrent runs
-/// would each count only their own rounds. A run keeps its turn until it ends, even while it is paused.
+/// Ensures that runs that share a privacy population execute one at a time. A run reads the population's ledger only when it
+/// opens, so concurrent runs would each count only their own rounds. A run blocks the others until it ends, even while it is
+/// paused.
 /// </summary>
 internal static class PrivacyTurns
 {

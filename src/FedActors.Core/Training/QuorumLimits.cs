@@ -6,7 +6,8 @@ internal static class QuorumLimits
     extension(QuorumChange change)
     {
         /// <summary>
-        /// Returns the minimum number of sites whose updates can be masked together; 1 if the run has no masks.
+        /// Returns the minimum number of sites that secure aggregation needs in a round; 1 if the run does not use secure
+        /// aggregation.
         /// </summary>
         public static int MaskedMin(RunOptions run)
         {

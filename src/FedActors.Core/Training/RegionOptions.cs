@@ -13,8 +13,8 @@ internal static class RegionOptions
         Versions = null,
         Late = LateUpdatePolicy.Refuse,
         Selection = new SelectionOptions(),
-        // The parent run adds the noise of a private run. With masked updates the sites would add it, which regions do not
-        // support, so the setting is kept for RunOptions to refuse.
+        // The parent run adds the privacy noise. With secure aggregation the sites would have to add it, which regions do not
+        // support, so the setting is kept and then rejected by RunOptions.
         Privacy = run.Encryption is null ? null : run.Privacy,
         TimeBudget = null,
         TargetAccuracy = null,
@@ -27,8 +27,8 @@ internal static class RegionOptions
     };
 
     /// <summary>
-    /// Returns the reason why region sums cannot be added in a run with these settings, or null. If they cannot, a region sends
-    /// its mean like a single site.
+    /// Returns the reason why a run with these settings cannot add up its regions' sums, or null if it can. If it cannot, each
+    /// region sends its mean update as if it were a single site.
     /// </summary>
     public static string? ValidateSums(RunOptions run) =>
         run.Rule is { } rule ? $"aggregation.rule = {rule.Name} needs each site's update, but a region sends only their sum; "

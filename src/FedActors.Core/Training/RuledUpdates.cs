@@ -8,7 +8,9 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
 
     public bool IsIntact => true;
 
-    /// <summary>The model before the last committed one, from which a rule can derive the last round's change.</summary>
+    /// <summary>
+    /// The digest of the model before the last committed one. A robust rule uses that model to derive the last round's change.
+    /// </summary>
     public Sha256Digest? Before { get; set; }
 
     /// <summary>Restores state from a round that another aggregator committed, and retains that round's starting model.</summary>
@@ -31,7 +33,7 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
     public string? Add(FoldOrder order, IUpdateSource body) =>
         _stack!.Fold(order.Key, body, order.Weight, _valueMax, ports.Ranges).Refusal;
 
-    /// <summary>The rule's vector, once <see cref="Combine"/> has run.</summary>
+    /// <summary>Returns the aggregate that the rule computed. Valid only after <see cref="Combine"/> has run.</summary>
     public IClosedSum Total() => _stack!;
 
     /// <summary>Applies the rule once per attempt. A retried close reuses the result.</summary>

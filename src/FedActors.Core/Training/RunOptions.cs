@@ -1,15 +1,18 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The options of a training run: the kernel's options plus those for training, privacy and regions. Its overrides connect them
-/// to the kernel's extension points.
+/// The options of a training run: the kernel's options plus those for training, privacy and regions. The overridden members
+/// connect these features to the kernel's extension points.
 /// </summary>
 public sealed record RunOptions : RoundOptions, IScheduleFactory
 {
-    /// <summary>Gives slow sites less work.</summary>
+    /// <summary>The options for giving slow sites less work.</summary>
     public TaskSizingOptions TaskSizing { get; init; } = new();
 
-    /// <summary>The tasks' hardware requirements. Nodes that report less are not selected. Null if there are none.</summary>
+    /// <summary>
+    /// The hardware that the run's tasks require; null for no requirements. Nodes that do not meet the requirements are not
+    /// selected.
+    /// </summary>
     public TaskDemand? Demand { get; init; }
 
     /// <summary>The run stops once the evaluated accuracy reaches this value, in (0, 1]; null for no target.</summary>
@@ -30,8 +33,8 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     public string? BestMetric { get; init; }
 
     /// <summary>
-    /// Whether higher or lower values of that metric are better. May be null only if the metric's direction is known from its
-    /// name.
+    /// Whether higher or lower values of the best-model metric are better. May be null only if the direction is known from the
+    /// metric's name.
     /// </summary>
     public MetricDirection? BestDirection { get; init; }
 
@@ -50,7 +53,8 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     public int Patience { get; init; }
 
     /// <summary>
-    /// The quantisation of each round's step, which nodes with the previous model download instead of the whole model.
+    /// How the difference between consecutive models is quantised. Nodes that have the previous model download this difference
+    /// instead of the whole model.
     /// </summary>
     public UpdateCompression Download { get; init; } = UpdateCompression.None;
 
@@ -71,13 +75,15 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// </summary>
     public bool IsRegion { get; init; }
 
-    /// <summary>The sites and masks of a computation; null for training. <see cref="ForQueries"/> sets it.</summary>
+    /// <summary>The cohort and masking options of a computation; null for training. Set by <see cref="ForQueries"/>.</summary>
     internal QueryOptions? Queries { get; private init; }
 
-    /// <summary>The names of the sites of a run of analyses on a cluster; empty if only their number is stated.</summary>
+    /// <summary>
+    /// The names of the sites in an analysis run on a cluster; empty if only the number of sites is configured.
+    /// </summary>
     internal IReadOnlyList<string> Sites { get; init; } = [];
 
-    /// <summary>Whether the run only evaluates its first model.</summary>
+    /// <summary>Whether the run only evaluates its initial model, without training.</summary>
     internal bool IsEvaluation => EvaluationOnly.IsAskedBy(Local);
 
     /// <summary>Whether the run guarantees that sites disclose no losses.</summary>
@@ -98,17 +104,20 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
 
     private SecureSum SecureSum => new(RunId, CohortSize, UploadsMin, ClipNorm, Privacy, Encryption);
 
-    /// <summary>The number of sites that are masked together: a round's cohort, or a version's buffer size.</summary>
+    /// <summary>
+    /// The number of sites in one secure aggregation: a round's cohort size, or the buffer size in an asynchronous run.
+    /// </summary>
     public int MaskedMax => Versions?.BufferSize ?? SlotsMax;
 
     /// <summary>
-    /// The weight of an undiscounted update in an asynchronous run. It is smaller for masked updates, whose ring is narrower.
+    /// The weight of an update with no staleness discount in an asynchronous run. It is smaller with secure aggregation, which
+    /// sums in fewer bits.
     /// </summary>
     internal override long FullWeight => Encryption?.WeightMax ?? VersionOptions.FullWeight;
 
     internal override bool HidesUpdates => Encryption is not null || Queries is { IsMasked: true };
 
-    /// <remarks>An evaluation has only one round.</remarks>
+    /// <remarks>An evaluation-only run has a single round, so it waits briefly for all sites to join.</remarks>
     internal override bool WaitsForPopulation => IsEvaluation;
 
     internal override string? RegionRefusal => IsRegion ? "a region can contain only sites, not other regions" : null;
@@ -118,8 +127,8 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     internal override RoundRules CreateRules() => Queries is null ? new TrainingRules(this) : new QueryRules(this, IsRegion);
 
     /// <remarks>
-    /// All updates have weight 1 with privacy, because the noise is calibrated to that weight, and with a robust rule, because
-    /// attackers would claim the most examples.
+    /// With differential privacy, all updates have weight 1, because the noise is calibrated to that weight. The same holds
+    /// with a robust rule, because attackers could otherwise gain weight by overstating their example counts.
     /// </remarks>
     internal override long WeightOf(IUpdateWeighting weighting, long examples) => Privacy is not null || Rule is not null ? 1
         : base.WeightOf(weighting, Math.Min(examples, Encryption?.WeightMax ?? examples));
@@ -133,7 +142,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>
     /// Returns the options for a computation with this run's name, timers and receipts, but none of its training settings.
     /// </summary>
-    /// <exception cref="ArgumentException">The cohort is not valid, or too small for masks.</exception>
+    /// <exception cref="ArgumentException">The cohort is invalid, or too small for secure aggregation.</exception>
     internal RunOptions ForQueries(QueryOptions queries) => queries.Validate() is { } error ? throw new ArgumentException(error) : new()
     {
         RunId = RunId,
@@ -234,9 +243,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     }
 
     /// <summary>
-    /// Whether each task carries the site's last counted round. The site then uses the state saved with that update, such as a
-    /// control variate or compression residual, even if later answers were lost. If updates may count in later rounds, the
-    /// answers provide this instead.
+    /// Whether each task states the last round that counted an update from the site. The site then uses the state saved with
+    /// that update, such as a control variate or compression residual, even if later replies from the aggregator were lost. If
+    /// updates may count in later rounds, the site learns this from the replies instead.
     /// </summary>
     public override bool TellsLastCounted => Versions is null && Late == LateUpdatePolicy.Refuse
         && (Local.Strategy is not null || Local.Compression.ErrorFeedback || SitesKeepState);

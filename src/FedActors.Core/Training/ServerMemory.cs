@@ -1,8 +1,8 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// The strategy's server vectors, such as momentum: those of the last committed round, and the pending ones of the round being
-/// closed. They are stored before the record that refers to them.
+/// Holds the strategy's server vectors, such as momentum, for the last committed round and for the round being closed. The
+/// vectors are stored before the record that refers to them.
 /// </summary>
 internal sealed class ServerMemory(AggregatorPorts ports)
 {

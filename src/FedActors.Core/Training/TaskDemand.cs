@@ -1,13 +1,13 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>The hardware and trainer that a run's tasks require of a node.</summary>
-/// <param name="Parameters">d: the model's length.</param>
+/// <param name="Parameters">The number of model parameters.</param>
 public sealed record TaskDemand(string Trainer, long Parameters)
 {
     // The minimum number of model copies in memory: the received model, the update, a gradient and the trainer's working copy.
     private const int CopiesMin = 4;
 
-    /// <summary>Bytes of a model, float32[d].</summary>
+    /// <summary>The size of the model in bytes, stored as float32.</summary>
     public long ModelBytes => Parameters * sizeof(float);
 
     /// <summary>The minimum memory for training, in bytes.</summary>

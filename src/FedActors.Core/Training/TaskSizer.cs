@@ -1,9 +1,9 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Estimates each site's speed from its past tasks, and gives a slow site only as many steps as it can finish in time after
-/// transfers. If even one step is too slow, the batch size is reduced. A site's reported link speed and step count only
-/// apportion the time that the aggregator measured, so a false report affects only that site's tasks.
+/// Estimates each site's speed from its past tasks, and gives a slow site only as many steps as it can finish before the
+/// deadline, allowing for transfers. If even one step takes too long, the batch size is reduced. A site's reported link speed
+/// and step count are used only to split the time measured by the aggregator, so a false report affects only that site's tasks.
 /// </summary>
 /// <remarks>
 /// This is the partial work of T. Li et al., "Federated optimization in heterogeneous networks" (FedProx), MLSys 2020, section
@@ -15,8 +15,8 @@ internal sealed class TaskSizer(RunOptions options)
     // The true duration of an overdue task is unknown, so it is estimated as twice the time allowed.
     private const double OverdueFactor = 2;
 
-    // Keep the previous size if the new one is within this fraction, so that finished or running work also satisfies the next
-    // task.
+    // Keep the previous task size if the new size differs by at most this fraction, so that finished or running work can be
+    // reused for the next task.
     private const double SameShare = 0.2;
 
     // The minimum fraction of a task's time that is attributed to training, whatever link speed the site reports.
@@ -35,7 +35,7 @@ internal sealed class TaskSizer(RunOptions options)
         }
     }
 
-    /// <summary>Records the durations of the slots of an ended attempt.</summary>
+    /// <summary>Records how long each site took in an attempt that has ended.</summary>
     public void Learn(RoundPlan plan, IEnumerable<SlotTime> times)
     {
         if (!IsOn)
@@ -103,7 +103,10 @@ internal sealed class TaskSizer(RunOptions options)
         return full with { Steps = isMuchTheSame ? Math.Min(pace.Size.Steps, full.Steps) : steps };
     }
 
-    /// <summary>Returns the number of steps requested or, if the site ran out of time, the number that it reported.</summary>
+    /// <summary>
+    /// Returns the number of steps that the site completed: the number requested or, if the site ran out of time, the number
+    /// that it reported.
+    /// </summary>
     private static int StepsDone(RoundPlan plan, PlannedSlot slot, LocalTraining local, SlotTime time)
     {
         int asked = local.StepsOn(slot.ExamplesMax);

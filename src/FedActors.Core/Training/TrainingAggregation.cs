@@ -63,10 +63,12 @@ internal sealed class TrainingAggregation : IAggregation
         IClosedSum sum = total();
         _ruled?.Combine(plan, model);
 
-        // Add the noise before computing the digest, because the digest of a noiseless sum would disclose that sum.
+        // Add the noise before computing the digest, because the digest of a noiseless sum would disclose information about
+        // that sum.
         double? nextClip = Sum.Release(plan);
 
-        // A quantised step needs the previous model, which closing in place overwrites.
+        // Copy the previous model if it is about to be overwritten in place, because the quantised difference is computed from
+        // it.
         ModelVector? before = _options.Download.IsPlain ? null : _ports.ClosesInPlace ? model.Copy() : model;
         ModelVector next = _ports.ClosesInPlace ? model
             : new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
@@ -125,7 +127,9 @@ internal sealed class TrainingAggregation : IAggregation
         return _model!;
     }
 
-    /// <summary>Evaluates the model on the aggregator's test examples, and returns its value for the best-model metric.</summary>
+    /// <summary>
+    /// Evaluates the model on the aggregator's test examples. Also returns the value of the metric that selects the best model.
+    /// </summary>
     private (Evaluation?, double?) Evaluate(ModelVector model)
     {
         Evaluation? evaluation = _ports.Strategy.HasGlobalModel ? _ports.Evaluator?.Evaluate(model.Memory) : null;
@@ -134,7 +138,7 @@ internal sealed class TrainingAggregation : IAggregation
     }
 
     /// <summary>
-    /// Stores the model and hashes the sum, in parallel for a large model because both take about equally long.
+    /// Stores the model and hashes the sum. For a large model the two run in parallel, because they take about the same time.
     /// </summary>
     private (Sha256Digest Model, Sha256Digest Sum, Sha256Digest? ServerVectors) Store(ModelVector model, IClosedSum sum)
     {

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// The training-specific rules for a run's machines: task sizes, the metrics in records, and stopping criteria.
+/// The training-specific rules for a run's state machines: task sizes, the metrics in records, and stopping criteria.
 /// </summary>
 internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 {
@@ -30,8 +30,9 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
     {
         UpdateNote[] own = [.. notes.Where((_, index) => plan.Has(record.Accepted[index].Key))];
 
-        // Site metrics carry no noise, so they are omitted from the record of a private or masked round. A version's metrics
-        // include all its updates, whichever version they started from.
+        // Site metrics carry no noise, so they are omitted from the record of a round with differential privacy or secure
+        // aggregation. In an asynchronous run, a version's metrics cover all its updates, regardless of the version from which
+        // they were trained.
         IReadOnlyList<UpdateNote> measured = record.Privacy is not null || plan.Masked is not null ? []
             : options.Versions is null ? own : notes;
         RoundMetrics metrics = RoundNamedMetrics.AddTo(RoundMeans.Of(measured, result), plan, own, result);

@@ -19,8 +19,8 @@ internal static class InProcessFederation
         ContributionMeter? contributions = null) => Run(ActorTree.Local, options, task, journal, models, log, contributions, stop);
 
     /// <summary>
-    /// Executes a run in memory to warm up the JIT compiler. It starts no actor system, because a cluster member must have only
-    /// the cluster's.
+    /// Executes a run in memory to warm up the JIT compiler. No actor system is started, because a cluster member must run only
+    /// the cluster's actor system.
     /// </summary>
     public static void Rehearse(string settings, CancellationToken stop)
     {

@@ -4,7 +4,7 @@ namespace FedActors.Federation.InProcess;
 
 /// <summary>
 /// Hosts one run in this process, in real time: one aggregator actor, one client actor per site, and threads for the sites'
-/// work. The caller supplies the work of the rounds.
+/// work. The caller supplies the work that each round performs.
 /// </summary>
 internal sealed class InProcessHost : IDisposable
 {
@@ -30,8 +30,8 @@ internal sealed class InProcessHost : IDisposable
     /// <param name="journal">The journal of committed rounds. The caller owns it.</param>
     public InProcessHost(RunOptions run, InProcessSites sites, ILocalJournal journal)
     {
-        // Disable the silence timeout: within one process, apparent silence is only a backlog of heartbeats. Sites sign
-        // receipts only if they are required, because all keys belong to this process and prove nothing.
+        // Disable the heartbeat timeout: within one process, a missing heartbeat can only mean a backlog. Sites sign receipts
+        // only if the run requires them, because signatures prove nothing when one process holds all keys.
         ReceiptDemand receipts = run.Receipts == ReceiptDemand.Required ? ReceiptDemand.Required : ReceiptDemand.Off;
         _run = run with { Receipts = receipts, RetryDelay = RetryDelay, SilenceMax = TimeSpan.Zero };
         (_sites, _journal) = (sites, journal);
@@ -40,7 +40,7 @@ internal sealed class InProcessHost : IDisposable
 
     public WallClock Clock { get; } = new(TimeProvider.System);
 
-    /// <summary>Returns the ports that are common to all kinds of work. The caller adds the rest.</summary>
+    /// <summary>Returns the ports that both training and computations use. The caller adds the remaining ports.</summary>
     public AggregatorPorts Ports(IModelStore models, Strategy strategy, Func<ModelVector> initialModel) => new()
     {
         Lead = () => _journal.TakeLease(_run.RunId),
@@ -75,7 +75,7 @@ internal sealed class InProcessHost : IDisposable
             ExceptionDispatchInfo.Throw(failure);
         }
 
-        // A stop may arrive while a record is being written, so the journal determines the result.
+        // A stop request may arrive while a record is being written, so the result is taken from the journal.
         RunEnd end = _ended.Task.Result;
         if (end.Reason != RunEndReason.Stopped || _journal.Last(_run.RunId) is not { } last
             || last.Round.Value <= end.CommittedRounds)
@@ -168,7 +168,7 @@ internal sealed record InProcessSites(int Count, Func<ClientId, long> ExamplesOf
     public ClientOptions Clients { get; init; } = new();
 }
 
-/// <summary>A marker item for a single-threaded pool. When it completes, all earlier items have completed.</summary>
+/// <summary>A marker work item for a single-threaded pool. When it completes, all earlier items have completed.</summary>
 internal sealed class LastWork : IWorkItem
 {
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,6 +1,6 @@
 namespace FedActors.Federation.InProcess;
 
-/// <summary>Connects the aggregator to the clients in its own process by posting directly to their mailboxes.</summary>
+/// <summary>Connects the aggregator to the clients in the same process by posting directly to their mailboxes.</summary>
 internal sealed class InProcessLinks : IClientLinks
 {
     private IInbox<ClientInput>[] _clients = [];
@@ -22,8 +22,8 @@ internal sealed class InProcessLinks : IClientLinks
 }
 
 /// <summary>
-/// Connects a client to the aggregator in its own process. Messages go to its mailbox; models and bodies are passed by
-/// reference.
+/// Connects a client to the aggregator in the same process. Messages are posted to the aggregator's mailbox; models and update
+/// bodies are passed by reference.
 /// </summary>
 internal sealed class InProcessPort(
     ClientId client, Incarnation incarnation, IInbox<RunInput> aggregator, IModelStore models, UpdateStore updateStore) : IClientPort

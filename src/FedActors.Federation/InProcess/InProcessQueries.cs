@@ -1,6 +1,6 @@
 namespace FedActors.Federation.InProcess;
 
-/// <summary>Runs a computation in this process, with the rounds, masks and journal that a cluster has.</summary>
+/// <summary>Runs a computation in this process, using the same rounds, secure aggregation and journal as a cluster.</summary>
 internal static class InProcessQueries
 {
     /// <summary>Starts the computation, or resumes it after the journal's last round, and returns when it has ended.</summary>

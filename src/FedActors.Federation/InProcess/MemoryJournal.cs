@@ -105,15 +105,15 @@ internal sealed class RecordChain
     public void SetEpoch(Epoch epoch) => Epoch = epoch;
 
     /// <summary>
-    /// Returns the outcome of appending the record, or null if it is valid and must be made durable and passed to
-    /// <see cref="Add"/>.
+    /// Checks a record before it is appended. Returns null if the record is new and valid; the caller must then make it durable
+    /// and pass it to <see cref="Add"/>. Otherwise returns the outcome of the append.
     /// </summary>
     public CommitOutcome? Judge(RoundRecord record, Sha256Digest hash)
     {
         int index = record.Round.Value - 1;
         if ((uint)index < (uint)_records.Count)
         {
-            // A repeated record comes from an aggregator that did not receive the first answer.
+            // An aggregator repeats an append if it did not receive the first acknowledgement.
             return hash == HashOf(index) ? CommitOutcome.Committed : CommitOutcome.Fenced;
         }
 
@@ -186,10 +186,10 @@ internal interface ILocalJournal : IRoundJournal
     IReceiptStore Receipts { get; }
 
     /// <summary>Opens the store for a strategy's server vectors.</summary>
-    /// <param name="shape">Null for the states of a computation, whose lengths differ.</param>
+    /// <param name="shape">The shape of the vectors; null for the states of a computation, which vary in length.</param>
     IModelStore OpenServerVectors(ModelShape? shape);
 
-    /// <summary>Returns the state that a site keeps between the rounds of these runs.</summary>
+    /// <summary>Returns the state that a site keeps between rounds of this journal's runs.</summary>
     ICentreMemory MemoryOf(ClientId client);
 
     /// <summary>Takes leadership. Returns a new, higher epoch, which fences every earlier leader.</summary>

@@ -8,7 +8,7 @@ internal static class CentreSurvey
 {
     /// <summary>
     /// Evaluates the model on each site's held-out examples. If any site has none, all sites use their training examples
-    /// instead. This costs one forward pass.
+    /// instead. This costs one forward pass over the examples.
     /// </summary>
     /// <param name="model">The last model; null skips the evaluation.</param>
     /// <param name="contributions">The sites' measured contributions; null if they were not requested.</param>

@@ -20,7 +20,7 @@ internal sealed class ContributionMeter(
     private RoundPlan? _plan;
     private Sha256Digest _sum;
 
-    // The strategy's server vectors before and after the round; null if it has none, and before the first round.
+    // The strategy's server vectors before and after the round; null before the first round, or if the strategy has none.
     private ModelVector? _own, _ownNext;
 
     /// <exception cref="MalformedInputException">
@@ -48,12 +48,12 @@ internal sealed class ContributionMeter(
                 + "--contributions.");
     }
 
-    /// <summary>Returns that site's total contribution so far.</summary>
+    /// <summary>Returns the given site's total contribution so far.</summary>
     public Contribution Of(int client) => _worth.GetValueOrDefault(client);
 
     /// <summary>
-    /// The number of rounds that could not be measured, because of a failover during the round or server state from an earlier
-    /// process.
+    /// The number of rounds that could not be measured, because a failover interrupted them or their server state came from an
+    /// earlier process.
     /// </summary>
     public int RoundsMissed { get; private set; }
 
@@ -128,7 +128,8 @@ internal sealed class ContributionMeter(
     public ScoreCounts? Score(ReadOnlyMemory<float> model) => evaluator.Score(model);
 
     /// <summary>
-    /// Returns the round's model without the subtracted update, or the starting model if that was the only update.
+    /// Returns the model that the round would have produced without the subtracted update, or the starting model if the round
+    /// had no other update.
     /// </summary>
     private ReadOnlyMemory<float> Without(RoundPlan plan, ModelSum rest, ModelVector current, float[] next)
     {

@@ -3,9 +3,12 @@ namespace FedActors.Federation.SiteEvaluation;
 /// <summary>Cross-validates a trained model in a process that has the rows of all sites.</summary>
 internal static class FoldValidation
 {
-    /// <summary>Trains each fold by the run's own procedure, and scores the held-out rows as the sites of a cluster do.</summary>
-    /// <param name="train">Runs the federation on a task, and returns how it ended and its final model.</param>
-    /// <param name="report">Receives a line before each fold.</param>
+    /// <summary>
+    /// Trains a model for each fold with the run's own settings, and scores the held-out rows in the same way as the sites of a
+    /// cluster.
+    /// </summary>
+    /// <param name="train">Runs the federation on a task, and returns the run's outcome and final model.</param>
+    /// <param name="report">Receives a progress message before each fold.</param>
     /// <returns>A function that adds the scores to the run's summary.</returns>
     public static Func<RunSummary, RunSummary> Run(
         FederationOptions options, FederatedTask task, Func<FederatedTask, RunLog, (RunEnd End, ModelVector? Model)> train,
@@ -38,11 +41,11 @@ internal static class FoldValidation
         return summary => summary with { Validation = [result], Comparisons = comparisons };
     }
 
-    /// <summary>Returns caveats about the scores that follow from the run's settings.</summary>
+    /// <summary>Returns any caveats that the run's settings imply for the scores.</summary>
     public static IEnumerable<string> NotesOn(FederationOptions options) => options.Model.From is null ? []
         : ["Every fold starts from model.from. If that model was trained on these rows, the scores are too optimistic."];
 
-    /// <summary>Returns a fold's model. If its training failed, adds a note and returns null.</summary>
+    /// <summary>Returns a fold's model. If the fold's training failed, adds a note and returns null.</summary>
     public static FoldModel? ModelOf(int fold, RunEnd end, ModelVector? model, int? bestRound, List<string> notes)
     {
         if (model is not null && end is { Reason: not (RunEndReason.Failed or RunEndReason.Stopped), CommittedRounds: > 0 })

@@ -1,9 +1,9 @@
 namespace FedActors.Federation.SiteEvaluation;
 
 /// <summary>
-/// Evaluates a run's models at one site. If the strategy has personal models, it derives the site's from the global model and
-/// saves it as a file. Both models are evaluated on the site's held-out examples. The personal model is trained without privacy
-/// noise, because it never leaves the site.
+/// Evaluates a run's models at one site. If the strategy has personal models, the site's personal model is derived from the
+/// global model and saved to a file. Both models are evaluated on the site's held-out examples. The personal model is trained
+/// without privacy noise, because it never leaves the site.
 /// </summary>
 /// <param name="evaluator">Evaluates models on the site's held-out examples; null if it has none.</param>
 /// <param name="directory">The directory for personal models, one file per run. It is created on first use.</param>
@@ -19,7 +19,7 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
 
     public bool HasWork(LocalTraining local) => evaluator is not null || StrategyOf(local).HasPersonalModels;
 
-    /// <summary>Returns the path of the site's personal model for that run. The file may not exist yet.</summary>
+    /// <summary>Returns the path of the site's personal model for the given run. The file may not exist yet.</summary>
     public string PathOf(string runId)
     {
         string name = Uri.EscapeDataString(runId), path = Path.Combine(directory, $"{name}.safetensors");

@@ -5,7 +5,7 @@ internal static class ExampleLoader
 {
     private const string FashionMnist = IdxOptions.FashionMnist;
 
-    // The numbers of synthetic images that replace a missing data set if no limit is set.
+    // The default numbers of synthetic training and test images that replace a missing data set.
     private const int DrawnTrain = 6000, DrawnTest = 1000;
 
     public static SiteExamples Load(FederationOptions options, string? dataDirectory)
@@ -31,8 +31,8 @@ internal static class ExampleLoader
     private static SiteExamples Of(SiteSets sets) => new(sets.Train, sets.PooledTest, sets.Test, null);
 
     /// <summary>
-    /// Keeps generated IID sites as they are, unless another partition is configured. In that case their training examples are
-    /// pooled and divided again.
+    /// Returns the generated IID sites unchanged, unless another partition is configured. In that case, the sites' training
+    /// examples are pooled and partitioned again.
     /// </summary>
     private static SiteExamples Dealt(FederationOptions options, SiteSets alike)
     {
@@ -118,7 +118,7 @@ internal static class ImageLoader
     public static ImageOptions OptionsOf(DataOptions data) =>
         data.SchemaInForce is { Picture: { } shape, Label.Classes: var classes } ? data.Pictures with { Classes = classes, Size = [shape.Height, shape.Width], Grey = shape.Channels == 1 } : data.Pictures;
 
-    /// <exception cref="MalformedInputException">No directory is configured or given.</exception>
+    /// <exception cref="MalformedInputException">No directory is configured or passed as an argument.</exception>
     public static string DirectoryOf(DataOptions data, string? given = null) => given ?? data.Pictures.Directory
         ?? throw new MalformedInputException("data.pictures.directory", "the setting is missing. Name the image folder, which "
             + "has one subfolder per class, or pass it with --data.");

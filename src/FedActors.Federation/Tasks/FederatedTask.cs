@@ -27,13 +27,15 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>A few lines that summarise the data that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
-    /// <summary>The trained part of a model that this process holds in full; otherwise null.</summary>
+    /// <summary>
+    /// The trainable part of the model, if this process holds the whole model but trains only a part; otherwise null.
+    /// </summary>
     public ModelPart? Part { get; init; }
 
     /// <summary>The tensors that model files contain besides the trained vector; null if there are none.</summary>
     public ModelRest? Rest { get; init; }
 
-    /// <summary>The trainer processes; null if this process trains. The task's creator must dispose of them.</summary>
+    /// <summary>The trainer processes; null if training runs in this process. The task's creator must dispose of them.</summary>
     public TrainerProcesses? Processes { get; init; }
 
     /// <summary>The examples, if they are the rows of a table and this process trains on them; otherwise null.</summary>
@@ -73,13 +75,15 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
 }
 
 /// <param name="InitialModel">
-/// Creates the model of round 0 from the run's random seed. It is created on each call, so that it is not kept in memory.
+/// Creates the model of round 0 from the run's random seed. Each call creates a new model, so that none has to be kept in
+/// memory.
 /// </param>
 /// <param name="Evaluator">Evaluates models on test examples; null if the seed node has none.</param>
 internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel, Strategy Strategy, IEvaluator? Evaluator)
 {
     /// <summary>
-    /// Creates the complete initial model, if it has tensors or roles beyond the trained vector; otherwise null.
+    /// Creates the complete initial model; null unless the model has additional tensors or tensor roles that the trained vector
+    /// does not describe.
     /// </summary>
     public Func<TensorFile>? Whole { get; private init; }
 
@@ -90,7 +94,8 @@ internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel
     public Sha256Digest? Kept { get; private init; }
 
     /// <summary>
-    /// Creates the task for a run whose model is defined only by a file. Tensors that are not sent stay in the file.
+    /// Creates the task for a run whose model is defined only by a file. Tensors that are not exchanged with the sites stay in
+    /// the file.
     /// </summary>
     internal static SeedTask Of(FederationOptions options, WeightsFile first)
     {
@@ -124,7 +129,7 @@ internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel
 }
 
 /// <param name="LocalTest">Each site's held-out examples. A set may be empty.</param>
-/// <param name="ClassNames">A name per class, or null to number them.</param>
+/// <param name="ClassNames">The name of each class; null if the classes are only numbered.</param>
 internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet Test, IReadOnlyList<ExampleSet> LocalTest, IReadOnlyList<string>? ClassNames)
 {
     /// <summary>The schema by which the table's rows were read; null if there is no table.</summary>
@@ -132,10 +137,10 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
 
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The <c>data.csv.group</c> of each site's training examples; null without one.</summary>
+    /// <summary>The <c>data.csv.group</c> value of each site's training examples; null if that setting is not used.</summary>
     public IReadOnlyList<int[]>? Groups { get; init; }
 
-    /// <summary>The sites' names, if each site has its own single value of <c>data.csv.key</c>; otherwise null.</summary>
+    /// <summary>The sites' names, if each site corresponds to exactly one value of <c>data.csv.key</c>; otherwise null.</summary>
     public IReadOnlyList<string>? Names { get; init; }
 
     public PartitionChart Picture()

@@ -4,7 +4,7 @@ internal static class FederatedTaskFactory
 {
     private static readonly PictureShape AnyPicture = new(3, 32, 32);
 
-    /// <summary>Loads or generates the data, divides them, and builds model, evaluator and strategy.</summary>
+    /// <summary>Loads or generates the data, divides it among the sites, and builds the model, evaluator and strategy.</summary>
     /// <param name="dataDirectoryOverride">
     /// Overrides the configured location of the files for data.source idx or csv; null uses the configuration.
     /// </param>
@@ -66,7 +66,8 @@ internal static class FederatedTaskFactory
         first = part?.First() ?? first;
         ISiteTrainers centres = new TrainedSites(spec, examples.Train, examples.LocalTest, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance), part);
 
-        // Create one trainer now, so that data that does not fit the model fails at start-up instead of in every round.
+        // Create one trainer now, so that a mismatch between the data and the model fails at start-up instead of in every
+        // round.
         centres.TrainerOf(new ClientId(0));
         if (options.SyntheticTraining)
         {
@@ -149,15 +150,15 @@ internal static class FederatedTaskFactory
     }
 
     /// <summary>
-    /// Whether the image shape is known only once the sites report it. Until then, an untrained placeholder model is used.
+    /// Whether the image shape is unknown until the sites report it. In the meantime, an untrained placeholder model is used.
     /// </summary>
     internal static bool IsToldBySites(FederationOptions options) => options is { SitesAgreeOnColumns: true, Data: { SchemaInForce: null, Declared: { Features: 1, Picture.Count: 0 } } };
 
     private static ModelVector FirstModel(FederationOptions options, ModelSpec spec) => GivenModel(options.Model, spec.Shape) ?? spec.Initialise(options.Seed);
 
     /// <summary>
-    /// Loads the initial model from its file, if it has one. A node, where the weights have no digest, needs the file only if
-    /// part of the model is frozen.
+    /// Loads the initial model from the configured file, if there is one. On a node, the configuration has no digest for the
+    /// file, and the file is needed only if part of the model is frozen.
     /// </summary>
     internal static ModelVector? GivenModel(ModelOptions model, ModelShape shape) =>
         model.From is { } from && (from.Digest is not null || model.Trained.Count > 0) ? from.Open(shape) : null;
@@ -198,7 +199,8 @@ internal static class FederatedTaskFactory
     }
 
     /// <summary>
-    /// Returns the model file metadata that follows from the run's settings. Reading a local table adds its schema later.
+    /// Returns the model file metadata that is derived from the run's settings. The schema of a local table is added later,
+    /// when the table is read.
     /// </summary>
     public static ModelCard CardOf(FederationOptions options)
     {

@@ -10,7 +10,7 @@ internal sealed class NetworkScorer : IDisposable
     private NetworkScorer(TrainerProcesses processes, ModelVector model, Schema schema) => (_processes, _model, _schema) = (processes, model, schema);
 
     /// <param name="architecture">The architecture recorded in the model file; null if there is none.</param>
-    /// <param name="run">A configuration that names the trainer; null if the model file does.</param>
+    /// <param name="run">A configuration that names the trainer; null if the model file names it.</param>
     /// <exception cref="MalformedInputException">
     /// Neither the file nor a configuration names the trainer, or the weights belong to another network.
     /// </exception>

@@ -10,7 +10,10 @@ internal sealed record NodeTask(
 
     public ModelCard Card { get; init; } = new();
 
-    /// <summary><see cref="ModelOptions.Design"/> of what is trained here; null if a program or script of the site decides it.</summary>
+    /// <summary>
+    /// The <see cref="ModelOptions.Design"/> of the model that this node trains; null if the site's own program or script
+    /// defines the model.
+    /// </summary>
     public string? Design { get; init; }
 
     /// <summary>The model's tensors besides the trained vector; null if there are none.</summary>
@@ -20,27 +23,32 @@ internal sealed record NodeTask(
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
     /// <summary>
-    /// The clip bound from the node's own file. It applies in addition to the run's bound, which comes with each task.
+    /// The clip bound from the node's configuration file. It applies in addition to the run's bound, which is sent with each
+    /// task.
     /// </summary>
     public double? ClipNorm { get; init; }
 
-    /// <summary>The trainer processes; null if this process trains. The task's user must dispose of them.</summary>
+    /// <summary>The trainer processes; null if training runs in this process. The task's owner must dispose of them.</summary>
     public TrainerProcesses? Processes { get; init; }
 
     /// <inheritdoc cref="FederatedTask.Table"/>
     public TableExamples? Table { get; init; }
 
-    /// <summary>Whether the trainer implements example-level privacy, or refuses such tasks itself.</summary>
+    /// <summary>
+    /// Whether the trainer handles tasks with example-level privacy, either by implementing it or by refusing them.
+    /// </summary>
     public bool AddsNoise { get; init; } = true;
 
-    /// <summary>Creates the task for a trainer that has its own data. The node's file defines the model.</summary>
+    /// <summary>Creates the task for a trainer that has its own data. The node's configuration file defines the model.</summary>
     public static NodeTask Of(NodeOptions options, ITrainer trainer) =>
         new(trainer, SharedLayout.ModelOf(FederatedTaskFactory.CreateForSeed(options.Federation).Shape)) { ClipNorm = options.Federation.Run.Local.ClipNorm, AddsNoise = trainer is IPrivateTrainer };
 
     /// <exception cref="MalformedInputException">
-    /// The data is missing, damaged, cannot be partitioned as configured, or has no such part.
+    /// The data is missing or damaged, cannot be partitioned as configured, or does not contain the requested part.
     /// </exception>
-    /// <param name="isTrial">Whether no run is known yet, in which case a script may lack settings that it needs.</param>
+    /// <param name="isTrial">
+    /// Whether this is a trial before any run is known, in which case settings that a script needs may be missing.
+    /// </param>
     public static NodeTask Create(NodeOptions options, ClientId client, bool isTrial = false)
     {
         FederationOptions federation = options.Federation;
@@ -60,7 +68,7 @@ internal sealed record NodeTask(
         var centre = new ClientId(part);
         return new NodeTask(task.TrainerOf(centre), SharedLayout.ModelOf(task.Shape), task.ExamplesPerClassOf(centre))
         {
-            // If all the data belongs to this node, so do the pooled test examples.
+            // If all the data belongs to this node, the pooled test examples belong to it too.
             DataLines = task.DataLines,
             ClipNorm = federation.Run.Local.ClipNorm,
             Card = task.Card,

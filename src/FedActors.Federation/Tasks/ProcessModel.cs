@@ -4,12 +4,15 @@ namespace FedActors.Federation.Tasks;
 
 /// <summary>Splits a trainer's model into the vector that is exchanged and the remaining tensors, and initialises both.</summary>
 /// <param name="Part">
-/// The trained part, if this process holds the whole model on behalf of a trainer that cannot; otherwise null.
+/// The trainable part of the model, if this process holds the whole model because the trainer cannot; otherwise null.
 /// </param>
 /// <param name="Rest">The remaining tensors; null if the vector is the whole model.</param>
 internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRest? Rest)
 {
-    /// <summary>The maximum size of a frozen base that model files include. A larger base is referenced by its digest.</summary>
+    /// <summary>
+    /// The maximum number of values in a frozen base model that is embedded in model files. A larger base model is referenced
+    /// by its digest.
+    /// </summary>
     private const long FiledValuesMax = 100_000_000;
 
     /// <exception cref="MalformedInputException">The settings or the file do not fit the trainer's model.</exception>
@@ -61,8 +64,8 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     }
 
     /// <summary>
-    /// Whether a trainer can serve a run whose vector differs from its own. If the initial model has no roles, the seed node
-    /// also sends frozen tensors, and may use an alias of a tensor's name.
+    /// Whether a trainer can serve a run whose exchanged tensors differ from the trainer's own selection. If the initial model
+    /// records no tensor roles, the seed node also sends frozen tensors, and may refer to a tensor by an alias.
     /// </summary>
     public static bool CanFollow(TrainerTensors tensors, ModelShape run, IReadOnlyList<string> patterns)
     {
@@ -72,7 +75,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         return !sent.Contains(null) && (patterns.Count > 0 ? sent.SetEquals(trained) : sent.IsSupersetOf(trained));
     }
 
-    /// <summary>Returns the shape of the vector that the site's own settings select.</summary>
+    /// <summary>Returns the shape of the exchanged vector according to the site's own settings.</summary>
     private static ModelShape VectorOf(TrainerTensors tensors, IReadOnlyList<string> patterns)
     {
         Tensor[] floats =
@@ -94,8 +97,8 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
             tensors.Find(name)!.Role == Tensor.Buffer);
 
     /// <summary>
-    /// Returns the frozen tensors that a file supplies. The file must have all of them, unless it is an adapter and the script
-    /// loads the base.
+    /// Returns the frozen tensors that a file supplies. The file must contain all frozen tensors, unless it holds an adapter
+    /// and the script loads the base model.
     /// </summary>
     private static Dictionary<Tensor, StoredTensor> Given(WeightsFile file, Tensor[] rest)
     {
@@ -155,7 +158,8 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     }
 
     /// <summary>
-    /// Has the trainer write tensors to a temporary file, which is then unlinked and lasts until its last reader closes it.
+    /// Asks the trainer to write tensors to a temporary file. The file is then unlinked, and remains readable until its last
+    /// reader closes it.
     /// </summary>
     private static IReadOnlyList<StoredTensor> Saved(TrainerProcesses processes, string[] names)
     {

@@ -1,11 +1,13 @@
 namespace FedActors.Federation.Tasks;
 
 /// <summary>
-/// Creates the task of a run whose training is done by trainer processes. They define the model's tensors and may own the data.
+/// Creates the task for a run that trains in separate trainer processes. Those processes define the model's tensors and may
+/// load the data themselves.
 /// </summary>
 internal static class ProcessTask
 {
-    // These default to 1, because multi-threaded sums are not reproducible. Users can set them to use more threads.
+    // These environment variables default to 1, because multi-threaded sums are not reproducible. Users can override them to
+    // use more threads.
     private static readonly string[] ThreadVariables = ["OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"];
 
     /// <exception cref="MalformedInputException">
@@ -152,7 +154,7 @@ internal static class ProcessTask
     private static int ProcessesMaxOf(FederationOptions options) =>
         options is { Site: not null, Model.IsOfScript: true } ? 1 : Math.Min(options.ThreadCount, options.Data.Centres);
 
-    /// <summary>Returns the run's script settings, overridden by the site's.</summary>
+    /// <summary>Returns the run's script settings, with the site's own settings taking precedence.</summary>
     private static JsonElement SettingsOf(FederationOptions options) => JsonElement.Parse(new ConfigSection(
         HoconDocument.ParseText($"all = {options.Model.Settings}\nall = {options.Trainer.Settings}", "model.settings")).FreeSection("all")!);
 
@@ -227,7 +229,8 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
     public IEvaluator? FitOf(ClientId client) => Part(client, examples?.Train[client.Value], isTraining: true);
 
     /// <summary>
-    /// Returns a trainer with wrong labels. A script's own examples cannot be relabelled, so it trains normally.
+    /// Returns a trainer whose examples have wrong labels. Examples that a script loads itself cannot be relabelled, so such a
+    /// script trains normally.
     /// </summary>
     public ITrainer MisledTrainerOf(ClientId client) => new ProcessTrainer(processes, client.Value, examples?.Train[client.Value].Mislabelled(), secrets);
 

@@ -17,8 +17,8 @@ internal sealed class SyntheticSites(Func<ClientId, long> examplesOf) : ISiteTra
 }
 
 /// <summary>
-/// Generates an update instead of training: uniform in [-0.01, 0.01), from the stream (random seed, round, client,
-/// SyntheticUpdate). It serves runs that test rounds, faults, memory use or scale instead of learning.
+/// Generates a random update instead of training. Values are uniform in [-0.01, 0.01), from a random stream keyed by (random
+/// seed, round, client, SyntheticUpdate). Used by runs that test rounds, faults, memory use or scale instead of learning.
 /// </summary>
 /// <param name="examples">The site's real or simulated number of examples; at least 1.</param>
 internal sealed class SyntheticTrainer(long examples) : ITrainer
@@ -44,7 +44,7 @@ internal sealed class SyntheticTrainer(long examples) : ITrainer
                 cancellation.ThrowIfCancellationRequested();
             }
 
-            // The upper 24 bits are all that a float32 in [0, 1) can hold.
+            // Use only the upper 24 random bits, because a float32 has 24 bits of precision.
             update[i] = (((random.NextUInt32() >> 8) * (2f / (1 << 24))) - 1) * Magnitude;
         }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Federation.Tasks;
 
-/// <summary>The operating system's cryptographic generator: for keys, masks and noise of real runs.</summary>
+/// <summary>The operating system's cryptographic random number generator, used for keys, masks and noise in real runs.</summary>
 internal sealed class SystemRandomness : ISecretRandomness
 {
     public static SystemRandomness Instance { get; } = new();

@@ -1,6 +1,8 @@
 namespace FedActors.Federation.Tasks;
 
-/// <summary>The examples of a task on a table, so that it can be trained again without a fold.</summary>
+/// <summary>
+/// The examples of a task that trains on a table, kept so that cross-validation can retrain with each fold held out.
+/// </summary>
 internal sealed record TableExamples(ModelSpec Spec, SiteExamples Examples)
 {
     /// <inheritdoc cref="TrainedFolds(ModelSpec, ExampleSet, int[], FoldTerms, int)"/>

@@ -19,8 +19,8 @@ internal static class TableLoader
 
         TableOptions said = table.Options;
 
-        // A hand-written schema usually has no scales, so they are fitted here. An agreed schema, or the one that an initial
-        // model was trained with, is used unchanged.
+        // A hand-written schema usually has no scaling parameters, so they are fitted here. A schema that the sites agreed on,
+        // or that an initial model was trained with, is used unchanged.
         bool isFitted = given is null || (options.Data.AgreedSchema is null && options.Model.From is null && !given.IsScaled);
         Schema schema = given is null ? SchemaFit.Of(table.Profile, said) is var found && csv.KeepsOrder ? found : found.ByName() : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
         TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);
@@ -57,7 +57,7 @@ internal static class TableLoader
         return ([.. sides[true]], [.. sides[false]]);
     }
 
-    /// <summary>Divides the rows among the sites. A group's rows stay with its first row, unless their keys differ.</summary>
+    /// <summary>Divides the rows among the sites. Rows with the same group and the same key are kept together.</summary>
     private static (int[][] Trained, int[][] Kept) Divide(TableRows rows, int[] train, Func<PartitionInput, (int[][] Train, int[][] Kept)> divide)
     {
         int[][]? together = rows.Groups is { } groups ? [.. train.GroupBy(row => (groups[row], rows.Keys?[row])).Select(group => group.ToArray())] : null;

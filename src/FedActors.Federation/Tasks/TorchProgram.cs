@@ -4,8 +4,8 @@ using System.Diagnostics;
 namespace FedActors.Federation.Tasks;
 
 /// <summary>
-/// The program that trains with libtorch. Its packages are larger than the rest of FedActors, so it is downloaded and built
-/// when a run first needs it.
+/// The trainer program that uses libtorch. Its packages are larger than the rest of FedActors, so they are downloaded and the
+/// program is built only when a run first needs it.
 /// </summary>
 internal static class TorchProgram
 {
@@ -34,8 +34,8 @@ internal static class TorchProgram
             Arguments = [program, .. arguments],
             Environment = new Dictionary<string, string>
             {
-                // A task leaves little garbage. With the default generation 0 size, the process would appear to grow for a
-                // thousand tasks. The value is hexadecimal.
+                // Each task allocates little memory, so with the default generation 0 size the process would grow for about a
+                // thousand tasks before the first garbage collection. The value is hexadecimal.
                 ["DOTNET_GCgen0size"] = "0x200000",
                 ["DOTNET_gcConcurrent"] = "0",
 
@@ -50,7 +50,7 @@ internal static class TorchProgram
 
     private static string Build(string what)
     {
-        // The user's data folder survives an update of the tool or of a program that uses the package.
+        // Use the user's data folder, because it is preserved when the tool, or a program that uses the package, is updated.
         string own = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify), "fedactors", "trainer");
         if (new[] { Path.Combine(AppContext.BaseDirectory, "trainer"), own }.Select(folder => Path.Combine(folder, $"{Project}.dll")).FirstOrDefault(File.Exists) is { } there)
         {
@@ -64,7 +64,7 @@ internal static class TorchProgram
         var start = new ProcessStartInfo(Path.Combine(root, Launcher), [Command]) { RedirectStandardOutput = true, RedirectStandardInput = true, UseShellExecute = false };
         try
         {
-            // The build's progress messages pass through on standard error.
+            // The build writes its progress messages directly to this process's standard error.
             using Process process = Process.Start(start)!;
             process.StandardInput.Close();
             process.StandardOutput.ReadToEnd();

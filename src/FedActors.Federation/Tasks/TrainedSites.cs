@@ -16,7 +16,7 @@ internal interface ISiteTrainers
     /// <summary>Creates a single-threaded evaluator for the site's training examples, or returns null if it has none.</summary>
     IEvaluator? FitOf(ClientId client);
 
-    /// <summary>Returns a trainer for the same site whose examples have wrong labels.</summary>
+    /// <summary>Returns a trainer that uses the site's examples with wrong labels.</summary>
     ITrainer MisledTrainerOf(ClientId client);
 }
 
@@ -53,7 +53,7 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
             return made;
         }
 
-        // Two threads may each create a trainer. The first to publish wins, and both use that one.
+        // Two threads may each create a trainer. Both then use whichever trainer was stored first.
         Interlocked.CompareExchange(ref trainer, TrainerOn(examples[client.Value]), null);
         return trainer!;
     }

@@ -9,7 +9,7 @@ internal sealed record AttackOptions
     public double? Strength { get; init; }
 }
 
-/// <summary>The forged update that malicious sites send instead of their real one.</summary>
+/// <summary>The kinds of forged update that malicious sites send instead of their real update.</summary>
 internal enum AttackKind
 {
     None,
@@ -17,13 +17,16 @@ internal enum AttackKind
     /// <summary>The negated update, scaled up.</summary>
     SignFlip,
 
-    /// <summary>Gaussian noise with a multiple of the update's norm.</summary>
+    /// <summary>Gaussian noise whose norm is a multiple of the real update's norm.</summary>
     Gaussian,
 
-    /// <summary>"A little is enough": the honest mean, with each parameter shifted too little to be an outlier.</summary>
+    /// <summary>
+    /// The "A little is enough" attack: the mean of the honest updates, with each parameter shifted by an amount too small to
+    /// be detected as an outlier.
+    /// </summary>
     Alie,
 
-    /// <summary>Inner-product manipulation: the honest mean, scaled down and negated.</summary>
+    /// <summary>Inner-product manipulation: the mean of the honest updates, scaled down and negated.</summary>
     Ipm,
 
     /// <summary>An update trained on wrong labels.</summary>

@@ -6,12 +6,14 @@ namespace FedActors.Simulation.Attacks;
 internal static class Forgeries
 {
     /// <summary>
-    /// Returns -c x. If c exceeds (1 - a) / a, where a is the fraction of attackers, the overall mean points in the wrong
-    /// direction.
+    /// Returns -c x, where x is the real update and c the attack's strength. If c exceeds (1 - a) / a, where a is the fraction
+    /// of attackers, the overall mean points in the wrong direction.
     /// </summary>
     public static float[] SignFlip(float[] own, double strength) => Scaled(own, -strength);
 
-    /// <summary>Returns Gaussian noise with an expected norm of c ||x||.</summary>
+    /// <summary>
+    /// Returns Gaussian noise with an expected norm of c ||x||, where x is the real update and c the attack's strength.
+    /// </summary>
     public static float[] Gaussian(float[] own, double strength, SeededRandom random)
     {
         double deviation = strength * Math.Sqrt(Reductions.NormSquared(own) / own.Length);
@@ -40,8 +42,8 @@ internal static class Forgeries
     }
 
     /// <summary>
-    /// Returns the largest z at which the attackers are still closer to the mean than enough honest updates: Phi(z) = (n - m -
-    /// s) / (n - m), where s = floor(n / 2 + 1) - m honest updates must lie further out.
+    /// Returns the largest z that keeps the attackers closer to the mean than s of the honest updates. With n updates and m
+    /// attackers, s = floor(n / 2 + 1) - m and Phi(z) = (n - m - s) / (n - m).
     /// </summary>
     public static double AlieDistance(int updates, int attackers)
     {
@@ -57,7 +59,7 @@ internal static class Forgeries
         return high;
     }
 
-    /// <summary>-epsilon times the mean of the honest updates.</summary>
+    /// <summary>Returns -epsilon times the mean of the honest updates.</summary>
     /// <remarks>C. Xie, O. Koyejo, I. Gupta, "Fall of empires: breaking Byzantine-tolerant SGD by inner product manipulation", UAI 2019.</remarks>
     public static float[] Ipm(IReadOnlyList<float[]> honest, double epsilon)
     {
@@ -71,7 +73,8 @@ internal static class Forgeries
     }
 
     /// <summary>
-    /// Returns gamma x. With gamma = n / m, m of n updates move the model to the one that the attackers trained.
+    /// Returns the poisoned update multiplied by gamma. With gamma = n / m, m attackers among n sites replace the global model
+    /// with the one that they trained.
     /// </summary>
     /// <remarks>E. Bagdasaryan, A. Veit, Y. Hua, D. Estrin, V. Shmatikov, "How to backdoor federated learning", AISTATS 2020, section 3.</remarks>
     public static float[] Replacement(float[] poisoned, double gamma) => Scaled(poisoned, gamma);

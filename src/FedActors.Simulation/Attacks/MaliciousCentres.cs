@@ -31,7 +31,7 @@ internal sealed class MaliciousCentres
     /// Returns a site's work for a task, honest or malicious. Call it on the event loop's thread; the work may run on any
     /// thread.
     /// </summary>
-    /// <param name="plan">The open round, whose cohort the attackers know; null if it has ended.</param>
+    /// <param name="plan">The open round's plan, from which the attackers learn the cohort; null if the round has ended.</param>
     public Func<CancellationToken, LocalUpdate> WorkOf(LocalCentre centre, TrainingTask asked, ModelVector model, RoundPlan? plan)
     {
         if (_options.Kind is AttackKind.LabelFlip or AttackKind.ModelReplacement && Has(asked.Client))
@@ -47,7 +47,7 @@ internal sealed class MaliciousCentres
         }
 
         Sha256Digest digest = ModelFile.Digest(model);
-        // A site's saved state is private, so attackers see the update that it would send without that state.
+        // A site's saved state is private, so attackers see the update that the site would send without that state.
         bool isForgetful = !_task.Strategy.NeedsMemory(asked.Local);
         Lazy<LocalUpdate> own = isForgetful ? Honest(asked, model, digest) : new(() => LocalRound.Run(centre, asked, model, CancellationToken.None));
         Lazy<LocalUpdate>[] others = !Has(asked.Client) || plan is null || plan.Round != asked.Round ? [] :
@@ -70,7 +70,8 @@ internal sealed class MaliciousCentres
     };
 
     /// <summary>
-    /// Forges a colluding attacker's update. If its round has ended and no honest updates are known, it sends its real update.
+    /// Forges a colluding attacker's update. If the round has ended and no honest updates are known, returns the attacker's
+    /// real update.
     /// </summary>
     private float[] Together(float[] own, float[][] honest, int updates, int attackers) => honest.Length == 0 ? own : _options.Kind switch
     {

@@ -4,7 +4,7 @@ namespace FedActors.Simulation.Chaos;
 /// A test computation that exposes any bit error: each query is a hash of all earlier sums, and the lengths of queries and
 /// answers vary.
 /// </summary>
-/// <remarks>A state is the count of finished rounds in one byte, followed by that hash.</remarks>
+/// <remarks>The state consists of one byte with the number of finished rounds, followed by the hash of all sums so far.</remarks>
 internal sealed class ChaosComputation(int rounds) : IQuerySource
 {
     private const int AnswerLengthMax = 12;
@@ -24,7 +24,10 @@ internal sealed class ChaosComputation(int rounds) : IQuerySource
 
     public byte[] Finish(ReadOnlyMemory<byte> state) => state[1..].ToArray();
 
-    /// <summary>The query of each round and then the result, computed without rounds, masks or faults.</summary>
+    /// <summary>
+    /// Returns the expected query of each round followed by the expected result, computed directly without the round protocol,
+    /// masks or faults.
+    /// </summary>
     public List<byte[]> Expected(int sites)
     {
         List<byte[]> blobs = [];

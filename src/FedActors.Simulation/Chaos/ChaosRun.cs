@@ -1,6 +1,9 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Runs one chaos world under the checkers: injects faults, heals them, and requires convergence.</summary>
+/// <summary>
+/// Runs one simulated world for a chaos test: injects faults, ends them, and requires the runs to make progress afterwards.
+/// Checkers verify the invariants throughout.
+/// </summary>
 internal sealed class ChaosRun
 {
     private readonly List<Violation> _violations = [];
@@ -57,8 +60,8 @@ internal sealed class ChaosRun
     }
 
     /// <summary>
-    /// Heals all faults and requires every run to advance: first the active runs, then the paused ones after resuming, then
-    /// those that wait for a privacy turn.
+    /// Ends all faults and requires every run to make progress: first the active runs, then the paused runs once resumed, then
+    /// the runs waiting for another run of the same privacy population.
     /// </summary>
     private void Heal()
     {
@@ -81,7 +84,7 @@ internal sealed class ChaosRun
         while (IsIntact && next.Length > 0);
     }
 
-    /// <summary>Requires these runs to advance without intervention once the faults are healed.</summary>
+    /// <summary>Requires the given runs to make progress without intervention once all faults have ended.</summary>
     private void Converge(LivenessChecker[] runs)
     {
         Array.ForEach(runs, run => run.Expect(_world.RoundsAfterHealing));

@@ -1,9 +1,11 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Runs worlds with random faults, one per random seed.</summary>
+/// <summary>Runs simulated worlds with random faults, one world per random seed.</summary>
 internal static class ChaosRunner
 {
-    /// <summary>One world in this many is run twice, and must behave identically both times.</summary>
+    /// <summary>
+    /// The interval between determinism checks: every nth world is run twice and must behave identically both times.
+    /// </summary>
     public const int RepeatEvery = 20;
 
     private const int FailuresMax = 10;
@@ -11,20 +13,23 @@ internal static class ChaosRunner
     // The number of worlds per thread that may run ahead of the slowest one, so that results do not accumulate.
     private const int AheadPerThread = 16;
 
-    /// <summary>Runs consecutive random seeds, starting at <paramref name="firstSeed"/>. Stops after ten failures.</summary>
+    /// <summary>
+    /// Runs the worlds of consecutive random seeds, starting at <paramref name="firstSeed"/>. Stops after ten failures.
+    /// </summary>
     /// <param name="progress">
     /// An optional callback that receives the numbers of completed and failed worlds after each world.
     /// </param>
     /// <param name="narrate">An optional callback that receives each world's options, faults and events as text.</param>
     /// <param name="wallSeconds">Returns the wall-clock time in seconds since a fixed origin.</param>
     /// <param name="threads">
-    /// The number of worlds that run concurrently, which does not affect results; 0 for one per core. Narrated worlds run
-    /// sequentially.
+    /// The number of worlds that run concurrently; 0 for one per core. It does not affect results. Worlds run sequentially if
+    /// their events are printed.
     /// </param>
     /// <param name="runs">
-    /// The number of runs in each world. If null, the random seed decides this, and also whether the world trains or computes.
+    /// The number of runs in each world. If null, the random seed determines both the number of runs and whether the world
+    /// trains a model or runs a computation.
     /// </param>
-    /// <param name="computes">Whether every world has a computation as its one run.</param>
+    /// <param name="computes">Whether every world runs a single computation instead of training.</param>
     public static ChaosSummary Run(
         ulong firstSeed, int seeds, Action<int, int>? progress, Action<string>? narrate, Func<double> wallSeconds,
         CancellationToken stop, int threads = 0, int? runs = null, bool computes = false)
@@ -36,7 +41,7 @@ internal static class ChaosRunner
         long events = 0, rounds = 0;
         double virtualSeconds = 0;
         int width = narrate is not null ? 1 : threads == 0 ? Environment.ProcessorCount : threads;
-        // The calling thread only collects results, unless it is the only thread.
+        // The calling thread runs no worlds unless it is the only thread; it just collects the results.
         using var jobs = new ParallelJobs(width == 1 ? 1 : width + 1);
         var ahead = new Queue<ParallelJobs.Job<Outcome>>();
         int begun = 0;
@@ -112,12 +117,12 @@ internal sealed record ChaosSummary(
 
 /// <summary>A random seed whose world violated an invariant.</summary>
 /// <param name="Detail">What was found and what was expected.</param>
-/// <param name="Faults">The minimal faults that reproduce the failure, one per line.</param>
-/// <param name="FaultsBefore">The number of faults before shrinking.</param>
+/// <param name="Faults">A minimal set of faults that reproduces the failure, one per line.</param>
+/// <param name="FaultsBefore">The number of faults before the list was minimised.</param>
 internal sealed record ChaosFailure(ulong Seed, string Invariant, string Detail, IReadOnlyList<string> Faults, int FaultsBefore);
 
-/// <summary>The result of one world.</summary>
+/// <summary>The result of simulating one world.</summary>
 /// <param name="Violation">The first violated invariant, or null.</param>
-/// <param name="StateHash">A hash of everything that happened and of the journal.</param>
+/// <param name="StateHash">A hash of all simulated events and of the journal.</param>
 internal sealed record ChaosVerdict(
     Violation? Violation, ulong StateHash, long Events, int Rounds, double VirtualSeconds, IReadOnlyDictionary<string, long> FaultCounts);

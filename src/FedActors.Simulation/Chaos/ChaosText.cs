@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Formats a world and its events as text, for the replay of one random seed.</summary>
+/// <summary>Formats a simulated world and its events as text, for replaying a single random seed.</summary>
 internal static class ChaosText
 {
     public static string Of(ChaosWorld world)
@@ -34,7 +34,7 @@ internal static class ChaosText
         return string.Join('\n', lines);
     }
 
-    /// <summary>Reports every later event of the cluster, one per line.</summary>
+    /// <summary>Reports each subsequent event in the cluster as one line of text.</summary>
     public static void Narrate(SimulatedCluster cluster, Action<string> narrate)
     {
         foreach (SimulatedRun run in cluster.Runs)

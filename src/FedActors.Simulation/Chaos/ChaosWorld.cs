@@ -1,6 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>The options of one world, all derived from its random seed: population, run, network, machines and faults.</summary>
+/// <summary>
+/// The options of one simulated world, all derived from its random seed: population, run, network, machines and faults.
+/// </summary>
 internal sealed record ChaosWorld
 {
     private const int SeedsMax = 5, TargetsMax = 1000;
@@ -22,7 +24,7 @@ internal sealed record ChaosWorld
     /// <summary>The strategy of the first run.</summary>
     public required Strategy Strategy { get; init; }
 
-    /// <summary>Whether some machines may be too slow for every deadline.</summary>
+    /// <summary>Whether some machines may be too slow ever to meet a deadline.</summary>
     public bool HasSlowTail { get; init; }
 
     /// <summary>The runs in addition to the first; see <see cref="ConcurrentWorlds"/>.</summary>
@@ -62,7 +64,8 @@ internal sealed record ChaosWorld
             Centres = centres,
             FaultSpan = faultSpan,
             RoundsAfterHealing = 2 + random.NextInt(3),
-            // Each round needs at most its deadline. Before the first one, silent members must be detected and tasks resent.
+            // Each round takes at most one deadline. Before the first round, the leader also needs time to detect unresponsive
+            // sites and resend tasks.
             LivenessLimit = (deadline * 12) + TimeSpan.FromSeconds(120),
             Cluster = new ClusterOptions
             {
@@ -136,8 +139,8 @@ internal sealed record ChaosWorld
     };
 
     /// <summary>
-    /// Generates machines that can meet the deadline. The slowest one, or the median one if there is a slow tail, needs at most
-    /// a third of it.
+    /// Generates machines that can meet the deadline. The slowest machine, or the median one if the speeds have a slow tail,
+    /// needs at most a third of the deadline.
     /// </summary>
     private static DeviceOptions DrawDevices(SeededRandom random, bool hasTail, int centres, ulong seed, TimeSpan deadline)
     {
@@ -163,7 +166,8 @@ internal sealed record ChaosWorld
     {
         FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(kind => !kind.StrikesRun())];
         var faults = new List<Fault>();
-        // Most worlds leave time to recover between faults; one in ten leaves hardly any.
+        // Most worlds leave time to recover between faults; one world in ten has up to four times as many faults and leaves
+        // hardly any time.
         int count = random.NextInt(random.NextBool(0.1) ? 4 * countMax : countMax);
         for (int i = 0; i < count; i++)
         {

@@ -2,8 +2,8 @@ namespace FedActors.Simulation.Chaos;
 
 /// <summary>
 /// Checks the commit invariants: each epoch has one committer; epochs never decrease; no round is added after a newer lease was
-/// acquired; an acknowledged round is never lost or changed; and the records form one chain without gaps, which no site saw
-/// contradicted.
+/// acquired; an acknowledged round is never lost or changed; the records form one chain without gaps; and no site receives a
+/// report that contradicts the chain.
 /// </summary>
 internal sealed class CommitChecker : WorldChecker
 {
@@ -71,8 +71,8 @@ internal sealed class CommitChecker : WorldChecker
 
     private void OnCommitted(int process, RoundRecord record, Sha256Digest hash)
     {
-        // An append first tried before the newer lease may still be confirmed as durable. One first tried after it must be
-        // fenced.
+        // An append that was first attempted before the newer lease was acquired may still be confirmed as durable. A later
+        // append must be fenced.
         Require(
             "stale-leader-fenced", _leaseWhenFirstAsked[hash] <= record.Epoch.Value,
             $"round {record.Round} of epoch {record.Epoch} was committed although the lease was already at epoch "

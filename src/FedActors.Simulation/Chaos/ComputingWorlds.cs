@@ -1,14 +1,16 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Generates worlds whose single run is a computation, which must finish after healing.</summary>
+/// <summary>
+/// Generates simulated worlds whose single run is a computation. The computation must finish once all faults have ended.
+/// </summary>
 internal static class ComputingWorlds
 {
     private static readonly WorldSize Small =
         new(CentresMax: 6, CentresMaxRarely: 12, SpanSeconds: 15, SpanSecondsMore: 75, FaultsMax: 15);
 
     /// <summary>
-    /// Generates the world of a random seed for <c>fedactors chaos</c>. A quarter of the single-run worlds compute instead of
-    /// training.
+    /// Generates the world for a random seed in <c>fedactors chaos</c>. A quarter of the single-run worlds run a computation
+    /// instead of training.
     /// </summary>
     public static ChaosWorld DrawAny(ulong seed) => ConcurrentWorlds.Draw(seed) is var world
         && (world.Concurrent.Count > 0 || !new SeededRandom(seed, 0, 20, RandomPurpose.World).NextBool(0.25)) ? world

@@ -47,7 +47,7 @@ internal static class ConcurrentWorlds
             ShareBudget(setups, random);
         }
 
-        // Deadlines allow for the time that a task waits for those of the other runs.
+        // Deadlines include the time that a task spends waiting for other runs' tasks.
         int slots = 1 + random.NextInt(random.NextBool(0.5) ? 1 : count);
         double load = (double)count / slots;
         setups = Array.ConvertAll(setups, setup => setup with { Run = setup.Run with { Deadline = setup.Run.Deadline * load } });
@@ -94,8 +94,8 @@ internal static class ConcurrentWorlds
         privacy with { Population = population, NoiseMultiplier = Math.Round(privacy.NoiseMultiplier * 2) / 2 };
 
     /// <summary>
-    /// Chooses how a run ends: it may finish its rounds, be stopped or fail. It may also be paused, briefly or until after
-    /// healing.
+    /// Chooses how a run ends: it may finish its rounds, be stopped or fail. It may also be paused, either briefly or until all
+    /// faults have ended.
     /// </summary>
     private static RunOptions DrawEnd(
         RunOptions run, int index, TimeSpan start, TimeSpan span, SeededRandom random, List<Fault> faults)
@@ -122,7 +122,10 @@ internal static class ConcurrentWorlds
             faults.Add(new Fault(start + ((span - start) * random.NextDouble()), kind, index, duration));
     }
 
-    /// <summary>Turns two or more runs into private runs of one population, with a total budget for a few rounds.</summary>
+    /// <summary>
+    /// Converts two or more runs into differentially private runs that share one population, with a total budget that suffices
+    /// for a few rounds.
+    /// </summary>
     private static void ShareBudget(RunSetup[] setups, SeededRandom random)
     {
         double? budget = null;

@@ -2,8 +2,8 @@ namespace FedActors.Simulation.Chaos;
 
 /// <summary>
 /// Checks how updates are counted. Each client's work for a round counts at most once, either in that round or within the
-/// staleness bound. Every counted client was selected, and the quorum was met. No update weighs more than announced, and in an
-/// asynchronous run its weight matches its staleness.
+/// staleness bound. Every counted client was selected, and the quorum was met. No update's weight exceeds what its site
+/// announced, and in an asynchronous run the weight matches the update's staleness.
 /// </summary>
 internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report) : WorldChecker(run, report)
 {
@@ -47,8 +47,8 @@ internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report
     }
 
     /// <summary>
-    /// Checks that no update claims more examples than announced, and that its weight matches them (at most, for a carried
-    /// update).
+    /// Checks that no update claims more examples than its site announced, and that its weight matches its example count. An
+    /// update carried over from an earlier round may have a lower weight.
     /// </summary>
     private void CheckWeight(RoundRecord record, AcceptedUpdate update)
     {

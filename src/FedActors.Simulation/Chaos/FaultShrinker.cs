@@ -4,7 +4,10 @@ namespace FedActors.Simulation.Chaos;
 /// <remarks>A. Zeller, R. Hildebrandt, "Simplifying and isolating failure-inducing input", IEEE TSE 2002: ddmin.</remarks>
 internal static class FaultShrinker
 {
-    /// <summary>The maximum number of tries. Each runs a whole world, and by then the list is short enough to read.</summary>
+    /// <summary>
+    /// The maximum number of subsets to try. Each try simulates a whole world, and after this many the list is short enough to
+    /// read.
+    /// </summary>
     private const int TriesMax = 300;
 
     /// <summary>

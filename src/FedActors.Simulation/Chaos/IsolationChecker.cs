@@ -1,14 +1,14 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks that runs are isolated: a site trains only a run's own tasks for it, no sum includes an update from another run, and
-/// a journal holds only its own run's records. <see cref="SumChecker"/> covers masked updates.
+/// Checks that runs are isolated: a site trains each task only for the run that sent it, no sum includes an update from another
+/// run, and a journal holds only its own run's records. <see cref="SumChecker"/> covers masked updates.
 /// </summary>
 internal sealed class IsolationChecker : WorldChecker
 {
     private const string Invariant = "runs-are-isolated";
 
-    // For each body, a bit mask of the runs that produced it. Compressed updates of two runs can be identical.
+    // For each update body, a bit mask of the runs that produced it. Compressed updates of two runs can be identical.
     private readonly Dictionary<Sha256Digest, ulong> _trainedFor = [];
 
     public IsolationChecker(SimulatedCluster cluster, Action<Violation> report)

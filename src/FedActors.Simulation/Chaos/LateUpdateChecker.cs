@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks that a late update that was counted eventually appears in a record, even after a failover. The exceptions are that
-/// its site crashed, still keeps the update, dropped it for newer ones, or received a refusal.
+/// Checks that every counted late update eventually appears in a record, even after a failover. An update is exempt if its site
+/// crashed, still holds it, dropped it in favour of newer updates, or received a refusal.
 /// </summary>
 internal sealed class LateUpdateChecker : WorldChecker
 {
@@ -20,8 +20,8 @@ internal sealed class LateUpdateChecker : WorldChecker
 
             _committed = happened is RunEvent.RoundCommitted committed ? committed.Record.Round.Value : _committed;
 
-            // An update for the open round is offered again whenever that round is requested. A leader that resumes from a
-            // pause may count an update that its successor has already refused.
+            // Skip updates for the open round, which sites resend whenever that round is requested. Also skip an update that a
+            // leader counted on resuming from a pause, after its successor had refused it.
             if (happened is RunEvent.UpdateLate { Counted: true } late && late.Key.Round.Value <= _committed
                 && !(_refused.TryGetValue(late.Key, out Epoch refused) && refused.CompareTo(aggregator.Epoch) > 0) && ProcessOf(late) is { } centre)
             {
@@ -30,7 +30,7 @@ internal sealed class LateUpdateChecker : WorldChecker
         };
         run.Speaks += (aggregator, message) =>
         {
-            // A concurrent run that is stopped gets no later record, and its sites drop their kept updates.
+            // A stopped concurrent run commits no further records, and its sites discard the updates that they still hold.
             if (message is ClientMessage.RunEnded && Cluster.HasConcurrentRuns)
             {
                 _promises.Clear();
@@ -52,7 +52,8 @@ internal sealed class LateUpdateChecker : WorldChecker
         HashSet<(int Round, ClientId Client)> counted = [.. Run.Journal.ReadDisk().SelectMany(record => record.Accepted).Select(update => (update.TrainedFor.Value, update.Client))];
         foreach (((TaskKey key, ClientId client), Promise promise) in _promises)
         {
-            // A real session never reorders messages. With reordering, a client may receive an earlier commit after the count.
+            // A real session never reorders messages. With simulated reordering, a client may be notified of an earlier commit
+            // after being notified that its update was counted.
             bool isOpen = promise.Committed == _committed || Cluster.Options.Network.Reorder > 0;
             bool isKept = promise.Centre.Machine.Keeps(key) || promise.Centre.Machine.LentGivenUp > promise.GivenUp;
             Require(
@@ -71,8 +72,8 @@ internal sealed class LateUpdateChecker : WorldChecker
     }
 
     /// <summary>
-    /// Returns the process that keeps the update, or else the one that was given the task. Null if that process has died and no
-    /// newer one has the update.
+    /// Returns the process that holds the update or, failing that, the process that received the task. Returns null if that
+    /// process has died and no newer one holds the update.
     /// </summary>
     private SiteClient? ProcessOf(RunEvent.UpdateLate late)
     {

@@ -1,8 +1,9 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks the leadership invariants: no epoch is led twice; a leader steps down in time by its own clock; an aggregator sends
-/// and commits nothing after its seed node steps down; and every leader resumes after the last committed round.
+/// Checks the leadership invariants: each epoch has at most one leader; a leader steps down in time according to its own clock;
+/// an aggregator sends and commits nothing after its seed node steps down; and every leader resumes after the last committed
+/// round.
 /// </summary>
 internal sealed class LeaderChecker : WorldChecker
 {
@@ -44,8 +45,8 @@ internal sealed class LeaderChecker : WorldChecker
             $"aggregator {process.Number} leads in epoch {process.Epoch} and starts round {plan.Round}; the journal ends with round {last}");
         if (IsOverdue(process))
         {
-            // A clock jump or a process pause is detected within the same instant, but possibly not first, so check just
-            // afterwards.
+            // A leader detects a clock jump or a process pause in the same virtual instant, but possibly after this check would
+            // run, so check one microsecond later.
             Cluster.Loop.After(TimeSpan.FromMicroseconds(1), () => Require(
                 "leader-stops-in-time", !IsOverdue(process),
                 $"aggregator {process.Number} started round {plan.Round} in epoch {process.Epoch} at {process.Seed.Time.Now}; "

@@ -1,7 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks that a run commits rounds after healing, regardless of the other runs, and that no other run causes it to end.
+/// Checks that a run commits rounds once all faults have ended, regardless of the other runs, and that no other run causes it
+/// to end.
 /// </summary>
 internal sealed class LivenessChecker : WorldChecker
 {
@@ -11,7 +12,8 @@ internal sealed class LivenessChecker : WorldChecker
     private int _from;
     private int _goal;
 
-    // Training can diverge over the many rounds of a concurrent world. The run then correctly keeps refusing the same update.
+    // Training can diverge over the many rounds of a world with concurrent runs. The run then correctly keeps refusing the same
+    // update.
     private bool _hasDiverged;
 
     public LivenessChecker(SimulatedRun run, Action<Violation> report)
@@ -36,12 +38,12 @@ internal sealed class LivenessChecker : WorldChecker
 
     public int Committed { get; private set; }
 
-    /// <summary>Whether the run stalled at the end because the sites reached their reveal limit.</summary>
+    /// <summary>Whether the run finally stalled because the sites reached their limit on unmasking a round.</summary>
     public bool IsSpent { get; private set; }
 
     /// <summary>
-    /// Whether the run can be expected to advance: it is not paused, not waiting for its privacy population, and its trainer
-    /// works.
+    /// Whether the run can be expected to make progress: it is not paused, it is not waiting for another run of its privacy
+    /// population, and its trainer works.
     /// </summary>
     public bool CanAdvance => Run is { DesiredState: not RunWish.Pause, IsTrainerBroken: false, WaitsFor: null };
 
@@ -71,8 +73,8 @@ internal sealed class LivenessChecker : WorldChecker
     };
 
     /// <summary>
-    /// Whether too few sites are still willing to unmask the open round's sum. Leaders that crashed between unmasking and
-    /// commit have used up the reveal limit.
+    /// Whether too few sites can still help unmask the open round's sum. This happens if leaders crash between unmasking and
+    /// commit often enough to exhaust the sites' limit on unmasking a round.
     /// </summary>
     private bool HasReachedRevealLimit()
     {

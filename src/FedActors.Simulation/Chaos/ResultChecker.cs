@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks that a computation commits exactly the same queries and result as it would without faults. If it is masked, no answer
-/// reaches an aggregator in the clear, and no site reuses a mask.
+/// Checks that a computation commits exactly the same queries and result as it would without faults. With secure aggregation,
+/// also checks that no answer reaches an aggregator unmasked and that no site reuses a mask.
 /// </summary>
 internal sealed class ResultChecker : WorldChecker
 {

@@ -65,7 +65,8 @@ internal static class RunDraws
                 PopulationSize = centres,
                 ClipNorm = 0.01 + random.NextDouble(),
                 NoiseMultiplier = 0.5 + (3 * random.NextDouble()),
-                // The budget is unlimited, because a world runs until it has healed and committed a few more rounds.
+                // The privacy budget is unlimited, because a world must keep running until its faults have ended and a few more
+                // rounds are committed.
                 EpsilonMax = double.MaxValue,
                 Delta = 0.5 / centres,
                 Accountant = AccountantKind.Rdp,
@@ -74,7 +75,8 @@ internal static class RunDraws
         };
 
     /// <summary>
-    /// Enables secure aggregation in some worlds. They must have few sites, because key agreement costs real time.
+    /// Enables secure aggregation in some worlds. Only worlds with few sites qualify, because key agreement takes significant
+    /// wall-clock time.
     /// </summary>
     private static RunOptions Masked(RunOptions run, ulong seed, int centres)
     {
@@ -106,7 +108,7 @@ internal static class RunDraws
         };
     }
 
-    /// <summary>Enables a random robust rule in half of the worlds whose quorum is large enough for it.</summary>
+    /// <summary>Enables a randomly chosen robust rule in half of the worlds whose quorum is large enough for that rule.</summary>
     private static RunOptions Robust(RunOptions run, ulong seed)
     {
         var random = new SeededRandom(seed, 0, 4, RandomPurpose.World);
@@ -150,7 +152,9 @@ internal static class RunDraws
         };
     }
 
-    /// <summary>Replaces FedAvg with a random strategy in half of the worlds that are compatible with it.</summary>
+    /// <summary>
+    /// Replaces FedAvg with a randomly chosen strategy in half of the worlds that are compatible with that strategy.
+    /// </summary>
     private static (RunOptions Run, Strategy Strategy) WithStrategy(RunOptions run, ulong seed, int centres)
     {
         var random = new SeededRandom(seed, 0, 6, RandomPurpose.World);

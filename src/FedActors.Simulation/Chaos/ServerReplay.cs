@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Replays the server's side of a strategy over the committed records, without any failure. The state that the real aggregators
-/// produced across failovers must match it bit for bit. Sums use plain integers; the strategy's step is the real one, which has
-/// its own tests.
+/// Replays the server's side of a strategy over the committed records, without any faults. The state that the real aggregators
+/// produced across failovers must match the replayed state bit for bit. Sums use plain integers; the strategy's step is the
+/// production code, which has its own tests.
 /// </summary>
 internal sealed class ServerReplay(SimulatedRun run)
 {
@@ -14,11 +14,12 @@ internal sealed class ServerReplay(SimulatedRun run)
     /// <summary>The digest of the expected server state after the last record; null if the strategy has none.</summary>
     public Sha256Digest? Own => _own is null ? null : ModelFile.Digest(_own);
 
-    /// <param name="whole">The divisor of the sum; null for its total weight.</param>
+    /// <param name="whole">The divisor of the sum; null to use the total weight of the updates.</param>
     public ModelVector Next(ModelVector model, RoundRecord record, double? whole, Func<AcceptedUpdate, float[]> valuesOf)
     {
         var next = new ModelVector(model.Shape);
-        // Both bounds are powers of two, so the scalars' unit is coarser by the ratio of the bounds.
+        // Both bounds are powers of two, so the scalars' fixed-point unit exceeds the parameters' unit by exactly the ratio of
+        // the bounds.
         int coarser = Math.ILogB(_strategy.SharedNumberMax) - Math.ILogB(_options.UpdateValueMax);
         var sum = new PlainSum(model.Dimension, record, valuesOf, model.Dimension - _strategy.SharedNumbers.Count, record.ScaleExponent - coarser);
         RoundClose.Run(_strategy, sum, model.Values, next.Values, whole, _options.ServerRoundOf(record.Round, sum.Count), _own is null ? default : _own.Values, shape: model.Shape);
@@ -60,7 +61,8 @@ internal sealed class ServerReplay(SimulatedRun run)
 /// </summary>
 internal sealed class CentreReplay(SimulatedRun run)
 {
-    // The tolerance: far above the rounding error of any number of rounds, and far below one control variate.
+    // The tolerance is far larger than any accumulated rounding error, and far smaller than the effect of a single control
+    // variate.
     private const double MeanErrorMax = 1e-3;
 
     private readonly Dictionary<ClientId, VolatileMemory> _memories = [];
@@ -87,7 +89,8 @@ internal sealed class CentreReplay(SimulatedRun run)
     }
 
     /// <summary>
-    /// Returns an error if SCAFFOLD's c is not the mean of all c_i. Null if it is, or if updates or models are compressed.
+    /// Returns an error if SCAFFOLD's control variate c is not the mean of all c_i; otherwise null. The check is skipped if
+    /// updates or models are compressed.
     /// </summary>
     public string? FlawOfControl(ModelVector model)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks that runs of one privacy population take turns, and that their released models together stay within the budget. The
-/// cost is computed from the journals, independently of the ledger.
+/// Checks that runs that share a privacy population execute one at a time, and that their released models together stay within
+/// the budget. The cost is computed from the journals, independently of the ledger.
 /// </summary>
 internal sealed class SharedBudgetChecker : WorldChecker
 {

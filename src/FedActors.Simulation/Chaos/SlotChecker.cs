@@ -2,12 +2,14 @@ namespace FedActors.Simulation.Chaos;
 
 /// <summary>
 /// Checks that a site never runs more tasks at once than it has slots, and that no run starves. While a task waits, another run
-/// may start tasks only until it has used as much time as the waiting run's last task. A slot may stay idle for at most a
+/// may start tasks only until those tasks have taken as long as the waiting run's last task. A slot may stay idle for at most a
 /// second.
 /// </summary>
 internal sealed class SlotChecker : WorldChecker
 {
-    /// <summary>The longest time for which a node reserves a slot for a run and charges that run for it.</summary>
+    /// <summary>
+    /// The maximum time for which a node reserves a slot for a run. The reserved time counts towards that run's usage.
+    /// </summary>
     private static readonly TimeSpan ReservationMax = TimeSpan.FromMilliseconds(1001);
 
     private readonly Dictionary<SiteProcess, Site> _sites = [];

@@ -2,12 +2,12 @@ namespace FedActors.Simulation.Chaos;
 
 /// <summary>
 /// Checks that every committed model equals, bit for bit, a plain-integer recomputation from the updates in its record. The
-/// bodies are captured by digest as they are added, and the recomputation shares no code with the sum. A robust rule is instead
-/// applied again to the record's updates; the rule itself has its own tests.
+/// update bodies are captured by digest as they are added, and the recomputation shares no code with the production sum. For a
+/// run with a robust rule, the rule is applied again to the record's updates instead; the rule itself has its own tests.
 /// </summary>
 internal sealed class SumChecker : WorldChecker
 {
-    // A deviation beyond this many standard deviations will never occur by chance in any number of worlds that can be run.
+    // In practice, noise never exceeds this many standard deviations by chance, however many worlds are run.
     private const double DeviationsMax = 12;
 
     private readonly Dictionary<Sha256Digest, float[]> _bodies = [];
@@ -146,9 +146,7 @@ internal sealed class SumChecker : WorldChecker
         return next;
     }
 
-    /// <summary>
-    /// Checks that a noisy model differs from the exact one by no more than the noise can explain, and by more than zero.
-    /// </summary>
+    /// <summary>Checks that a noisy model differs from the exact model, but by no more than the noise can explain.</summary>
     private void CheckNoise(ModelVector exact, ModelVector noisy, RoundRecord record)
     {
         double deviation = 0;
@@ -158,7 +156,8 @@ internal sealed class SumChecker : WorldChecker
         }
 
         PrivacyCharge charge = record.Privacy!;
-        // With adaptive clipping, the count uses part of the budget, so the sum's noise is somewhat larger than z C.
+        // With adaptive clipping, the noisy count of clipped updates uses part of the budget, so the sum's noise is somewhat
+        // larger than the noise multiplier times the clip bound.
         double widest = DeviationsMax * 2 * charge.NoiseMultiplier * charge.ClipNorm / _cohort;
         Require(
             "noise-as-wide-as-promised", deviation > 0 && deviation <= widest,
@@ -179,7 +178,8 @@ internal sealed class SumChecker : WorldChecker
             }
 
             double step = (long)sum / Math.ScaleB(whole, record.ScaleExponent);
-            // If sites send whole models, the next model is (1 - a) times the current one plus a times theirs.
+            // If sites send whole models, the next model is (1 - a) times the current model plus a times the sites' mean model,
+            // where a is the mixing weight.
             next.Values[i] = (float)(model.Values[i] + (_versions is { Mixes: true } ? step - (weight / whole * model.Values[i]) : step));
         }
 
@@ -189,7 +189,9 @@ internal sealed class SumChecker : WorldChecker
     private double WholeOf(RoundRecord record) =>
         record.Privacy is not null ? _cohort : _versions is { } versions ? (double)versions.BufferSize * _fullWeight : record.Accepted.Sum(update => update.Weight);
 
-    /// <summary>Returns the values that went into the sum: the body or, if it was masked, the update before masking.</summary>
+    /// <summary>
+    /// Returns the values that an update contributed to the sum. For a masked update, these are the values before masking.
+    /// </summary>
     private float[] ValuesOf(RoundRecord record, AcceptedUpdate update) =>
         _isMasked ? _trained[(update.Client, update.TrainedFor, _models[update.TrainedFor])] : _bodies[update.Body];
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Observes a run, or all runs of its cluster, from outside and reports violated invariants.</summary>
+/// <summary>The base class for checkers, which observe one run or all runs of a cluster and report violated invariants.</summary>
 internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
 {
     protected SimulatedRun Run => run;
@@ -76,7 +76,7 @@ internal sealed class ModelChecker : WorldChecker
     public ModelChecker(SimulatedRun run, Action<Violation> report)
         : base(run, report) => run.Journal.Answered += (_, record, _, outcome) =>
         {
-            // Check only the last round. An older round that is confirmed again late may already have had its model evicted.
+            // Check only the last round. If an older round is confirmed again late, its model may already have been evicted.
             if (outcome == CommitOutcome.Committed && record.Round.Value == run.Journal.LastRound)
             {
                 RequireModel(record);
@@ -85,7 +85,8 @@ internal sealed class ModelChecker : WorldChecker
 
     public override void Finish()
     {
-        // A rule that starts from the last change also retains the initial model, which uses one place.
+        // A robust rule that starts from the model's last change also retains the initial model, so the store keeps one fewer
+        // recent model.
         int kept = Run.ModelsKept - (Options.Rule is { StartsFromLastChange: true } ? 1 : 0);
         foreach (RoundRecord record in Run.Journal.ReadDisk().TakeLast(kept))
         {
@@ -99,8 +100,9 @@ internal sealed class ModelChecker : WorldChecker
 }
 
 /// <summary>
-/// Checks that no model is released without a privacy charge. Every committed private round must refer to its own ledger entry,
-/// later than those of earlier rounds, and state the correct total cost up to that entry.
+/// Checks that no model is released without its privacy cost being recorded. Every committed private round must refer to its
+/// own ledger entry, which must follow the entries of earlier rounds. The round must also state the correct total cost up to
+/// that entry.
 /// </summary>
 internal sealed class ChargeChecker(SimulatedRun run, Action<Violation> report) : WorldChecker(run, report)
 {

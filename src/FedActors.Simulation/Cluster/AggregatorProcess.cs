@@ -70,7 +70,8 @@ internal sealed class AggregatorProcess : IClientLinks
     public void Resume() => _process.Resume();
 
     /// <summary>
-    /// Forwards the operator's desired state. This is unnecessary before the run is opened, because opening reads it.
+    /// Forwards the desired state that the operator has set. This is unnecessary before the run is opened, because the state is
+    /// read on opening.
     /// </summary>
     public void Request(RunWish state)
     {
@@ -82,7 +83,7 @@ internal sealed class AggregatorProcess : IClientLinks
     }
 
     /// <summary>
-    /// Stops the aggregator's decisions because its seed node is no longer the leader. Writes that it has started may still be
+    /// Stops the aggregator because its seed node is no longer the leader. Writes that the aggregator has started may still be
     /// in flight.
     /// </summary>
     public void StepDown(string reason)

@@ -3,7 +3,7 @@ namespace FedActors.Simulation.Cluster;
 /// <summary>The options of a simulated world: its run, machines, network, membership changes and faults.</summary>
 internal sealed record ClusterOptions
 {
-    /// <summary>The first run's options. Its random seed is also the world's.</summary>
+    /// <summary>The first run's options. The run's random seed is also the random seed of the world.</summary>
     public required RunOptions Run { get; init; }
 
     public ClientOptions Client { get; init; } = new();
@@ -38,10 +38,10 @@ internal sealed record ClusterOptions
     /// <summary>The number of real threads for training and evaluation. It affects only the wall-clock time.</summary>
     public int Threads { get; init; } = 1;
 
-    /// <summary>The concurrent runs as a scenario describes them.</summary>
+    /// <summary>The concurrent runs defined in the scenario file.</summary>
     public IReadOnlyList<ScriptedRun> ScriptedRuns { get; init; } = [];
 
-    /// <summary>The number of tasks of concurrent runs that a site trains at once.</summary>
+    /// <summary>The number of tasks from concurrent runs that a site can train at the same time.</summary>
     public int TrainingSlots { get; init; } = 1;
 
     public int Seeds { get; init; } = 1;
@@ -81,7 +81,7 @@ internal sealed record MembershipOptions
     public double LeaveShare { get; init; }
 }
 
-/// <summary>Options for selected sites that vanish at a random point in their task.</summary>
+/// <summary>Options for simulating sites that drop out at a random point during their task.</summary>
 internal sealed record VanishOptions
 {
     public double Probability { get; init; }

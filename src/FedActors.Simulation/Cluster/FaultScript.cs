@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>Injects each kind of fault into a world, and ends it.</summary>
+/// <summary>Starts and ends each kind of fault in a simulated world.</summary>
 internal static class FaultScript
 {
     /// <summary>Injects the fault now, and schedules its end if it is temporary.</summary>
@@ -65,7 +65,7 @@ internal static class FaultScript
                 run.Request(RunWish.Pause);
                 run.Cluster.Loop.After(fault.Duration, () =>
                 {
-                    // After healing, the chaos run decides when paused runs resume.
+                    // Once all faults have been ended, the chaos test decides when paused runs resume.
                     if (--run.Pauses == 0 && !run.Cluster.FaultsAreOver)
                     {
                         run.Request(RunWish.Run);

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// Simulates how seed nodes learn that their leader is gone: its connection is reset and refused, or it announces its
-/// resignation. A cut link gives no signal.
+/// Simulates how seed nodes learn that their leader is gone: the connection to the leader is reset and reconnection is refused,
+/// or the leader announces that it is stepping down. A cut link produces no notification.
 /// </summary>
 internal sealed class PeerWatch(SimulatedCluster cluster)
 {

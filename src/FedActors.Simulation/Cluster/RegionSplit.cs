@@ -1,7 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// Splits a flat world into two levels: a parent run whose sites are regions, and a run of sites within each region.
+/// Splits a single-level world into two levels: a parent run whose participants are regions, and one run per region for that
+/// region's sites.
 /// </summary>
 internal static class RegionSplit
 {
@@ -28,8 +29,8 @@ internal static class RegionSplit
     public static ClusterTask TaskBelow(ClusterTask task) => task with { Evaluator = null };
 
     /// <summary>
-    /// Returns the options of one region. Its sites are selected as often as in a flat world, and the parent run decides when
-    /// the run ends.
+    /// Returns the options of one region. Its sites are selected as often as in a world without regions, and the parent run
+    /// decides when the run ends.
     /// </summary>
     public static ClusterOptions Below(ClusterOptions options, RegionPlace place)
     {
@@ -53,7 +54,7 @@ internal static class RegionSplit
     /// <summary>Returns the exclusive end of a part when the total is divided evenly.</summary>
     public static int End(int total, int part, int parts) => (int)((long)total * (part + 1) / parts);
 
-    /// <summary>Returns the number of the region that contains that site.</summary>
+    /// <summary>Returns the number of the region that contains the given site.</summary>
     public static int RegionOf(int site, int sites, int regions) => Enumerable.Range(0, regions).First(part => site < End(sites, part, regions));
 
     private static int Share(int of, int part, int whole) => Math.Max(1, (int)Math.Ceiling((double)of * part / whole));
@@ -61,7 +62,9 @@ internal static class RegionSplit
 
 /// <summary>A region's position in a two-level world.</summary>
 /// <param name="Above">The parent world, in which the region is one site.</param>
-/// <param name="First">The region's first site. Sites keep the numbers that they would have in a flat world.</param>
+/// <param name="First">
+/// The number of the region's first site. Sites keep the numbers that they would have in a world without regions.
+/// </param>
 /// <param name="End">The exclusive end of the region's site numbers.</param>
 internal sealed record RegionPlace(SimulatedCluster Above, int Number, int First, int End)
 {
@@ -69,7 +72,10 @@ internal sealed record RegionPlace(SimulatedCluster Above, int Number, int First
 
     public bool Has(ClientId centre) => centre.Value >= First && centre.Value < End;
 
-    /// <summary>Called when a new process leads the region. The parent run sees it as a new incarnation of the site.</summary>
+    /// <summary>
+    /// Called when a new process becomes the region's leader. The parent run treats this as a new incarnation of the site that
+    /// represents the region.
+    /// </summary>
     public void Lead()
     {
         Above.YoungestOf(Client)?.Crash(silently: false);

@@ -27,7 +27,9 @@ internal sealed class SeedComputer
     /// <summary>The machine's random stream, used for process-specific values.</summary>
     public SeededRandom Random { get; }
 
-    /// <summary>The update bodies received here, by run. They are on disk, so they outlive a killed process.</summary>
+    /// <summary>
+    /// The update bodies that this machine has received, by run. They are on disk, so they outlive a killed process.
+    /// </summary>
     public UpdateStore[] UpdateStores { get; }
 
     /// <summary>The machine's latest process, alive or dead; null before the first one starts.</summary>
@@ -61,7 +63,9 @@ internal sealed class SeedComputer
     public void BootLater(TimeSpan delay) => _cluster.Loop.After(delay, BootIfNone);
 }
 
-/// <summary>How the seed nodes' clocks differ. Each clock is derived from the world's random seed.</summary>
+/// <summary>
+/// Options for the differences between the seed nodes' clocks. Each clock is derived from the world's random seed.
+/// </summary>
 internal sealed record SeedClockOptions
 {
     public TimeSpan OffsetMax { get; init; }

@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>Finds the leader for a site: it dials the seed nodes in turn, and follows a redirect immediately.</summary>
+/// <summary>Finds the leader for a site by connecting to each seed node in turn. Redirects are followed immediately.</summary>
 internal sealed class SeedDialler
 {
     private const int SentOnMax = 3;
@@ -31,7 +31,7 @@ internal sealed class SeedDialler
         (_retries, _sentOn) = (0, 0);
     }
 
-    /// <summary>Dials again after a random delay, because the session was lost.</summary>
+    /// <summary>Reconnects after a random delay when the session has been lost.</summary>
     public void OnSessionLost()
     {
         Session = null;
@@ -67,7 +67,7 @@ internal sealed class SeedDialler
         After(_cluster.Network.Delay() * 2, () => Arrive(host));
     }
 
-    /// <summary>Handles a call that has reached a machine, whose process may be down, paused or running.</summary>
+    /// <summary>Handles a connection attempt that has reached a machine, whose process may be down, paused or running.</summary>
     private void Arrive(SeedComputer host)
     {
         if (!host.IsUp)
@@ -126,7 +126,9 @@ internal sealed class SeedDialler
         }
     }
 
-    /// <summary>Runs the action after the delay, unless the process has ended or a newer call has started by then.</summary>
+    /// <summary>
+    /// Runs the action after the delay, unless the process has ended or a newer connection attempt has started by then.
+    /// </summary>
     private void After(TimeSpan delay, Action action, Action? otherwise = null)
     {
         int call = ++_call;
@@ -150,11 +152,11 @@ internal sealed record SessionOptions
     /// <summary>Both sides close a session that carries no traffic for this long.</summary>
     public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(6);
 
-    /// <summary>How long a site waits for a seed node to answer its call.</summary>
+    /// <summary>How long a site waits for a seed node to answer a connection attempt.</summary>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The minimum delay before the next seed node is dialled. Random jitter makes it up to three times as long.
+    /// The minimum delay before the site tries the next seed node. Random jitter makes the delay up to three times as long.
     /// </summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(50);
 

@@ -102,7 +102,8 @@ internal static class SeedFaults
     }
 
     /// <summary>
-    /// Partitions the network, putting each seed node and site on a random side. The store is on the first side.
+    /// Partitions the network in two, assigning each seed node and site to a random side. The store is always on the first
+    /// side.
     /// </summary>
     private static void Split(SimulatedCluster cluster, Fault fault)
     {

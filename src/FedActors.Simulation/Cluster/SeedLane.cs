@@ -1,10 +1,13 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>One seed node process's state for one run: the sessions and, while it is the leader, the aggregator.</summary>
+/// <summary>
+/// The state that one seed node process holds for one run: the sessions and, while the seed node is the leader, the aggregator.
+/// </summary>
 internal sealed class SeedLane
 {
     /// <summary>
-    /// The number of recent aggregators that are tracked, because they may still have work in progress. Older ones have none.
+    /// The number of recent aggregators to track, because they may still have work in progress. Older aggregators have finished
+    /// all their work.
     /// </summary>
     private const int AggregatorsMax = 3;
 
@@ -24,7 +27,7 @@ internal sealed class SeedLane
 
     public UpdateStore UpdateStore => Seed.Host.UpdateStores[Run.Index];
 
-    /// <summary>The aggregator of the seed node's current epoch; null if it does not lead this run.</summary>
+    /// <summary>The aggregator of the seed node's current epoch; null if the seed node is not leading this run.</summary>
     public AggregatorProcess? Aggregator { get; private set; }
 
     /// <summary>Starts, updates or closes the run according to its state in the store.</summary>

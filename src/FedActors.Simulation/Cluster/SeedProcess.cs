@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// One incarnation of a seed node: its leadership machine and a lane for each run. It crashes or pauses as a whole.
+/// One incarnation of a seed node: its leadership state machine and its state for each run. It crashes or pauses as a whole.
 /// </summary>
 internal sealed class SeedProcess
 {
@@ -38,12 +38,14 @@ internal sealed class SeedProcess
     /// <summary>The epoch in which this seed node leads all runs; null if it is not the leader.</summary>
     public Epoch? Epoch { get; private set; }
 
-    /// <summary>The seed node to which this one redirects nodes; null if it knows of no other leader.</summary>
+    /// <summary>The seed node to which connecting nodes are redirected; null if no other leader is known.</summary>
     public SeedComputer? Leader { get; private set; }
 
     public LeadershipState State => _leadership.State;
 
-    /// <summary>The leader's deadline by its machine's clock; null if this seed node is not the leader.</summary>
+    /// <summary>
+    /// The time, on this machine's clock, at which leadership expires; null if this seed node is not the leader.
+    /// </summary>
     public Instant? LeadsUntil => _leadership.LeadsUntil;
 
     public bool IsAlive => _process.IsAlive;
@@ -57,8 +59,8 @@ internal sealed class SeedProcess
     public SeedLane LaneOf(SimulatedRun run) => _lanes[run.Index];
 
     /// <summary>
-    /// Reloads the runs after one has started, ended or changed its desired state. A leader that cannot read the store retries
-    /// later.
+    /// Reloads the runs after a run has started, ended or changed its desired state. A leader that cannot read the store
+    /// retries later.
     /// </summary>
     public void Refresh()
     {
@@ -78,7 +80,7 @@ internal sealed class SeedProcess
 
     public void Start() => Post(new LeadershipInput.Start());
 
-    /// <summary>Queues an input for the leadership machine, to be processed when the process next runs.</summary>
+    /// <summary>Queues an input for the leadership state machine, to be handled when the process next runs.</summary>
     public void Post(LeadershipInput input) => _process.Tell(input);
 
     public void Kill()

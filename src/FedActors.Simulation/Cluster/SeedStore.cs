@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// One aggregator's connection to the store. A call may succeed, fail, or fail although the store executes it, immediately or
-/// later.
+/// One aggregator's connection to the store. A call may succeed, fail without effect, or appear to fail even though the store
+/// executes it, immediately or later.
 /// </summary>
 /// <param name="process">The aggregator's number.</param>
 internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
@@ -45,8 +45,8 @@ internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
         return Write("a model", () => run.Models.Put(sent), isCarriedOutLate: false);
     }
 
-    // Marks a model as retained. The aggregator tracks retention and only asks the store to delete other models. A timed-out
-    // request can only delete late or leave an extra model, and both are harmless.
+    // Marks a model as retained. The aggregator tracks retention itself and only asks the store to delete the other models. At
+    // worst, a timed-out request delays a deletion or leaves an extra model, and both are harmless.
     public void Keep(Sha256Digest digest) => Ask("a model's mark", () =>
     {
         run.Models.Keep(digest);

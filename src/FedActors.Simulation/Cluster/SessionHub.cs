@@ -5,7 +5,7 @@ internal sealed class SessionHub(SeedLane lane)
 {
     private readonly Dictionary<int, List<SiteSession>> _sessions = [];
 
-    /// <summary>Opens a session for a site that has dialled this seed node while it is the leader.</summary>
+    /// <summary>Opens a session for a site that has connected to this seed node while the seed node is the leader.</summary>
     public SiteSession Open(SiteClient centre)
     {
         var session = new SiteSession(lane.Run.Cluster, centre, lane);

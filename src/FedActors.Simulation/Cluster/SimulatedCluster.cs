@@ -62,7 +62,9 @@ internal sealed class SimulatedCluster : IDisposable
 
     public ClusterOptions Options { get; }
 
-    /// <summary>The regions' worlds, whose leaders are the sites of this world; empty in a flat world.</summary>
+    /// <summary>
+    /// The simulated worlds of the regions, whose leaders act as the sites of this world; empty if there are no regions.
+    /// </summary>
     public IReadOnlyList<SimulatedCluster> Regions { get; } = [];
 
     public RegionPlace? Place { get; }
@@ -88,7 +90,7 @@ internal sealed class SimulatedCluster : IDisposable
     /// <summary>The seed node that most recently became the leader; null if it is dead or has stepped down.</summary>
     public SeedProcess? LeadingSeed => _newestLeader is { IsAlive: true, Epoch: not null } ? _newestLeader : null;
 
-    /// <summary>Called when a training at any site enters a phase.</summary>
+    /// <summary>Called when a training task at any site enters a new phase.</summary>
     public Action<SiteTraining>? TrainingChanged { get; set; }
 
     public Action<SeedProcess, LeadershipEvent>? SeedObserved { get; set; }
@@ -153,7 +155,7 @@ internal sealed class SimulatedCluster : IDisposable
     public SimulatedCluster WorldOf(ClientId centre) => Regions.FirstOrDefault(region => region.Place!.Has(centre)) ?? this;
 
     /// <summary>
-    /// Whether that site belongs to this world and can be present now. A region is present while it has a leader.
+    /// Whether the given site belongs to this world and can be present now. A region is present while it has a leader.
     /// </summary>
     public bool MayHave(ClientId client) => Regions.Count == 0 ? Place?.Has(client) != false : Regions[client.Value].LeadingSeed is not null;
 
@@ -171,13 +173,15 @@ internal sealed class SimulatedCluster : IDisposable
         FirstRun.Leader?.Inbox.Tell(new RunInput.FromClient(client, first.Incarnation, hello));
     }
 
-    /// <summary>Whether the world has been healed, so that no further faults are injected.</summary>
+    /// <summary>Whether all faults have been ended, after which no further faults are injected.</summary>
     public bool FaultsAreOver { get; private set; }
 
-    /// <summary>The number of active storm faults. The network recovers when the last one ends.</summary>
+    /// <summary>
+    /// The number of active network storms (faults that degrade message delivery). The network recovers when the last one ends.
+    /// </summary>
     public int Storms { get; set; }
 
-    /// <summary>The number of active journal-doubt faults.</summary>
+    /// <summary>The number of active faults that leave the outcome of journal appends unknown.</summary>
     public int Doubts { get; set; }
 
     public IReadOnlyDictionary<FaultKind, long> FaultCounts => _faultCounts;
@@ -214,7 +218,7 @@ internal sealed class SimulatedCluster : IDisposable
         Loop.Run(limit.Ticks / TimeSpan.TicksPerMicrosecond, () => (HasEnded && HaveRegionsEnded) || Failure is not null || (until?.Invoke() ?? false));
 
     /// <summary>
-    /// Whether all regions have ended, which happens shortly after the parent run. An unreachable region is not waited for.
+    /// Whether all regions have ended, which happens shortly after the parent run ends. Unreachable regions are ignored.
     /// </summary>
     private bool HaveRegionsEnded => Regions.All(region => region.HasEnded || region.LeadingSeed is null) || Loop.Microseconds - _endedAt > RegionsEndMax.TotalMicroseconds;
 
@@ -258,7 +262,7 @@ internal sealed class SimulatedCluster : IDisposable
         }
     }
 
-    /// <summary>Starts a process of that site, which then looks for the leader.</summary>
+    /// <summary>Starts a process for the given site. The process then looks for the leader.</summary>
     public void Boot(ClientId client)
     {
         SiteProcess process = Create(client);
@@ -290,11 +294,12 @@ internal sealed class SimulatedCluster : IDisposable
         process.Add(FirstRun);
     }
 
-    /// <summary>Starts a process of that site after the delay, unless one is running by then.</summary>
+    /// <summary>Starts a process for the given site after the delay, unless one is running by then.</summary>
     public void BootLater(ClientId client, TimeSpan delay) => Loop.After(delay, () => BootIfNone(client));
 
     /// <summary>
-    /// Starts a process of that site, unless one is running or the site has not joined yet, is asleep or has left permanently.
+    /// Starts a process for the given site, unless one is already running or the site is unavailable: not yet joined, in its
+    /// night period, or permanently gone.
     /// </summary>
     public void BootIfNone(ClientId client)
     {
@@ -305,7 +310,8 @@ internal sealed class SimulatedCluster : IDisposable
     }
 
     /// <summary>
-    /// Keeps a vanished site away for the duration. Afterwards it restarts or, if it is an on-demand site, accepts tasks again.
+    /// Keeps a site that has dropped out offline for the given duration. Afterwards the site restarts or, if it is an on-demand
+    /// site, accepts tasks again.
     /// </summary>
     public void StayAway(ClientId client, TimeSpan duration)
     {

@@ -7,7 +7,7 @@ internal sealed record RunSetup(ClusterTask Task, RunOptions Run, ClientOptions 
 }
 
 /// <summary>
-/// One run of a simulated cluster: its part of the store and of the sites' disks, its state, and the hooks that observe it.
+/// One run of a simulated cluster: its data in the store and on the sites' disks, its state, and the hooks for observing it.
 /// </summary>
 internal sealed class SimulatedRun
 {
@@ -18,7 +18,7 @@ internal sealed class SimulatedRun
     {
         (Cluster, Index, Task, Client) = (cluster, index, setup.Task, setup.Client);
         (StartsAt, ModelsKept) = (setup.StartsAt, setup.ModelsKept);
-        // Receipts are off, because signatures are randomised and a simulation must be reproducible bit for bit.
+        // Receipts are disabled, because signatures are randomised and a simulation must be reproducible bit for bit.
         Options = (Task.Computation is { } computation ? setup.Run.ForQueries(QueriesOf(computation))
             : setup.Run.ForModel(Task.InitialModel.Dimension)) with { Receipts = ReceiptDemand.Off };
         Journal = cluster.Store.AddJournal(Options.Seed, cluster.Options.Journal);
@@ -56,7 +56,7 @@ internal sealed class SimulatedRun
 
     public ModelSteps Steps { get; } = new();
 
-    /// <summary>Bytes of updates, after compression.</summary>
+    /// <summary>The total size of the uploaded updates in bytes, after compression.</summary>
     public long UploadedBytes { get; set; }
 
     public long DownloadedBytes { get; set; }
@@ -67,7 +67,7 @@ internal sealed class SimulatedRun
     /// <summary>Whether the operator has started the run.</summary>
     public bool IsSubmitted { get; private set; }
 
-    /// <summary>Whether a seed node has led the run, so that the sites know about it.</summary>
+    /// <summary>Whether a leader has opened the run, so that the sites know about it.</summary>
     public bool HasBegun { get; private set; }
 
     /// <summary>The run's desired state, as recorded in the store.</summary>
@@ -76,12 +76,14 @@ internal sealed class SimulatedRun
     /// <summary>The number of active scripted pauses. The run resumes when the last one ends.</summary>
     public int Pauses { get; set; }
 
-    /// <summary>Whether every training of this run fails.</summary>
+    /// <summary>Whether every training task of this run fails.</summary>
     public bool IsTrainerBroken { get; set; }
 
     public RunEnd? End { get; private set; }
 
-    /// <summary>Whether the run has ended on a cluster with concurrent runs, so that seed nodes refuse its sessions.</summary>
+    /// <summary>
+    /// Whether seed nodes refuse sessions for this run, which they do once it has ended on a cluster with concurrent runs.
+    /// </summary>
     public bool IsClosed => End is not null && Cluster.HasConcurrentRuns;
 
     /// <summary>
@@ -103,12 +105,14 @@ internal sealed class SimulatedRun
     public Action<AggregatorProcess, ClientMessage>? Speaks { get; set; }
 
     /// <summary>
-    /// Called before each aggregator effect. It may kill the aggregator, and returns whether that is still alive.
+    /// Called before each aggregator effect. The callback may kill the aggregator, and returns whether the aggregator is still
+    /// alive.
     /// </summary>
     public Func<AggregatorProcess, RoundEffect, bool>? MayPerform { get; set; }
 
     /// <summary>
-    /// Called after each aggregator effect. It may kill the aggregator, and returns whether that is still alive.
+    /// Called after each aggregator effect. The callback may kill the aggregator, and returns whether the aggregator is still
+    /// alive.
     /// </summary>
     public Func<AggregatorProcess, RoundEffect, bool>? MayGoOn { get; set; }
 
@@ -153,7 +157,8 @@ internal sealed class SimulatedRun
 
     public void OnEnded(AggregatorProcess aggregator, RunEnd end)
     {
-        // Ending a concurrent run is a fenced write, so that a stale leader cannot pass on a privacy population's turn.
+        // Ending a concurrent run is a fenced write, so that a stale leader cannot unblock the next run of the same privacy
+        // population.
         bool isFenced = Cluster.HasConcurrentRuns && !Cluster.Store.Lease.IsFenceOf(aggregator.Seed.Self, aggregator.Epoch);
         if (end.Reason == RunEndReason.SteppedDown || isFenced)
         {

@@ -1,6 +1,9 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>The client of one run in one site process: the product's machine and executor, with their ports in virtual time.</summary>
+/// <summary>
+/// The client of one run in one site process: the production state machine and executor, connected to ports that run in virtual
+/// time.
+/// </summary>
 internal sealed class SiteClient : IClientPort, ITrainingService
 {
     private readonly SimulatedCluster _cluster;
@@ -26,7 +29,8 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             Memory = cluster.Options.OnDemand ? null : run.DiskOf(client).Seen,
             Queries = run.Options.Queries is { } queries ? new QuerySite(queries.IsMasked, run.Task.Configuration) : null,
         }.CreateClient(client, run.Task.ExamplesOf(client), run.Client, Claims(run), isRegion: Region is not null);
-        // A region saves no finished update, because its sites have theirs. The answer to a query is recomputed instead.
+        // A region does not save finished updates, because its sites save their own. Answers to queries are recomputed instead
+        // of saved.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
         _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);
         if (!cluster.Options.OnDemand)
@@ -55,12 +59,14 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public IInbox<ClientInput> Inbox => _process;
 
-    /// <summary>The client's session with the presumed leader; null while there is none, and for on-demand sites.</summary>
+    /// <summary>
+    /// The client's session with the presumed leader; null while the client is disconnected, and for on-demand sites.
+    /// </summary>
     public SiteSession? Session => _dialler?.Session;
 
     public bool KeepsState => Run.Task.Strategy.NeedsMemory(Run.Options.Local) || Run.Options.SitesKeepState;
 
-    /// <summary>Adopts the given initial session, or starts looking for the leader if it is null.</summary>
+    /// <summary>Uses the given initial session, or starts looking for the leader if the session is null.</summary>
     public void Connect(SiteSession? session)
     {
         if (session is null)
@@ -98,7 +104,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     }
 
     /// <param name="silently">
-    /// Whether the connection is left open, so that the seed node detects the failure only by its keep-alive.
+    /// Whether the connection is left open, so that the seed node detects the failure only through the keep-alive timeout.
     /// </param>
     public void Kill(bool silently)
     {
@@ -155,7 +161,10 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     private TimeSpan DrawDuration(LocalTraining local) =>
         Process.Device.DurationOf(local, Run.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random);
 
-    /// <summary>May schedule the site to vanish at a random time between now and shortly after the task's expected end.</summary>
+    /// <summary>
+    /// Randomly decides whether the site drops out and, if so, schedules that for a random time between now and shortly after
+    /// the task's expected end.
+    /// </summary>
     private void MayVanish(ClientMessage.TrainTask task)
     {
         VanishOptions vanish = _cluster.Options.Vanish;

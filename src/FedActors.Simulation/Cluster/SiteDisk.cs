@@ -19,8 +19,8 @@ internal sealed class SiteDisk : IFinishedUpdates
 }
 
 /// <summary>
-/// Buffers one training's writes to the site's memory. The real job may finish long before its virtual end, and its writes must
-/// be lost if the site vanishes in between.
+/// Buffers the writes that one training task makes to the site's saved state. The real job may finish long before the task ends
+/// in virtual time, and its writes must be lost if the site drops out in between.
 /// </summary>
 internal sealed class StagedMemory(VolatileMemory memory) : ICentreMemory
 {

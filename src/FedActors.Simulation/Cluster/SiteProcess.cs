@@ -32,7 +32,7 @@ internal sealed class SiteProcess
 
     public Device Device { get; }
 
-    /// <summary>Null on a cluster with one run, where a training never waits.</summary>
+    /// <summary>The site's training slots; null on a cluster with a single run, where training never has to wait.</summary>
     public TrainingSlots? Slots { get; }
 
     public bool IsAlive { get; private set; } = true;
@@ -58,7 +58,7 @@ internal sealed class SiteProcess
     }
 
     /// <summary>
-    /// Kills the process without a goodbye. Its machine closes the connections, unless the machine has failed too.
+    /// Kills the process without a graceful shutdown. Its machine closes the connections, unless the machine has failed too.
     /// </summary>
     public void Crash(bool silently = true)
     {
@@ -90,8 +90,8 @@ internal sealed class SiteProcess
     }
 
     /// <summary>
-    /// Handles a client that has stopped, either because it left or because a newer process superseded this one, which then
-    /// exits.
+    /// Handles a client that has stopped because it left the run, or because a newer process superseded this one. A superseded
+    /// process exits.
     /// </summary>
     public void OnStopped(SiteClient client)
     {

@@ -2,7 +2,7 @@ namespace FedActors.Simulation.Cluster;
 
 /// <summary>
 /// One run's connection between a site's process and a seed node's process. Either side may close it without the other
-/// noticing: a cut link gives no signal, and only the keep-alive detects it.
+/// noticing: a cut link produces no notification, and only the keep-alive timeout detects it.
 /// </summary>
 internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, SeedLane lane)
 {
@@ -16,7 +16,7 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
 
     public bool IsOpenAtCentre { get; private set; } = true;
 
-    /// <summary>Notifies the site's process that it has a session; null once it has been notified.</summary>
+    /// <summary>The callback that notifies the site's process of the new session; null once it has been called.</summary>
     public Action? Welcome { private get; set; }
 
     private int Host => lane.Seed.Host.Index;
@@ -26,7 +26,10 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
         IsOpenAtCentre && IsOpenAtSeed && lane.Seed is { IsAlive: true, IsPaused: false }
         && !cluster.Network.IsCut(centre.Client.Value, direction, Host);
 
-    /// <summary>Delivers the welcome, which always precedes other messages on a session, regardless of network delays.</summary>
+    /// <summary>
+    /// Notifies the site's process that the session is open. This notification always precedes other messages on the session,
+    /// regardless of network delays.
+    /// </summary>
     public void Greet()
     {
         Action? welcome = Welcome;
@@ -47,7 +50,7 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
     public void SendDown(ClientMessage message) =>
         cluster.Network.Send(centre.Client.Value, LinkDirection.Down, new ArrivalDown(this, message), Host);
 
-    /// <summary>Closes the seed node's end. The site is notified unless the link is cut.</summary>
+    /// <summary>Closes the seed node's end of the session. The site is notified unless the link is cut.</summary>
     public void CloseAtSeed()
     {
         IsOpenAtSeed = false;
@@ -58,7 +61,8 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
     }
 
     /// <summary>
-    /// Closes the site's end. If the machine has failed or the link is cut, the seed node notices only by its keep-alive.
+    /// Closes the site's end of the session. If the machine has failed or the link is cut, the seed node notices only through
+    /// the keep-alive timeout.
     /// </summary>
     public void CloseAtCentre(bool silently)
     {

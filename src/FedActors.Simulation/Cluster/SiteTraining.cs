@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// One training task. Once it gets a slot at its site, the real job runs on real threads, and its result is collected at the
-/// task's end in virtual time.
+/// One training task. Once the task gets a slot at its site, the real job runs on real threads, and the result is collected
+/// when the task ends in virtual time.
 /// </summary>
 internal sealed class SiteTraining(
     SiteClient client, TaskKey key, TrainingTask task, ModelVector model, TimeSpan duration, IInbox<ClientInput> replyTo)
@@ -53,7 +53,9 @@ internal sealed class SiteTraining(
         }
     }
 
-    /// <summary>Cuts the training short to the steps that would have completed by now, and at least one.</summary>
+    /// <summary>
+    /// Shortens the training to the number of steps that would have completed by now, with a minimum of one step.
+    /// </summary>
     public void Finish()
     {
         _isCutShort = true;
@@ -143,7 +145,8 @@ internal sealed class SiteTraining(
         }
         else if (Run.Malicious is not null)
         {
-            // An attack depends on the currently open round, so create it now. Other synthetic work is created when it is due.
+            // An attack depends on the currently open round, so create the attacker's work now. Other synthetic work is created
+            // when its result is due.
             _work = WorkOf(asked);
         }
     }

@@ -17,7 +17,7 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
     public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo) =>
         Begin(new Handover(this, key, update, replyTo), device.UploadOf(update.BodyBytes));
 
-    /// <summary>Cancels the task's transfer. No answer is sent.</summary>
+    /// <summary>Cancels the task's transfer without notifying the client.</summary>
     public void Cancel(TaskKey key)
     {
         if (_present?.Key == key)
@@ -44,8 +44,8 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
     }
 
     /// <summary>
-    /// One transfer in virtual time. It fails if the link is cut when it ends, or after a timeout if the link was cut at its
-    /// start.
+    /// One transfer in virtual time. It fails if the link is cut when the transfer ends. If the link was already cut at the
+    /// start, the transfer fails after a timeout.
     /// </summary>
     private abstract class Transfer(SiteTransfers all, TaskKey key, LinkDirection direction, long bytes, IInbox<ClientInput> replyTo) : LoopEvent
     {

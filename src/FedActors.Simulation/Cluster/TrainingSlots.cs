@@ -1,6 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>The training slots of one site process: the node's own <see cref="FairQueue{T}"/>, driven in virtual time.</summary>
+/// <summary>
+/// The training slots of one site process: the <see cref="FairQueue{T}"/> that real nodes use, driven in virtual time.
+/// </summary>
 internal sealed class TrainingSlots(SiteProcess process, EventLoop loop, int slots) : ClockTimer(loop.Time)
 {
     private readonly FairQueue<SiteTraining> _queue = new(slots);

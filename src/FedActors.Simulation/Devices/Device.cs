@@ -50,7 +50,7 @@ internal sealed record DeviceOptions
 
     public string TraceFile { get; init; } = "";
 
-    /// <summary>With a trace: the transitions of all sites in time order.</summary>
+    /// <summary>The availability changes of all sites in time order, if a trace file is used.</summary>
     public IReadOnlyList<AvailabilityChange> Trace { get; init; } = [];
 }
 
@@ -61,10 +61,10 @@ internal sealed record SpeedOptions
     /// <summary>The median speed (for Pareto, the maximum), in units per second; positive.</summary>
     public required double Median { get; init; }
 
-    /// <summary>Log-normal: standard deviation of the logarithm.</summary>
+    /// <summary>The standard deviation of the logarithm, for a log-normal distribution.</summary>
     public double Sigma { get; init; } = 0.5;
 
-    /// <summary>Pareto: exponent of the tail; smaller is heavier.</summary>
+    /// <summary>The tail exponent of a Pareto distribution. Smaller values give a heavier tail.</summary>
     public double TailExponent { get; init; } = 1.5;
 
     public double SlowShare { get; init; }

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// A one-shot timer on one machine's clock. It is reset far more often than it fires, so it leaves its old event in the heap
-/// and checks whether it is due when that event occurs.
+/// A one-shot timer on one machine's clock. The timer is reset far more often than it fires, so a reset leaves the old event in
+/// the heap. When that event occurs, the timer checks whether it is due.
 /// </summary>
 internal abstract class ClockTimer(DriftingTime time) : LoopEvent
 {
@@ -13,7 +13,9 @@ internal abstract class ClockTimer(DriftingTime time) : LoopEvent
 
     public bool IsSet { get; private set; }
 
-    /// <summary>Sets the timer to fire after the delay on its own clock, replacing any earlier due time.</summary>
+    /// <summary>
+    /// Sets the timer to fire after the delay, measured on its machine's clock, replacing any earlier due time.
+    /// </summary>
     public void Set(TimeSpan due)
     {
         Cancel();
@@ -32,7 +34,9 @@ internal abstract class ClockTimer(DriftingTime time) : LoopEvent
         }
     }
 
-    /// <summary>Converts the due time to world time, which changes if the clock drifts or jumps, and schedules a check.</summary>
+    /// <summary>
+    /// Converts the due time to world time and schedules a check for then. The conversion changes if the clock drifts or jumps.
+    /// </summary>
     public void Schedule()
     {
         _due = time.Loop.MomentAt(time.WorldTimeOf(_dueByClock));
@@ -46,7 +50,7 @@ internal abstract class ClockTimer(DriftingTime time) : LoopEvent
     {
         if (!_willLook || time.Loop.Present != _looksAt)
         {
-            // This event is stale: the timer was since set to an earlier time and has been checked then.
+            // This event is stale: the timer has since been set to an earlier time, and was checked at that time.
             return;
         }
 

@@ -14,7 +14,7 @@ internal sealed class DriftingTime
     /// <summary>Creates the world's reference clock. It never drifts, so it need not track its timers.</summary>
     public DriftingTime(EventLoop loop) => (Loop, _rate) = (loop, 1);
 
-    /// <summary>Creates a clock that is ahead of the world by the offset and runs at the given rate.</summary>
+    /// <summary>Creates a clock that is ahead of the world's reference clock by the offset and runs at the given rate.</summary>
     public DriftingTime(EventLoop loop, TimeSpan offset, double rate)
     {
         (Loop, _timers, _rate) = (loop, [], rate);
@@ -27,7 +27,7 @@ internal sealed class DriftingTime
 
     public Instant Now => new(Microseconds);
 
-    /// <summary>The clock's rate, in its own seconds per world second.</summary>
+    /// <summary>The clock's rate relative to the world's reference clock.</summary>
     public double Rate
     {
         get => _rate;
@@ -35,7 +35,8 @@ internal sealed class DriftingTime
     }
 
     /// <summary>
-    /// Makes the clock jump, so that all timers in between are due now. Only a clock without timers may jump back.
+    /// Moves the clock by the given amount, so that any timers in the skipped interval become due. Only a clock without timers
+    /// may move backwards.
     /// </summary>
     public void Jump(TimeSpan forward) => SetAnchor(Microseconds + (forward.Ticks / TimeSpan.TicksPerMicrosecond), _rate);
 

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// The single-threaded event loop that advances virtual time, with one heap of events and one queue of turns. The same random
-/// seed always gives the same order of events.
+/// The single-threaded event loop that advances virtual time, with a heap of timed events and a queue of processes that are
+/// ready to run. The same random seed always gives the same order of events.
 /// </summary>
 internal sealed class EventLoop
 {
@@ -26,10 +26,10 @@ internal sealed class EventLoop
 
     public LoopMoment Present { get; private set; }
 
-    /// <summary>The true time, for processes whose clocks do not drift.</summary>
+    /// <summary>The reference clock, for processes whose clocks do not drift.</summary>
     public DriftingTime Time { get; }
 
-    /// <summary>The number of events that have occurred, plus the turns that processes have taken.</summary>
+    /// <summary>The number of events that have occurred, including each time that a process was scheduled to run.</summary>
     public long Events { get; private set; }
 
     /// <summary>The number of inputs that were refused by a full inbox.</summary>
@@ -42,7 +42,7 @@ internal sealed class EventLoop
 
     public void After(TimeSpan delay, LoopEvent happening) => At(Microseconds + Math.Max(0, delay.Ticks / TimeSpan.TicksPerMicrosecond), happening);
 
-    /// <summary>Schedules an event at a time, or now if that time has passed.</summary>
+    /// <summary>Schedules an event for the given time, or for now if that time has passed.</summary>
     public void At(long microseconds, LoopEvent happening) => At(MomentAt(microseconds), happening);
 
     /// <summary>Schedules an event at a moment returned by <see cref="MomentAt"/>.</summary>
@@ -53,7 +53,8 @@ internal sealed class EventLoop
     }
 
     /// <summary>
-    /// Returns the ordering key for a new event at that microsecond, or at the current time if that has passed.
+    /// Returns the ordering key for a new event at the given time in microseconds, or at the current time if the given time has
+    /// passed.
     /// </summary>
     public LoopMoment MomentAt(long microseconds)
     {
@@ -64,7 +65,7 @@ internal sealed class EventLoop
 
     public void After(TimeSpan delay, Action action) => After(delay, new LoopAction(action));
 
-    /// <summary>Queues a process's turn at the current time, after the turns that are already queued.</summary>
+    /// <summary>Queues a process to run at the current time, after the processes that are already queued.</summary>
     public void Schedule(LoopEvent turn) => _turns.Enqueue(turn);
 
     public void Mix(ulong value) => Trace = (Trace ^ value) * 1099511628211UL;
@@ -103,8 +104,8 @@ internal sealed class LoopAction(Action action) : LoopEvent
 }
 
 /// <summary>
-/// An event in virtual time. It is a class instead of an interface, because virtual calls are cheaper with a dozen
-/// implementations.
+/// An event in virtual time. This is an abstract class because, with a dozen implementations, virtual calls are cheaper than
+/// interface calls.
 /// </summary>
 internal abstract class LoopEvent
 {
@@ -112,7 +113,7 @@ internal abstract class LoopEvent
     public abstract void Occur();
 }
 
-/// <summary>The ordering key of an event: its microsecond in world time, and its position among simultaneous events.</summary>
+/// <summary>The ordering key of an event: its world time in microseconds, and its position among simultaneous events.</summary>
 internal readonly record struct LoopMoment(long Microseconds, ulong Tie) : IComparable<LoopMoment>
 {
     public int CompareTo(LoopMoment other) => Microseconds != other.Microseconds ? Microseconds.CompareTo(other.Microseconds) : Tie.CompareTo(other.Tie);

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// Runs pure functions on real threads, whose number affects only the wall-clock time. A training starts at its virtual start
-/// time, and the loop blocks on its result only when the simulation needs it.
+/// Runs pure functions on real threads. The number of threads affects only the wall-clock time. A training job is started at
+/// its virtual start time, and the event loop blocks on the result only when the simulation needs it.
 /// </summary>
 internal sealed class ParallelJobs : IDisposable
 {
@@ -84,7 +84,9 @@ internal sealed class ParallelJobs : IDisposable
             }
         });
 
-        /// <summary>Returns the result, computing it on this thread unless another thread has started it.</summary>
+        /// <summary>
+        /// Returns the job's result. The job runs on the calling thread unless another thread has already started it.
+        /// </summary>
         /// <exception cref="InvariantBrokenException">
         /// The work threw an exception. Trainers must return a failure instead.
         /// </exception>

@@ -1,16 +1,16 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// A simulated process that hosts an executor: it delivers inputs in order, fires timers by its machine's clock, and charges
-/// virtual time for work. A paused process handles nothing until it resumes. A killed process handles nothing more and its
-/// pending work is lost, without any clean-up.
+/// A simulated process that hosts an executor: it delivers inputs in order, fires timers by its machine's clock, and lets work
+/// take virtual time. A paused process handles nothing until it resumes. A killed process handles nothing more, and its pending
+/// work is lost without any clean-up.
 /// </summary>
 /// <param name="failed">Receives any exception from the executor, which then stops.</param>
 internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput, IExecutorHost<TInput>> take, Action<Exception> failed)
     : LoopEvent, IExecutorHost<TInput>, IInbox<TInput>
     where TInput : class
 {
-    /// <summary>The maximum number of inputs per turn, before other processes get theirs.</summary>
+    /// <summary>The maximum number of inputs that a process handles before yielding to other processes.</summary>
     private const int TurnMax = 256;
 
     private readonly Queue<Entry> _waiting = new();
@@ -25,7 +25,9 @@ internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput,
 
     public TimeSpan WorkTime { get; init; }
 
-    /// <summary>Whether the process exists. It still does while it is paused, and after its executor has stopped.</summary>
+    /// <summary>
+    /// Whether the process is alive. A process is still alive while it is paused, and after its executor has stopped.
+    /// </summary>
     public bool IsAlive { get; private set; } = true;
 
     public IInbox<TInput> Self => this;
@@ -181,8 +183,8 @@ internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput,
     }
 
     /// <summary>
-    /// A work item. It executes in the process's next turn after its virtual duration, which is indistinguishable from running
-    /// in the background.
+    /// A work item. It executes when the process next runs after the item's virtual duration has elapsed, which is
+    /// indistinguishable from running in the background.
     /// </summary>
     private sealed class Work<TResult>(SimulatedProcess<TInput> process, Func<TResult> work, Func<WorkOutcome<TResult>, TInput> toInput) : LoopEvent, IOwn
     {

@@ -1,18 +1,23 @@
 namespace FedActors.Simulation.Faults;
 
 /// <param name="Target">
-/// The affected site, seed node or run. For other kinds, it only distinguishes faults from each other.
+/// The number of the affected site, seed node or run. For faults without a target, the value only distinguishes one fault from
+/// another.
 /// </param>
 /// <param name="Duration">The fault's duration, or the size of a clock jump.</param>
 internal sealed record Fault(TimeSpan At, FaultKind Kind, int Target, TimeSpan Duration)
 {
     /// <summary>
-    /// The region whose seed nodes or store are affected; null for those of the run itself. For a site fault, a region here is
-    /// affected in its role as a site of the parent run, and null means the target site in any region.
+    /// The region whose seed nodes or store are affected; null for those of the top-level run. For a site fault, a value means
+    /// that the region itself is affected as a site of the parent run, and null means that the target site is affected,
+    /// whichever region it is in.
     /// </summary>
     public int? Region { get; init; }
 
-    /// <summary>Chooses between the two variants that some faults have. For generated faults it acts as a fair coin.</summary>
+    /// <summary>
+    /// Whether the duration is an even number of milliseconds. Faults with two variants use this to choose one; for generated
+    /// faults, both are equally likely.
+    /// </summary>
     internal bool IsEven => (long)Duration.TotalMilliseconds % 2 == 0;
 
     public override string ToString() =>

@@ -16,13 +16,14 @@ internal sealed record ScriptedFault
 
     public int Centre { get; init; }
 
-    /// <summary>The fraction of the sites that are affected; null for a single site or none.</summary>
+    /// <summary>The fraction of the sites that are affected; null if the fault affects a single site or no site.</summary>
     public double? Share { get; init; }
 
     public int Seed { get; init; }
 
     /// <summary>
-    /// The region whose seed nodes or store are affected, or that is affected as a site of the parent run; null for none.
+    /// The region whose seed nodes or store are affected or, for a site fault, the region that is affected as a site of the
+    /// parent run; null for none.
     /// </summary>
     public int? Region { get; init; }
 
@@ -61,8 +62,8 @@ internal sealed record ScriptedFault
     }
 
     /// <summary>
-    /// Validates the fault's target. A site fault needs one site, a share or a region; only a seed node fault may name a seed
-    /// node.
+    /// Validates the fault's target. A site fault needs a site, a fraction of the sites or a region; only a seed node fault may
+    /// name a seed node.
     /// </summary>
     private static ScriptedFault RefuseTarget(ConfigSection entry, ScriptedFault fault)
     {

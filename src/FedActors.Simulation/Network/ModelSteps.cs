@@ -1,25 +1,27 @@
 namespace FedActors.Simulation.Network;
 
 /// <summary>
-/// Tracks the step that can be downloaded instead of the latest model, and which sites have the model that it applies to.
+/// Tracks the compressed difference that can be downloaded instead of the latest model, and which sites have the model to which
+/// that difference applies.
 /// </summary>
 internal sealed class ModelSteps
 {
     private readonly Dictionary<(ClientId, Incarnation), Sha256Digest> _held = [];
     private (Sha256Digest Before, Sha256Digest Next, long Bytes)? _last;
 
-    /// <summary>Publishes the step of a round that has closed, replacing the previous step.</summary>
+    /// <summary>Publishes the model difference of a round that has closed, replacing the previous difference.</summary>
     public void Offer(Sha256Digest before, Sha256Digest next, long bytes) => _last = (before, next, bytes);
 
     /// <summary>
-    /// Returns the number of bytes that a site's process downloads for a model, and records that it now has that model.
+    /// Returns the number of bytes that a site's process must download to obtain a model, and records that the process now has
+    /// that model.
     /// </summary>
     /// <param name="incarnation">The site's incarnation. A new incarnation has no cached model.</param>
     public long BytesOf(ClientId client, Incarnation incarnation, Sha256Digest model, long whole)
     {
         if (_last is not { } step)
         {
-            // If no step is ever offered, nothing is recorded, which saves memory with a million sites.
+            // If no model difference is ever published, downloads are not tracked, which saves memory with a million sites.
             return whole;
         }
 

@@ -10,7 +10,7 @@ internal sealed class SeedLinks(int seeds)
 
     private readonly int[] _cuts = new int[(seeds + 1) * (seeds + 1)];
 
-    /// <summary>Adds a cut to one direction of a link. It reopens once every cut has been removed.</summary>
+    /// <summary>Adds a cut to one direction of a link. That direction is restored once every cut has been removed.</summary>
     public void Cut(int from, int to) => _cuts[PlaceOf(from, to)]++;
 
     /// <summary>Removes one cut from one direction of a link.</summary>
@@ -22,7 +22,7 @@ internal sealed class SeedLinks(int seeds)
 
     public void MendAll() => Array.Clear(_cuts);
 
-    /// <summary>Whether that direction of the link is cut.</summary>
+    /// <summary>Whether the given direction of the link is cut.</summary>
     public bool IsCut(int from, int to) => _cuts[PlaceOf(from, to)] > 0;
 
     private int PlaceOf(int from, int to) => ((from + 1) * (seeds + 1)) + to + 1;

@@ -5,12 +5,16 @@ namespace FedActors.Simulation.Network;
 /// </summary>
 internal sealed class SimulatedNetwork
 {
-    /// <summary>The cap on a delay. A day is equivalent to a loss, and fits into a TimeSpan for any distribution.</summary>
+    /// <summary>
+    /// The maximum delay in seconds. A delay of a day is equivalent to losing the message, and the cap keeps samples from any
+    /// distribution within the range of a TimeSpan.
+    /// </summary>
     private const double DelaySecondsMax = 86_400;
 
     private readonly EventLoop _loop;
     private readonly SeededRandom _random;
-    // The number of cuts, by direction, seed node and site. An extra first row counts cuts of a site's link to all seed nodes.
+    // The number of cuts, by direction, seed node and site. An extra first row counts the cuts that disconnect a site from all
+    // seed nodes.
     private readonly int[] _cuts;
     private readonly long[] _lastDown, _lastUp;
     private readonly int _centres, _ways;
@@ -19,7 +23,7 @@ internal sealed class SimulatedNetwork
 
     public SimulatedNetwork(EventLoop loop, NetworkOptions options, int centres, ulong seed, int seeds = 1)
     {
-        // With a single seed node, the extra row is not needed.
+        // With a single seed node, no extra row is needed for cuts that affect all seed nodes.
         (_centres, _ways) = (centres, seeds == 1 ? 1 : seeds + 1);
         _cuts = new int[2 * _ways * centres];
         _loop = loop;
@@ -37,11 +41,12 @@ internal sealed class SimulatedNetwork
     /// <summary>The number of messages that were allowed to overtake others.</summary>
     public long Reordered { get; private set; }
 
-    /// <summary>Changes the network's quality from now on.</summary>
+    /// <summary>Replaces the network's delay and fault options for all subsequent messages.</summary>
     public void Become(NetworkOptions options) => _options = options;
 
     /// <summary>
-    /// Adds a cut to a site's whole link, or to its link to one seed node. The link reopens once every cut has been removed.
+    /// Adds a cut between a site and all seed nodes, or between a site and one seed node. The link is restored once every cut
+    /// has been removed.
     /// </summary>
     public void Cut(int centre, LinkDirection direction, int? seed = null) => Count(centre, direction, seed, 1);
 
@@ -85,7 +90,9 @@ internal sealed class SimulatedNetwork
         }
     }
 
-    /// <summary>Delivers a connection close exactly once, after all earlier in-order messages.</summary>
+    /// <summary>
+    /// Delivers the notification that a connection has closed, exactly once and after all earlier in-order messages.
+    /// </summary>
     public void SendEnd(int centre, LinkDirection direction, LoopEvent arrival) =>
         InOrder(centre, direction, _loop.Microseconds + (Delay().Ticks / TimeSpan.TicksPerMicrosecond), arrival);
 
@@ -133,7 +140,7 @@ internal sealed class SimulatedNetwork
 /// <summary>The options of the virtual network between the aggregator and the sites.</summary>
 internal sealed record NetworkOptions
 {
-    /// <summary>A network without faults, for the second phase of a chaos run.</summary>
+    /// <summary>A network without faults, used once a chaos test has ended its faults.</summary>
     public static NetworkOptions Perfect { get; } = new() { Latency = TimeSpan.FromMilliseconds(5), LatencySigma = 0.1 };
 
     public TimeSpan Latency { get; init; } = TimeSpan.FromMilliseconds(20);

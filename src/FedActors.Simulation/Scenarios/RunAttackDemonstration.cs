@@ -5,7 +5,7 @@ namespace FedActors.Simulation.Scenarios;
 /// </summary>
 /// <param name="pictures">The sites' images: one set per run.</param>
 /// <param name="seed">
-/// The random seed for models, runs and noise. Seeded noise is acceptable because no real data is protected.
+/// The random seed for models, runs and noise. Reproducible noise is acceptable here because there is no real data to protect.
 /// </param>
 internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> pictures, ulong seed)
 {
@@ -13,7 +13,9 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> picture
 
     private const double Delta = 1e-3, ClipNorm = 0.5, NoiseMultiplier = 12;
 
-    /// <summary>Infers which sites took part from the final model of runs with and without privacy.</summary>
+    /// <summary>
+    /// Runs a membership inference attack on the final model, with and without privacy, to infer which sites took part.
+    /// </summary>
     public IReadOnlyList<MembershipRow> Membership() =>
     [
         MembershipOf($"run of {AttackImages.CountEach / PicturesEach} sites, not protected", null),
@@ -34,8 +36,8 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> picture
         ModelSpec spec = ModelSpec.SoftmaxRegression(set.Members.FeatureCount, 10, Initialisation.PyTorch);
         var local = new LocalTraining { BatchSize = PicturesEach, Epochs = 5, LearningRate = 0.2 };
 
-        // The reference run uses different noise, because the attacker does not know the real noise and could otherwise cancel
-        // it.
+        // The reference run uses different noise, because the attacker does not know the real noise. Identical noise would
+        // cancel out.
         (ModelVector model, double? epsilon) = Play(spec, set.Members, PicturesEach, new FedAvg(), local, Rounds, noise, seed);
         (ModelVector reference, _) = Play(spec, set.Own, PicturesEach, new FedAvg(), local, Rounds, noise, seed + 1);
         return new MembershipTrial(

@@ -17,7 +17,9 @@ internal sealed class RunRecorder
             ? ContributionMeter.For(scenario.Options, scenario.Federated, digest => _run.Models.Find(digest)) : null;
     }
 
-    /// <summary>The task to simulate: the scenario's, evaluated through the meter if there is one.</summary>
+    /// <summary>
+    /// The task to simulate: the scenario's task, with the contribution meter as its evaluator if contributions are measured.
+    /// </summary>
     public ClusterTask Task => _meter is null ? _scenario.Task : _scenario.Task with { Evaluator = _meter };
 
     /// <summary>Starts recording. The log measures time from the run's start.</summary>
@@ -54,7 +56,7 @@ internal sealed class RunRecorder
             DownloadedBytes = _run.DownloadedBytes,
         };
 
-        // Without a global model, only the per-site evaluation shows how good the run was.
+        // Without a global model, the per-site evaluation is the only measure of the run's quality.
         if (surveysCentres || !task.Strategy.HasGlobalModel)
         {
             ParticipationBook participation = cluster.Regions.Count == 0 ? _log.Participation : cluster.ParticipationInRegions();
@@ -66,7 +68,8 @@ internal sealed class RunRecorder
     }
 
     /// <summary>
-    /// Locks because sites are evaluated in parallel, and the disk of a site that was never selected is created here.
+    /// A lock is needed because sites are evaluated in parallel, and this call creates the disk of any site that was never
+    /// selected.
     /// </summary>
     private ICentreMemory MemoryOf(ClientId site)
     {

@@ -118,9 +118,10 @@ internal sealed class Scenario
     }
 
     /// <summary>
-    /// Returns the settings in the file and the overrides that have no effect, in that place, on any run that has them.
+    /// Returns the settings, from the file or the overrides, that have no effect on any run that uses them. The result depends
+    /// on where the scenario is run.
     /// </summary>
-    /// <exception cref="HoconException">A setting is invalid, unknown, or not allowed in that place.</exception>
+    /// <exception cref="HoconException">A setting is invalid, unknown, or not allowed where the scenario is run.</exception>
     public static IneffectiveSetting[] Ineffective(string path, ScenarioOverrides overrides, SettingPlace place = SettingPlace.Simulate)
     {
         SettingFile? world = place == SettingPlace.Simulate ? ScenarioSettings.Reference : null;
@@ -142,7 +143,7 @@ internal sealed class Scenario
         return new ScenarioRunOptions(root, options, cluster with { Run = cluster.Run.Validated() }, startsAt);
     }
 
-    /// <summary>The overrides as <c>path=value</c>.</summary>
+    /// <summary>Returns the overrides as <c>path=value</c> strings.</summary>
     public static List<string> SettingsOf(ScenarioOverrides overrides)
     {
         (string Name, string Value)[] own = [("seed", $"{overrides.Seed}"), ("run.rounds", $"{overrides.Rounds}"), ("threads", $"{overrides.Threads}")];
@@ -156,7 +157,7 @@ internal sealed record ScenarioRunOptions(ConfigSection Root, FederationOptions 
 /// <summary>The command line's overrides of a scenario file.</summary>
 internal sealed record ScenarioOverrides
 {
-    /// <summary>The random seed; null uses the file's.</summary>
+    /// <summary>The random seed; null uses the one in the scenario file.</summary>
     public ulong? Seed { get; init; }
 
     public int? Rounds { get; init; }
@@ -166,6 +167,6 @@ internal sealed record ScenarioOverrides
 
     public string? DataDirectory { get; init; }
 
-    /// <summary>Settings as <c>path=value</c>, in order; later ones win.</summary>
+    /// <summary>Settings in the form <c>path=value</c>. Later entries override earlier ones.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];
 }

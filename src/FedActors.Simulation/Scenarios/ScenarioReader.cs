@@ -21,7 +21,7 @@ internal static class ScenarioReader
     {
         int centres = options.Data.Centres;
         ClusterOptions read = ScenarioSettings.Section.Read(root, ScenarioSettings.Defaults);
-        // The upper bound is known only here.
+        // The upper bound, which is the number of sites, is not known until this point, so the setting is validated here.
         int initial = root.Section("membership").Int("initial", centres, min: 1, max: centres);
         string[] runs = RunNames(root.Section("concurrent"), read, options.Name);
         var cluster = read with
@@ -58,7 +58,7 @@ internal static class ScenarioReader
             throw section.Error("runs", $"found {runs.Count} concurrent runs, but {problem}.");
         }
 
-        // Names become report directories, and some file systems ignore case.
+        // Run names are used as report directory names, and some file systems ignore case.
         var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { own };
         foreach ((ConfigSection entry, ScriptedRun run) in section.SectionList("runs").Zip(runs))
         {
@@ -144,14 +144,15 @@ internal static class ScenarioReader
     }
 
     /// <summary>
-    /// Expands the script's entries into faults. An entry with a share becomes one fault for each randomly chosen site.
+    /// Expands the fault script's entries into faults. An entry that affects a fraction of the sites becomes one fault for each
+    /// randomly chosen site.
     /// </summary>
     private static List<Fault> FaultsOf(IReadOnlyList<ConfigSection> entries, ClusterOptions cluster, string[] runs, int centres, ulong worldSeed)
     {
         var faults = new List<Fault>();
         foreach ((ConfigSection entry, ScriptedFault fault) in entries.Zip(cluster.Script))
         {
-            // The upper bounds are known only here.
+            // The upper bounds depend on the numbers of sites and seed nodes, so these settings are validated here.
             int centre = entry.Int("centre", fault.Centre, min: 0, max: centres - 1), seed = entry.Int("seed", fault.Seed, min: 0, max: cluster.Seeds - 1);
             if (fault.Region >= cluster.Regions)
             {

@@ -3,14 +3,15 @@ namespace FedActors.Simulation.Scenarios;
 internal static class ScenarioRun
 {
     /// <summary>
-    /// A cluster is stuck if no round has been committed or has failed for this long, or for fifty deadlines if that is longer.
+    /// A cluster is considered stuck if no round has committed or failed for this long, or for fifty round deadlines if that is
+    /// longer.
     /// </summary>
     private static readonly TimeSpan StallMin = TimeSpan.FromHours(48);
 
     /// <summary>
     /// Runs the scenario until its main run ends or a stop is requested. The result covers the rounds committed by then.
     /// </summary>
-    /// <param name="log">Collects events; its observer shows progress.</param>
+    /// <param name="log">The log that collects the run's events. Its observer displays progress.</param>
     /// <param name="wantsContributions">Whether to measure each site's contribution; see <see cref="ContributionMeter"/>.</param>
     /// <param name="surveysCentres">Whether to evaluate the last model on every site's examples.</param>
     /// <exception cref="MalformedInputException">Contributions were requested but cannot be measured.</exception>
@@ -19,7 +20,7 @@ internal static class ScenarioRun
         RunAll(scenario, [log], stop, wantsContributions, surveysCentres)[0];
 
     /// <summary>Like <see cref="Run"/>, but continues until every run that has a log has ended.</summary>
-    /// <param name="logs">A log for each of the first <see cref="Scenario.Runs"/>.</param>
+    /// <param name="logs">One log per run, for the first runs in <see cref="Scenario.Runs"/>.</param>
     public static SimulationResult[] RunAll(
         Scenario scenario, IReadOnlyList<RunLog> logs, CancellationToken stop, bool wantsContributions =
             false, bool surveysCentres = true)
@@ -56,7 +57,7 @@ internal static class ScenarioRun
 }
 
 /// <summary>How a simulated run ended.</summary>
-/// <param name="End">The end that the run's machine reported.</param>
+/// <param name="End">The outcome that the run's state machine reported.</param>
 /// <param name="Summary">The summary of the whole run.</param>
 internal sealed record SimulationResult(RunEnd End, RunSummary Summary)
 {

@@ -3,7 +3,7 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Simulation.Scenarios;
 
-/// <summary>The settings of the simulated world around a run.</summary>
+/// <summary>The settings of the simulated environment in which a run executes.</summary>
 internal static class ScenarioSettings
 {
     private const int SeedsMax = 9, RegionsMax = 1000;

@@ -2,7 +2,7 @@ using FedActors.Hocon;
 
 namespace FedActors.Simulation.Scenarios;
 
-/// <summary>A scenario that is run once for every pair of two settings' values.</summary>
+/// <summary>A scenario that is run once for every combination of the values of two settings.</summary>
 internal sealed record ScenarioTable(TableAxis Rows, TableAxis Columns)
 {
     internal static ScenarioTable None { get; } = new(new TableAxis("", []), new TableAxis("", []));
@@ -15,8 +15,8 @@ internal sealed record ScenarioTable(TableAxis Rows, TableAxis Columns)
     public IneffectiveSetting[] Ineffective(string path, ScenarioOverrides overrides) =>
         IneffectiveSettings.InAll(Cells(overrides).Select(cell => Scenario.Ineffective(path, cell.Overrides)));
 
-    /// <summary>Runs the scenario for each pair, row by row.</summary>
-    /// <param name="stop">Stops the table after the current round.</param>
+    /// <summary>Runs the scenario for each combination of values, row by row.</summary>
+    /// <param name="stop">Stops the current run after its current round, and skips the remaining runs.</param>
     public IEnumerable<ComparedRun> Run(string path, ScenarioOverrides overrides, CancellationToken stop)
     {
         Scenario? before = null;

@@ -7,7 +7,7 @@ internal static class SimulatedQueries
     private static readonly TimeSpan StallMax = TimeSpan.FromHours(48);
 
     /// <summary>Runs until the computation ends, is stuck or is asked to stop.</summary>
-    /// <exception cref="MalformedInputException">The world has a setting that computations do not support.</exception>
+    /// <exception cref="MalformedInputException">The simulated world uses a setting that computations do not support.</exception>
     public static SimulatedOutcome Run(
         ClusterOptions world, SimulatedComputation computation, Action<Instant, RunEvent>? observe, CancellationToken stop)
     {
@@ -73,6 +73,6 @@ internal static class SimulatedQueries
 }
 
 /// <summary>How a simulated computation ended.</summary>
-/// <param name="Elapsed">The virtual time until the last commit, or until the simulation gave up.</param>
+/// <param name="Elapsed">The virtual time until the last commit, or until the simulation was abandoned.</param>
 internal sealed record SimulatedOutcome(
     QueryOutcome Outcome, TimeSpan Elapsed, long Events, long UploadedBytes, long DownloadedBytes);

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Store;
 
 /// <summary>
-/// The virtual journal. Only the lease holder may append, an append's outcome may be unknown, and a crash may lose or tear the
-/// unacknowledged tail. An acknowledged record survives all faults.
+/// The simulated journal. Only the lease holder may append, an append's outcome may be unknown, and a crash may lose the last
+/// unacknowledged write or leave it torn (partly written). An acknowledged record survives all faults.
 /// </summary>
 internal sealed class SimulatedJournal
 {
@@ -28,10 +28,10 @@ internal sealed class SimulatedJournal
     /// <summary>Whether there is a pending write that has not been acknowledged.</summary>
     public bool HasUnacknowledged => _tail is not null;
 
-    /// <summary>The number of unacknowledged writes that crashes have lost.</summary>
+    /// <summary>The number of unacknowledged writes that were lost in a crash.</summary>
     public long Lost { get; private set; }
 
-    /// <summary>The number of unacknowledged writes that crashes have torn.</summary>
+    /// <summary>The number of unacknowledged writes that a crash left torn (partly written).</summary>
     public long Torn { get; private set; }
 
     /// <summary>The number of appends refused because another seed node held the lease or a different record existed.</summary>
@@ -39,7 +39,7 @@ internal sealed class SimulatedJournal
 
     public int LastRound => _records.Count;
 
-    /// <summary>If set, it is called once during the next append to crash the machine.</summary>
+    /// <summary>An optional callback that is invoked once, during the next append, to crash the machine.</summary>
     public Action? DiesInNextAppend { get; set; }
 
     /// <summary>Receives every append's outcome, with the calling process and the record's hash.</summary>
@@ -63,12 +63,14 @@ internal sealed class SimulatedJournal
         return [.. _read.Take(Disk.Count).Select(read => read.Record)];
     }
 
-    /// <summary>One aggregator's view of the journal.</summary>
+    /// <summary>Returns one aggregator's view of the journal.</summary>
     /// <param name="process">The aggregator's number, which distinguishes committers.</param>
     /// <param name="holder">The seed node under whose lease the aggregator commits.</param>
     public IRoundJournal OpenedBy(int process, SeedIncarnation holder) => new View(this, process, holder);
 
-    /// <summary>Simulates a power failure of the journal's machine: the unacknowledged tail is kept, lost or torn.</summary>
+    /// <summary>
+    /// Simulates a power failure of the journal's machine: the last unacknowledged write is kept, lost or torn.
+    /// </summary>
     public void Crash()
     {
         if (_tail is null)
@@ -96,7 +98,7 @@ internal sealed class SimulatedJournal
 
     private IReadOnlyList<RoundRecord> Read()
     {
-        // A reader may build on a record, so reading makes the tail durable first.
+        // A reader may act on any record that it reads, so any unacknowledged write is made durable first.
         Sync();
         return [.. _records];
     }
@@ -151,8 +153,8 @@ internal sealed class SimulatedJournal
     }
 
     /// <summary>
-    /// The fencing check: the record must have the lease's epoch and holder, and be next in the chain. An unacknowledged tail
-    /// is not in the chain yet.
+    /// The fencing check: the record must have the lease's epoch, come from the lease holder, and be next in the chain. An
+    /// unacknowledged write is not yet part of the chain.
     /// </summary>
     private bool Fits(SeedIncarnation holder, RoundRecord record) =>
         Leads(holder, record.Epoch)
@@ -197,8 +199,8 @@ internal sealed class SimulatedJournal
     }
 
     /// <summary>
-    /// A record's bytes on disk. They are serialised and hashed only once, because with ten thousand updates that dominates the
-    /// cost of a commit.
+    /// A record's bytes on disk. The record is serialised and hashed only once, because with ten thousand updates these steps
+    /// dominate the cost of a commit.
     /// </summary>
     private sealed class Line(RoundRecord record)
     {

@@ -16,8 +16,8 @@ internal sealed class SimulatedLease(Func<long> clock) : ILeaseStore
     private TimeSpan Left => TimeSpan.FromMicroseconds(_expiresAt - clock());
 
     /// <summary>
-    /// Whether that process may commit in that epoch. An expired lease still allows commits until another seed node acquires
-    /// it.
+    /// Whether the given process may commit in the given epoch. An expired lease still allows commits until another seed node
+    /// acquires it.
     /// </summary>
     public bool IsFenceOf(SeedIncarnation seed, Epoch epoch) => epoch == Epoch && _holder == seed;
 

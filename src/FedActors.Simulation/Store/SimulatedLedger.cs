@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Store;
 
-/// <summary>The virtual privacy ledger: durable, fenced by the lease.</summary>
+/// <summary>The simulated privacy ledger. Its entries are durable, and its writes are fenced by the lease.</summary>
 internal sealed class SimulatedLedger(SimulatedLease lease)
 {
     private readonly DrawChain _chain = new();

@@ -35,7 +35,7 @@ internal sealed class SimulatedStore
     /// <summary>The number of active faults that make the store refuse new writes.</summary>
     public int Fulls { get; set; }
 
-    /// <summary>Whether requests may still be delayed beyond their timeout; false after healing.</summary>
+    /// <summary>Whether requests may still be delayed beyond their timeout; false once all faults have ended.</summary>
     public bool IsLate { get; set; } = true;
 
     /// <summary>The number of requests that arrived after their seed node had timed out.</summary>
@@ -45,7 +45,7 @@ internal sealed class SimulatedStore
 
     public long FullWrites { get; private set; }
 
-    /// <summary>How long a seed node waits for an answer.</summary>
+    /// <summary>How long a seed node waits for the store to answer.</summary>
     public TimeSpan Timeout => _options.Timeout;
 
     public SimulatedJournal AddJournal(ulong seed, JournalFaultOptions faults)
@@ -73,7 +73,7 @@ internal sealed class SimulatedStore
     public TimeSpan DrawWay() =>
         _options.Latency == TimeSpan.Zero ? TimeSpan.Zero : _options.Latency * (0.5 + _random.NextExponential(0.5));
 
-    /// <summary>Refuses a write while the disk is full.</summary>
+    /// <summary>Throws if the store's disk is full.</summary>
     public void RequireRoom(string what)
     {
         if (Fulls > 0)

@@ -1,4 +1,6 @@
 namespace FedActors.Simulation.Store;
 
-/// <summary>A call to the virtual store failed for the caller. Whether the store executed it is unknown.</summary>
+/// <summary>
+/// A call to the simulated store failed from the caller's point of view. The store may or may not have executed it.
+/// </summary>
 internal sealed class StoreTroubleException(string message) : IOException(message);

@@ -8,13 +8,16 @@ internal sealed record ClusterTask
     public required Func<ClientId, long> ExamplesOf { get; init; }
 
     /// <summary>
-    /// The example counts that determine task durations. They differ from the announced counts if those are only upper bounds.
+    /// Returns the example count that determines a site's task duration. It differs from the announced count if the announced
+    /// count is only an upper bound.
     /// </summary>
     internal Func<ClientId, long> ExpectedExamplesOf { get => field ?? ExamplesOf; init; }
 
     public required Func<ClientId, ITrainer> TrainerOf { get; init; }
 
-    /// <summary>Returns a site's trainer with wrong labels, for attacks; null if nothing is trained.</summary>
+    /// <summary>
+    /// Returns a trainer that uses a site's examples with wrong labels, for attacks; null if nothing is trained.
+    /// </summary>
     public Func<ClientId, ITrainer>? MisledTrainerOf { get; init; }
 
     public required ModelVector InitialModel { get; init; }

@@ -5,7 +5,8 @@ internal sealed record SimulatedComputation(
     IQuerySource Source, int Sites, Func<ClientId, IQueryAnswerer> AnswererOf, bool IsMasked)
 {
     /// <summary>
-    /// The names of the run's direct participants: the regions if there are any, otherwise the sites. Null uses their numbers.
+    /// The names of the run's direct participants: the regions if there are any, otherwise the sites. If null, the
+    /// participants' numbers are used.
     /// </summary>
     public IReadOnlyList<string>? Names { get; init; }
 
