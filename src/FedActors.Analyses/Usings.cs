@@ -1,4 +1,4 @@
-// These need no using here and in projects that refer to this one.
+// These namespaces are imported implicitly in this project and in projects that reference it.
 global using FedActors.Analyses.Catalogue;
 global using FedActors.Analyses.Methods;
 global using FedActors.Analyses.Primitive;

@@ -2,9 +2,11 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Binning;
 
-/// <summary>Asks how many values of a column fall into each part of some key intervals.</summary>
-/// <param name="Shift">Each part spans 2^Shift keys.</param>
-/// <param name="Lowers">The first key of each interval, ascending. The first round has none and divides all keys.</param>
+/// <summary>A query for the number of a column's values in each subinterval of the given key intervals.</summary>
+/// <param name="Shift">Each subinterval spans 2^Shift keys.</param>
+/// <param name="Lowers">
+/// The first key of each interval, in ascending order. Empty in the first round, which divides the whole key range.
+/// </param>
 internal sealed record EdgeQuery(int Feature, int Shift, int[] Lowers)
 {
     public const int FirstShift = 20, StepBits = 5;

@@ -1,11 +1,14 @@
 namespace FedActors.Analyses.Binning;
 
 /// <summary>
-/// The seed node's search for the bin edges of one column, from summed counts alone. It counts the values by the first 12 bits of
-/// their keys, and then subdivides intervals by five more bits per round. A column with few distinct values gets one bin for each;
-/// any other is cut at quantiles. An interval with a single row is never subdivided, which hides an outlier's exact value.
+/// The seed node's search for the bin edges of one column, using only summed counts. The search counts the values by the first
+/// 12 bits of their keys, and then subdivides intervals by five more bits per round. A column with few distinct values gets one
+/// bin per value; any other column is cut at quantiles. An interval with a single row is never subdivided, which hides an
+/// outlier's exact value.
 /// </summary>
-/// <param name="Shift">The number of low key bits that the next round leaves open; negative when the search is complete.</param>
+/// <param name="Shift">
+/// The number of low key bits that remain undetermined after the next round; negative if the search is complete.
+/// </param>
 /// <param name="Rows">The number of rows that have a value.</param>
 /// <param name="UsesQuantiles">Whether there are more occupied intervals than bins.</param>
 /// <param name="Packed">The intervals that can still become edges, as <see cref="KeyInterval"/> values.</param>
@@ -43,7 +46,7 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
         return new EdgeSearch(Feature, next, rows, usesQuantiles, MemoryMarshal.AsBytes(kept.AsSpan()).ToArray());
     }
 
-    /// <summary>Whether a rank floor(j * rows / bins) lies in the interval.</summary>
+    /// <summary>Whether the interval contains a quantile, that is, the rank floor(j * rows / bins) for some integer j.</summary>
     private static bool HasQuantile(KeyInterval interval, int bins, long rows) =>
         ((interval.Before * bins) + rows - 1) / rows * rows / bins < interval.Before + interval.Count;
 

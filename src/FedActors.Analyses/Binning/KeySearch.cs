@@ -8,7 +8,7 @@ internal readonly struct KeySearch
 {
     private const int Fan = 16;
 
-    // The keys, padded to 256, and then the last key of each block of 16.
+    // The keys, padded to 256 entries, followed by the last key of each block of 16 keys.
     private readonly int[] _keys = new int[(Fan * Fan) + Fan];
 
     public KeySearch(ReadOnlySpan<int> keys)

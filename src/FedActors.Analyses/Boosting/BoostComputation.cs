@@ -6,12 +6,14 @@ namespace FedActors.Analyses.Boosting;
 
 /// <summary>The outcome of training.</summary>
 /// <param name="Trained">The number of iterations that this run completed.</param>
-/// <param name="Kept">The number of those iterations that are in the model, which early stopping can reduce.</param>
+/// <param name="Kept">The number of completed iterations that the model retains. Early stopping can reduce this number.</param>
 /// <param name="History">The values of <paramref name="Metrics"/> after 0, 1, 2, ... iterations; empty without test rows.</param>
 internal sealed record BoostOutcome(TreeModel Model, LabelCensus Labels, int Trained, int Kept, string[] Metrics, double[][] History);
 
-/// <summary>Gradient-boosted trees from sums of histograms. The model equals the one trained on all rows in one place.</summary>
-/// <param name="describe">Builds the result that people read.</param>
+/// <summary>
+/// Trains gradient-boosted trees from summed histograms. The model is identical to one trained on the pooled rows.
+/// </summary>
+/// <param name="describe">Builds the human-readable result.</param>
 internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, AnalysisResult> describe)
     : IComputation<BoostState, BoostQuery>, IReportsProgress<BoostState>
 {
@@ -26,7 +28,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     public BoostState Start()
     {
-        // An earlier model that does not fit is rejected before the sites do any work.
+        // Reject an incompatible earlier model before the sites do any work.
         _ = Earlier;
         return new BoostState(0, null, null, null);
     }
@@ -114,7 +116,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
     private SeedBooster BoosterWith(BoostSetup setup, LabelCensus labels) =>
         new(problem, _metrics, _pages, setup, Earlier?.Trees ?? [], labels.TestRows > 0);
 
-    /// <summary>Returns the incomplete searches that fit one answer.</summary>
+    /// <summary>Returns the queries for as many unfinished edge searches as fit in one answer.</summary>
     private EdgeQuery[] NextSearches(BoostState state)
     {
         int length = 0, budget = problem.Study.AnswerBudget / 4;

@@ -3,14 +3,18 @@ using FedActors.Analyses.Histograms;
 
 namespace FedActors.Analyses.Boosting;
 
-/// <summary>The seed node's state. It counts the labels, searches for bin edges, and then grows the trees.</summary>
+/// <summary>
+/// The seed node's state during training. Training counts the labels, searches for bin edges, and then grows the trees.
+/// </summary>
 /// <param name="Step">The number of completed rounds.</param>
-/// <param name="Labels">Null before the first round.</param>
-/// <param name="Searches">One search per numeric feature without stated edges, or null outside that stage.</param>
-/// <param name="Training">Null until the edges are known.</param>
+/// <param name="Labels">The label counts, or null before the first round.</param>
+/// <param name="Searches">
+/// One search for each numeric feature that has no configured edges; null except during the edge search.
+/// </param>
+/// <param name="Training">The progress of training, or null until the bin edges are known.</param>
 internal sealed record BoostState(int Step, LabelCensus? Labels, EdgeSearch[]? Searches, TrainingState? Training);
 
-/// <summary>The progress of training. Strings are keys in the study's <see cref="PageStore"/>.</summary>
+/// <summary>The progress of training. The string properties are keys in the study's <see cref="PageStore"/>.</summary>
 /// <param name="Setup">The key of the <see cref="BoostSetup"/>.</param>
 internal sealed record TrainingState(string Setup)
 {
@@ -26,7 +30,10 @@ internal sealed record TrainingState(string Setup)
     /// <summary>The unfinished trees, or null if no further iteration follows.</summary>
     public GrowthState? Growth { get; init; }
 
-    /// <summary>Whether the next query is the first of its iteration. It delivers the last trees and asks for test metrics.</summary>
+    /// <summary>
+    /// Whether the next query is the first of its iteration. Such a query delivers the previous iteration's trees and requests
+    /// test metrics.
+    /// </summary>
     public bool StartsIteration { get; init; }
 
     /// <summary>Whether the next query includes the setup and all trees, because a site does not have them.</summary>
@@ -38,22 +45,27 @@ internal sealed record TrainingState(string Setup)
     public double? BestValue { get; init; }
 }
 
-/// <summary>A request for label counts if all members are null.</summary>
+/// <summary>A query to the sites during training. If all properties are null, the query requests label counts.</summary>
 internal sealed record BoostQuery(BinningQuery? Binning, LevelQuery? Level);
 
 /// <param name="LabelBound">The scale for the sum of the labels, or null if that sum is not needed.</param>
 internal sealed record BinningQuery(EdgeQuery[] Columns, double? LabelBound);
 
-/// <summary>A request for histograms and, at the start of an iteration, test metrics. Trees have only splits and leaves.</summary>
+/// <summary>
+/// A request for histograms and, at the start of an iteration, test metrics. The trees in the request contain no node
+/// statistics.
+/// </summary>
 /// <param name="Length">The number of int64 values in the answer.</param>
 /// <param name="Growing">The unfinished trees.</param>
-/// <param name="Nodes">Pairs of an output and a node of its tree.</param>
+/// <param name="Nodes">The requested nodes, as pairs of an output index and a node index in that output's tree.</param>
 internal sealed record LevelQuery(int Step, int Iteration, int Length, byte[] Growing, int[] Nodes, bool AsksMetrics)
 {
     /// <summary>The trees of the previous iteration, or null if an earlier query delivered them.</summary>
     public byte[]? Previous { get; init; }
 
-    /// <summary>Set together with <see cref="Ensemble"/>, for sites that are starting or have restarted.</summary>
+    /// <summary>
+    /// The training setup, sent together with <see cref="Ensemble"/> to sites that are starting or have restarted.
+    /// </summary>
     public BoostSetup? Setup { get; init; }
 
     /// <summary>All finished trees, including those of the model that the run continues from.</summary>

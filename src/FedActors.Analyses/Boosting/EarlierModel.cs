@@ -2,11 +2,18 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Boosting;
 
-/// <summary>Translates the model that a run continues from to the columns and levels of the new study, by their names.</summary>
+/// <summary>
+/// Maps the columns and levels of the model that a run continues from to those of the new study, matching them by name.
+/// </summary>
 internal static class EarlierModel
 {
-    /// <summary>Returns the model with the study's features. Levels that only the earlier model has are appended to them.</summary>
-    /// <exception cref="AnalysisException">The model has another label, or splits on a column that the study lacks.</exception>
+    /// <summary>
+    /// Returns the model expressed in the study's features. Levels that only the earlier model has are appended to each
+    /// feature's levels.
+    /// </summary>
+    /// <exception cref="AnalysisException">
+    /// The model predicts a different label, or splits on a column that the study lacks.
+    /// </exception>
     public static TreeModel Translate(TreeModel model, TreeProblem problem)
     {
         static IEnumerable<string> Keys(StudyColumn column) => column.Levels?.Select(CategoryKey.Of) ?? [];
@@ -30,7 +37,7 @@ internal static class EarlierModel
         return model with { Label = problem.Label, Features = features, Trees = trees };
     }
 
-    /// <summary>Returns a tree of this run in which the appended levels count as missing, as they did during training.</summary>
+    /// <summary>Adapts a tree of this run so that it treats the appended levels as missing values, as training did.</summary>
     public static Tree Extend(Tree tree, TreeModel earlier, TreeProblem problem) => AsMissing(tree, feature =>
         Enumerable.Range(0, earlier.Features[feature].Levels!.Count).Skip(problem.Features[feature].Levels!.Count));
 
@@ -40,7 +47,10 @@ internal static class EarlierModel
             ? node with { RightLevels = [.. levels.Concat(levelsOf(node.Feature)).Order()] } : node),
     ]);
 
-    /// <summary>Checks that the leaves on the two sides of each constrained split are in order. Returns the range of the leaves.</summary>
+    /// <summary>
+    /// Checks that the leaf values under each constrained split satisfy the monotone constraint. Returns the range of the leaf
+    /// values.
+    /// </summary>
     private static (float Min, float Max) RequireMonotone(Tree tree, int index, TreeProblem problem)
     {
         TreeNode node = tree.Nodes[index];

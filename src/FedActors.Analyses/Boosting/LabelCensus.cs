@@ -3,7 +3,7 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Boosting;
 
-/// <summary>The result of the first round: how many rows there are, and the classes or the magnitude of their labels.</summary>
+/// <summary>The result of the first round: the row counts, and either the class counts or the magnitude of the labels.</summary>
 /// <param name="Rows">The number of training rows.</param>
 /// <param name="TestRows">The number of held-out rows that are scored; 0 if their scores would disclose too much.</param>
 /// <param name="Classes">The number of training rows of each class; empty for regression.</param>
@@ -55,13 +55,13 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         return sum;
     }
 
-    /// <exception cref="AnalysisException">The labels do not allow training.</exception>
+    /// <exception cref="AnalysisException">The labels are unsuitable for training.</exception>
     public static LabelCensus Read(TreeProblem problem, SumReader total)
     {
         long[] sizes = total.Integers("rows"), counts = total.Integers("labels");
         int step = problem.Classes > 0 ? 0 : Array.FindLastIndex(counts, count => count > 0);
 
-        // Masks do not hide the scores of one or two sites.
+        // Secure aggregation does not hide a site's scores if only one or two sites contribute.
         bool isExposed = problem.Study is { IsMasked: true, CellMin: > 1 } && sizes[3] < SecAggSetting.CohortMin;
         var census = new LabelCensus(
             sizes[0], isExposed || sizes[1] < problem.Study.CellMin ? 0 : sizes[1], problem.Classes > 0 ? counts : [],

@@ -4,8 +4,8 @@ using FedActors.Analyses.Histograms;
 namespace FedActors.Analyses.Boosting;
 
 /// <summary>
-/// Splits the nodes of one round. It keeps each split node's histogram in memory, so that the sites sum only one child and the
-/// other is the difference. Sums are exact, so a lost histogram costs a round and does not change the tree.
+/// Splits the tree nodes of one round. Each split node's histogram is cached, so the sites sum only one child and the sibling
+/// is derived by subtraction. Sums are exact, so losing a cached histogram costs one extra round but does not change the tree.
 /// </summary>
 internal sealed class LevelSplitter(SplitFinder finder)
 {
@@ -17,7 +17,7 @@ internal sealed class LevelSplitter(SplitFinder finder)
     /// <param name="histograms">The summed histograms of the batch's requested nodes, in order.</param>
     public void Split(TreeGrowth growth, int iteration, OpenSiblings[] batch, HistogramLayout layout, ReadOnlySpan<long> histograms)
     {
-        // The parents of this round stay until the next, because a round whose commit fails is processed again.
+        // Keep this round's parent histograms until the next round, because a round is processed again if its commit fails.
         Release([.. growth.Open.Select(open => (iteration, open.Output, open.Parent))]);
         if (batch.Any(open => open.AsksBoth == 0 && !_kept.ContainsKey((iteration, open.Output, open.Parent))))
         {
@@ -56,7 +56,7 @@ internal sealed class LevelSplitter(SplitFinder finder)
         }
     }
 
-    /// <summary>Splits a node if that has enough gain. Returns whether the histogram is kept.</summary>
+    /// <summary>Splits a node if the split has enough gain. Returns whether the node's histogram is cached.</summary>
     private bool SplitNode(TreeGrowth growth, (int Iteration, int Output, int Node) key, long[] histogram, HistogramLayout layout)
     {
         GradientSum sum = GradientSum.At(histogram, 0, layout.Width);

@@ -64,7 +64,7 @@ internal sealed class SeedBooster(
         };
     }
 
-    /// <summary>Returns the earlier model's trees and those of this run's first iterations.</summary>
+    /// <summary>Returns the earlier model's trees, followed by this run's trees up to the given number of iterations.</summary>
     public Tree[] Ensemble(TrainingState state, int iterations) =>
         [.. earlier, .. pages.NewestFirst(state.Trees).Reverse().Take(iterations).SelectMany(TreeCodec.Decode)];
 
@@ -77,7 +77,10 @@ internal sealed class SeedBooster(
     private int HistogramsMax(HistogramLayout layout) =>
         Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / 2) / layout.Length);
 
-    /// <summary>Rounds a number of large histograms up to a power of two, so that answers have few lengths and reuse buffers.</summary>
+    /// <summary>
+    /// Rounds the number of histograms up to a power of two if they are large, so that answer lengths repeat and buffers can be
+    /// reused.
+    /// </summary>
     private int Padded(int histograms, HistogramLayout layout) => layout.Length < PaddedLengthMin ? histograms
         : Math.Min(HistogramsMax(layout), (int)BitOperations.RoundUpToPowerOf2((uint)histograms));
 

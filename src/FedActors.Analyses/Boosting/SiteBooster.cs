@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Boosting;
 /// <summary>A site's part of training. It keeps the margins between queries, so that a query carries only the newest trees.</summary>
 internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISiteData data)
 {
-    // A smaller shard costs more in separate histograms than its thread saves.
+    // Below this row count, a shard's separate histograms cost more time than the extra thread saves.
     private const int ShardRowsMin = 1 << 15;
 
     private readonly IRangeRunner _threads = data.Threads;
@@ -56,7 +56,7 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
             return true;
         }
 
-        // If the work below fails, the margins are undefined.
+        // Mark the margins as invalid until the update below has succeeded.
         (int before, _iteration) = (_iteration, -1);
         if (query is { Setup: { } setup, Ensemble: { } ensemble })
         {
@@ -120,8 +120,9 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
     }
 
     /// <summary>
-    /// Answers with random values. Zeros would give the seed node the sum of the other sites, and with the repeated query this
-    /// site's own histograms. A repeated task gets the same values, because one mask must never cover two answers.
+    /// Answers with random values. Zeros would reveal the sum of the other sites to the seed node, which could then derive this
+    /// site's histograms from the repeated query. A repeated task gets the same values, because a mask must never be reused for
+    /// a different answer.
     /// </summary>
     private void Conceal(int step, Span<long> sums)
     {

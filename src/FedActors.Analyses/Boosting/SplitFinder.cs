@@ -3,7 +3,9 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Boosting;
 
-/// <summary>The fixed-point sums of some rows. <paramref name="Rows"/> is 0 if histograms have no counts.</summary>
+/// <summary>
+/// The fixed-point gradient and Hessian sums of a set of rows. <paramref name="Rows"/> is 0 if histograms have no counts.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal readonly record struct GradientSum(long Gradient, long Hessian, long Rows)
 {
@@ -20,15 +22,15 @@ internal readonly record struct GradientSum(long Gradient, long Hessian, long Ro
         new(a.Gradient - b.Gradient, a.Hessian - b.Hessian, a.Rows - b.Rows);
 }
 
-/// <summary>What the seed node knows about a node of a growing tree.</summary>
-/// <param name="Lower">The smallest weight that the monotone constraints of its ancestors allow.</param>
-/// <param name="Upper">The largest such weight.</param>
+/// <summary>The gradient sums, weight bounds and depth of a node in a growing tree.</summary>
+/// <param name="Lower">The smallest weight that the monotone constraints of the node's ancestors allow.</param>
+/// <param name="Upper">The largest weight that the monotone constraints of the node's ancestors allow.</param>
 [StructLayout(LayoutKind.Sequential)]
 internal readonly record struct NodeTotals(GradientSum Sum, float Lower, float Upper, long Depth);
 
 /// <summary>
-/// Finds the best split of a node. Gains are float32 and candidates are tried in XGBoost's order, so that ties resolve alike.
-/// Weights and gains are relative to the gradient bound, which keeps them in range for labels of any magnitude.
+/// Finds the best split of a node. Gains are float32 and candidates are tried in XGBoost's order, so that ties are broken as in
+/// XGBoost. Weights and gains are relative to the gradient bound, which keeps them in range for labels of any magnitude.
 /// </summary>
 internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
 {
@@ -46,7 +48,7 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     /// <summary>Slightly less than the score that a candidate must exceed, in fixed-point units.</summary>
     private double Bar => ((double)_bestGain + _nodeScore) * (1 - 1e-5) * _hessianUnit / (GradientUnit * GradientUnit);
 
-    /// <summary>Whether the rows could fill two leaves.</summary>
+    /// <summary>Whether the node is large enough to be split into two leaves.</summary>
     public bool CanSplit(NodeTotals node) =>
         node.Depth < problem.Options.Depth && node.Sum.Hessian >= 2 * _hessianMin && node.Sum.Rows >= 2 * _rowsMin;
 
@@ -162,7 +164,7 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
         };
     }
 
-    /// <summary>Records the candidate if it is valid and better than all before it.</summary>
+    /// <summary>Records the candidate split if it is valid and better than all earlier candidates.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool Improves(GradientSum left, int direction)
     {
@@ -205,7 +207,9 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     private float FreeWeight(GradientSum sum) =>
         sum.Hessian < _hessianMin ? 0 : (float)(-sum.Gradient * GradientUnit / ((sum.Hessian * _hessianUnit) + _l2));
 
-    /// <summary>Rejects most candidates without a division. A constrained score is never above the free one.</summary>
+    /// <summary>
+    /// Rejects most candidate splits without a division. A constrained score never exceeds the unconstrained score.
+    /// </summary>
     private readonly record struct Screen(double Gradient, double Hessian, double L2)
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]

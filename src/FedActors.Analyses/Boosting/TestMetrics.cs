@@ -4,8 +4,8 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.Boosting;
 
 /// <summary>
-/// The test metrics after each iteration, for the learning curve and early stopping. Each row's part is rounded to an integer, so
-/// the stopping point does not depend on how rows are divided among sites.
+/// The test metrics after each iteration, for the learning curve and early stopping. Each row's contribution is rounded to an
+/// integer, so the stopping point does not depend on how rows are divided among sites.
 /// </summary>
 internal sealed class TestMetrics
 {

@@ -3,8 +3,9 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.Boosting;
 
 /// <summary>
-/// Divides a site's rows into training and test rows. A row is held out by a hash of its values and the random seed, so the choice
-/// does not depend on its site or position. Identical rows, and the rows of one <c>data.csv.group</c>, stay together.
+/// Divides a site's rows into training and test rows. A hash of a row's values and the random seed decides whether the row is
+/// held out, so the choice does not depend on the row's site or position. Identical rows, and the rows of one
+/// <c>data.csv.group</c>, stay together.
 /// </summary>
 internal sealed class TrainingRows
 {
@@ -46,7 +47,10 @@ internal sealed class TrainingRows
         data.Cached((typeof(TrainingRows), problem.Label.Name, problem.Options.TestShare, problem.Options.RowShare),
             () => new TrainingRows(problem, data));
 
-    /// <summary>The same rule as for the final scores. Otherwise, their difference from the learning curve would expose a site.</summary>
+    /// <summary>
+    /// Whether the site may score its test rows. The final scores use the same rule; otherwise, comparing them with the
+    /// learning curve would reveal a site's contribution.
+    /// </summary>
     private static bool MayScore(TreeProblem problem, ISiteData data, int[] rows) =>
         data.Permits(SitePermissions.TestScores) && rows.Length >= data.CellMin
         && (data.IsMasked || problem.Classes == 0 || data.CellMin == 1

@@ -2,8 +2,8 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Boosting;
 
-/// <summary>Two sibling nodes that wait for their histograms, or a root.</summary>
-/// <param name="Parent">The index of their parent, or -1 for the root.</param>
+/// <summary>A pair of sibling nodes, or a root node, whose histograms are still pending.</summary>
+/// <param name="Parent">The index of the siblings' parent, or -1 for the root.</param>
 /// <param name="AsksBoth">1 if the parent's histogram is not available for subtraction, otherwise 0.</param>
 [StructLayout(LayoutKind.Sequential)]
 internal readonly record struct OpenSiblings(int Output, int Parent, int AsksBoth);
@@ -45,7 +45,10 @@ internal sealed class TreeGrowth
     /// <summary>The queue of nodes to split. The trees are finished when it is empty.</summary>
     public List<OpenSiblings> Open { get; }
 
-    /// <summary>The trees so far. Leaves have no values yet, because those of inner nodes must not reach the sites.</summary>
+    /// <summary>
+    /// The partially grown trees. Leaves have no values yet, because a leaf may become an inner node, whose value must not
+    /// reach the sites.
+    /// </summary>
     public IEnumerable<Tree> Trees => _nodes.Select(nodes => new Tree([.. nodes]));
 
     public GrowthState Save() => new(
@@ -56,11 +59,14 @@ internal sealed class TreeGrowth
 
     public void SetRoot(int output, GradientSum sum) => _totals[output][0] = _totals[output][0] with { Sum = sum };
 
-    /// <summary>Returns the nodes of an entry in ascending order.</summary>
+    /// <summary>Returns the node indices of a queue entry, in ascending order.</summary>
     public int[] NodesOf(OpenSiblings open) =>
         open.Parent < 0 ? [0] : [_nodes[open.Output][open.Parent].Left, _nodes[open.Output][open.Parent].Left + 1];
 
-    /// <summary>Returns the nodes that the sites must sum: the sibling with the smaller Hessian sum, or all.</summary>
+    /// <summary>
+    /// Returns the nodes that the sites must sum: the sibling with the smaller Hessian sum, or every node of the entry if
+    /// subtraction is not possible.
+    /// </summary>
     public int[] AskedOf(OpenSiblings open)
     {
         int[] nodes = NodesOf(open);
@@ -69,7 +75,7 @@ internal sealed class TreeGrowth
     }
 
     /// <summary>Returns the entries at the front of the queue that one round asks for.</summary>
-    /// <param name="histogramsMax">The number of histograms that fit an answer, at least 2.</param>
+    /// <param name="histogramsMax">The number of histograms that fit in one answer; at least 2.</param>
     public OpenSiblings[] Batch(int histogramsMax)
     {
         int histograms = 0;

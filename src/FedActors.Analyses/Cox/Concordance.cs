@@ -8,7 +8,7 @@ internal sealed record Concordance(double Value, double StandardError, double? E
 {
     public const int SumCount = 5;
 
-    /// <summary>Returns the sums that can be added across strata and sites.</summary>
+    /// <summary>Returns the concordance sums, which are additive across strata and sites.</summary>
     /// <param name="rows">
     /// The rows, each with the index of its event time and the number of identical rows that it represents.
     /// </param>

@@ -51,7 +51,7 @@ internal sealed class CoxMethod : IPredictiveMethod
 
     private static bool IsEfron(AnalysisSettings settings) => settings.Choice("ties", ["efron", "breslow"], "efron") == "efron";
 
-    /// <summary>The grid of a common baseline; null if each site has its own baseline.</summary>
+    /// <summary>Returns the time grid of a common baseline hazard, or null if each site has its own baseline.</summary>
     private static TimeGrid? SharedGrid(AnalysisSettings settings) =>
         settings.Choice("baseline", ["site", "common"], "site") == "site" ? null
         : TimeGrid.Read(settings) ?? throw new AnalysisException(

@@ -9,7 +9,7 @@ internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
 {
     private const double ValueMax = 1e75;
 
-    /// <summary>The cache key that, together with the design matrix, identifies a site's arrangement of its rows.</summary>
+    /// <summary>Together with the design matrix, the cache key for a site's rows arranged by event time.</summary>
     public object Key => (Frame.Formula.Text, Frame.OutcomeLabel, Grid);
 
     /// <summary>Writes the fields, or only a flag if exp(xb) overflowed. The seed node then halves the step.</summary>
@@ -23,7 +23,7 @@ internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
         }
     }
 
-    /// <exception cref="AnalysisException">The data do not allow the model.</exception>
+    /// <exception cref="AnalysisException">The model cannot be fitted to the data.</exception>
     public CoxState ReadCensus(SumReader total)
     {
         var census = Census.Read(Frame, total);

@@ -2,12 +2,14 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Analyses.Cox;
 
-/// <summary>A site's rows that are at risk at some event time, centred so that exp(xb) stays near 1.</summary>
+/// <summary>
+/// A site's rows that are at risk at one or more event times. The values are centred so that exp(xb) stays near 1.
+/// </summary>
 internal sealed class CoxRows
 {
     private readonly int _terms;
 
-    // Row-major order. Each row holds its terms and then its offset.
+    // The values in row-major order. Each row holds its terms and then its offset.
     private readonly double[] _values;
 
     /// <param name="rows">The position of each row in the site's table, and the event time that it belongs to.</param>
@@ -69,7 +71,9 @@ internal sealed class CoxRows
         return new RiskSums(leaving, failing, eventPredictor);
     }
 
-    /// <summary>The score, and the information before <see cref="Hazards.MeanProducts"/> is subtracted.</summary>
+    /// <summary>
+    /// Returns the score vector and the information matrix before <see cref="Hazards.MeanProducts"/> is subtracted.
+    /// </summary>
     public (double[] Score, double[] Products) Differentiate(double[] predictors, Hazards hazards)
     {
         (double[] score, var products) = (new double[_terms], new OuterProducts(_terms));

@@ -6,13 +6,15 @@ internal enum CoxStep
 {
     Census,
 
-    /// <summary>With a common baseline: which intervals of the grid have events.</summary>
+    /// <summary>Finds the grid intervals that contain events. Used only with a common baseline.</summary>
     Events,
 
-    /// <summary>With a common baseline: the sums by event time at the trial coefficients, and so the likelihood.</summary>
+    /// <summary>
+    /// Computes the sums by event time at the trial coefficients, which give the likelihood. Used only with a common baseline.
+    /// </summary>
     RiskSums,
 
-    /// <summary>Score and information at the trial coefficients.</summary>
+    /// <summary>Computes the score vector and the information matrix at the trial coefficients.</summary>
     Derivatives,
 
     Concordance,
@@ -40,12 +42,12 @@ internal sealed record CoxQuery(CoxStep Step)
     /// <summary>The mean and standard deviation of xb at the last accepted coefficients.</summary>
     public double[] Spread { get; init; } = [];
 
-    /// <summary>The non-empty risk bins, if a second count subdivides only those bins.</summary>
+    /// <summary>The non-empty risk bins that a second counting round subdivides; null otherwise.</summary>
     public int[]? Occupied { get; init; }
 }
 
 /// <summary>The event times of all sites.</summary>
-/// <param name="Cells">For each event time, its stratum times the number of grid intervals, plus its interval.</param>
+/// <param name="Cells">The cell index of each event time: stratum * number of grid intervals + interval.</param>
 /// <param name="Centre">The mean terms and offset of the rows with an event.</param>
 internal sealed record SharedTimes(int[] Cells, RiskSets Sets, double[] Centre);
 

@@ -2,7 +2,7 @@ using FedActors.Analyses.Numerics;
 
 namespace FedActors.Analyses.Cox;
 
-/// <summary>Newton's method with step halving on the partial likelihood, from coefficients of 0.</summary>
+/// <summary>Maximises the partial likelihood by Newton's method with step halving, starting with all coefficients at 0.</summary>
 /// <param name="Trial">The coefficients to evaluate next.</param>
 /// <param name="Null">The point at which all coefficients are 0, or null until it has been evaluated.</param>
 /// <param name="Best">The last point that did not lower the likelihood.</param>
@@ -11,13 +11,13 @@ internal sealed record NewtonFit(
 {
     private const int EvaluationsMax = 60;
 
-    // The decrement is the squared distance to the maximum, in standard errors.
+    // Convergence thresholds for the Newton decrement, which is the squared distance to the maximum in standard errors.
     private const double DecrementAtMaximum = 1e-15, DecrementOnPlateau = 1e-8;
 
     [JsonIgnore]
     public bool IsFinished => HasConverged || Evaluations >= EvaluationsMax;
 
-    /// <summary>Whether the trial is no worse than the best point, apart from rounding. False for NaN.</summary>
+    /// <summary>Whether the trial log-likelihood is no worse than the best so far, apart from rounding. False for NaN.</summary>
     public bool Accepts(double logLikelihood) =>
         double.IsFinite(logLikelihood)
             && (Best is null || logLikelihood >= Best.LogLikelihood - (1e-11 * (1 + Math.Abs(Best.LogLikelihood))));
@@ -26,7 +26,7 @@ internal sealed record NewtonFit(
         ? throw new AnalysisException("the offset is too large for exp(). It must be a log hazard ratio.") { Setting = "formula" }
         : this with { Trial = [.. Trial.Zip(Best.Coefficients, (far, near) => (far + near) / 2)], Evaluations = Evaluations + 1 };
 
-    /// <param name="constant">The terms whose information is only rounding error. May be empty.</param>
+    /// <param name="constant">Flags the constant terms, whose information is only rounding error. May be empty.</param>
     public NewtonFit Advance(double logLikelihood, double[] score, double[] information, bool[] constant)
     {
         var system = Null is null ? new SymmetricSystem(information, score.Length, dropped: constant)
@@ -36,19 +36,25 @@ internal sealed record NewtonFit(
         double decrement = PackedMatrix.Dot(step, score), wald = PackedMatrix.Form(information, Trial);
         var point = new NewtonPoint(Trial, logLikelihood, step, decrement, wald, errors, [.. system.IsDropped]);
 
-        // Near a maximum the decrement is squared in each step. On a monotone likelihood it only shrinks by a factor of e.
+        // Near a maximum, the Newton decrement converges quadratically. On a monotone likelihood, each step shrinks it only by
+        // a factor of e.
         bool isOnPlateau = decrement < DecrementOnPlateau && decrement > 0.05 * Best?.Decrement;
         bool hasConverged = decrement < DecrementAtMaximum || isOnPlateau;
         return new NewtonFit(PackedMatrix.Add(Trial, 1, step), Null ?? point, point, Evaluations + 1, hasConverged);
     }
 
-    /// <summary>Whether a coefficient keeps changing while the likelihood does not, or its information has vanished.</summary>
+    /// <summary>
+    /// Whether a coefficient keeps changing while the likelihood is flat, or the coefficient's information has dropped to zero.
+    /// </summary>
     public bool Diverges(int term) => !Null!.IsSingular[term]
         && (Best!.IsSingular[term] || Math.Abs(Best.Step[term]) > 1e-3 * Null.Errors[term]
             || Best.Errors[term] > 1e4 * Null.Errors[term]);
 }
 
-/// <param name="Decrement">The score times the step. At coefficients of 0, this is the score test statistic.</param>
+/// <param name="Decrement">
+/// The Newton decrement: the dot product of the score and the step. If all coefficients are 0, this is the score test
+/// statistic.
+/// </param>
 /// <param name="IsSingular">Whether each term is collinear with earlier terms.</param>
 internal sealed record NewtonPoint(
     double[] Coefficients, double LogLikelihood, double[] Step, double Decrement, double Wald, double[] Errors,

@@ -1,8 +1,8 @@
 namespace FedActors.Analyses.Cox;
 
 /// <summary>
-/// Concordance across sites, from counts by event time, event and bin of the risk. Pairs in one bin count half, which is exact if
-/// the bin holds a single value, and wrong by at most a half otherwise.
+/// Computes the concordance across sites from counts by event time, event status and risk bin. A pair within one bin counts as
+/// half concordant, which is exact if the bin holds a single value and otherwise wrong by at most 0.5.
 /// </summary>
 internal sealed class RiskBins(CoxQuery query)
 {
@@ -21,7 +21,7 @@ internal sealed class RiskBins(CoxQuery query)
         Span<double> positions = sum.Values("position"), squares = sum.Values("squares");
         foreach ((int row, double risk) in risks.Index())
         {
-            // This curve spreads bell-shaped risks about evenly over the bins.
+            // The transformation below spreads normally distributed risks roughly evenly over the bins.
             double z = query.Spread[1] > 0 ? (risk - query.Spread[0]) / query.Spread[1] : 0;
             double place = _bins * (1 + (z / Math.Sqrt(2 + (z * z)))) / 2;
             int bin = Math.Clamp((int)place, 0, _bins - 1);
@@ -39,8 +39,8 @@ internal sealed class RiskBins(CoxQuery query)
     }
 
     /// <summary>
-    /// A model with only categorical terms has few distinct risks, and two of them may share a bin. One finer count separates
-    /// them.
+    /// A model with only categorical terms has few distinct risks, and two risks may share a bin. One more round with finer
+    /// bins separates them.
     /// </summary>
     public CoxState Next(CoxState state, SumReader total)
     {

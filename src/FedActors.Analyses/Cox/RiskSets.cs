@@ -9,7 +9,7 @@ namespace FedActors.Analyses.Cox;
 /// <param name="Events">The number of events at each event time.</param>
 internal sealed record RiskSets(int[] Strata, long[] Events)
 {
-    // A sum of the sites' weights below this value has lost precision.
+    // If the sum of the sites' weights is below this value, the sum has lost precision.
     private const double SharedWeightMin = 1e-40;
 
     /// <summary>The part of the partial likelihood that depends only on sums by event time.</summary>
@@ -32,7 +32,7 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
             TensorPrimitives.Divide(atRisk, atRisk[0], mean);
             TensorPrimitives.Divide(sums.Failing.AsSpan(time * width, width), atRisk[0], tiedMean);
 
-            // Efron's method removes the fraction k/d of the d tied rows from the risk set of their kth event.
+            // Efron's method removes the fraction k/d of the d tied rows from the risk set of the kth tied event.
             double squares = 0, cross = 0, tiedSquares = 0;
             for (long tie = 0; tie < Events[time]; tie++)
             {
@@ -45,7 +45,7 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
                 tiedSquares += share * share * inverse * inverse;
             }
 
-            // The sum of the outer products of the d means reduces to two outer products.
+            // For d tied events, the sum of the d outer products of the risk-set means reduces to two outer products.
             TensorPrimitives.MultiplyAdd(tiedMean, -cross / squares, mean, mean);
             products.Add(mean.AsSpan(1), squares);
             products.Add(tiedMean.AsSpan(1), tiedSquares - (cross * cross / squares));
@@ -67,7 +67,7 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
 internal sealed record RiskSums(double[] Leaving, double[] Failing, double EventPredictor);
 
 /// <summary>
-/// The baseline hazard at given coefficients. With it, each row's contribution to the score and information can be computed
+/// The baseline hazard at given coefficients, from which each row's contribution to the score and information can be computed
 /// independently.
 /// </summary>
 /// <param name="Cumulative">The cumulative hazard at each event time.</param>

@@ -4,8 +4,8 @@ namespace FedActors.Analyses.Describe;
 
 /// <summary>One column's statistics for a site or for all sites. A null value is withheld or undefined.</summary>
 /// <param name="Counts">
-/// The counts by level and group. The levels are followed by the missing values and the total. A column of zeros and ones has
-/// two levels, and any other numeric column has one.
+/// The counts by level and group. The counts of the levels are followed by the missing-value count and the total. A 0/1 column
+/// has two levels, and any other numeric column has one.
 /// </param>
 /// <param name="Values">The mean, standard deviation and three quartiles of each group. Empty for a column with levels.</param>
 internal sealed record ColumnFigures(long?[][] Counts, double?[][] Values)
@@ -20,8 +20,8 @@ internal sealed record ColumnFigures(long?[][] Counts, double?[][] Values)
         CellSuppression.IsFew(far, cellMin) && 4 * far <= present;
 
     /// <summary>
-    /// Returns a copy without the values that the disclosure threshold withholds, or from which those could be recovered by
-    /// subtraction.
+    /// Returns a copy without the values that the disclosure threshold withholds, and without any values that would reveal them
+    /// by subtraction.
     /// </summary>
     /// <param name="sizes">The number of rows in each group, after suppression.</param>
     public ColumnFigures Protect(long?[] sizes, int cellMin)

@@ -1,7 +1,8 @@
 namespace FedActors.Analyses.Describe;
 
 /// <summary>
-/// One column's counts and sums. For a withheld value, a site sends 0 and a flag, so that the total is withheld too.
+/// The round that collects one column's counts and sums. For a withheld value, a site sends 0 and a flag, so that the total is
+/// withheld too.
 /// </summary>
 internal static class CountsRound
 {

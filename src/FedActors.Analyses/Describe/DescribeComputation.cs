@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Describe;
 
-/// <summary>The rounds of a descriptive table; see <see cref="DescribeStep"/>.</summary>
+/// <summary>Computes a descriptive table in the rounds that <see cref="DescribeStep"/> lists.</summary>
 internal sealed class DescribeComputation(DescribePlan plan) : IComputation<DescribeState, DescribeQuery>
 {
     private int CellMin => plan.Study.CellMin;

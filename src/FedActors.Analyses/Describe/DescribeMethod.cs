@@ -43,12 +43,12 @@ internal sealed class DescribeMethod : IAnalysisMethod
 }
 
 /// <summary>
-/// The table's columns and groups. The groups are the levels of <see cref="By"/>, the rows in which it is missing, and all
-/// rows.
+/// The table's columns and groups. There is one group for each level of <see cref="By"/>, one for rows with a missing level,
+/// and one for all rows.
 /// </summary>
 internal sealed record DescribePlan(Study Study, IReadOnlyList<StudyColumn> Columns, StudyColumn? By)
 {
-    /// <summary>The position of the group of all rows, which is the last.</summary>
+    /// <summary>The index of the overall group, which contains all rows and comes last.</summary>
     public int All => By is null ? 0 : By.Levels!.Count + 1;
 
     public int Groups => All + 1;

@@ -2,18 +2,19 @@ namespace FedActors.Analyses.Describe;
 
 internal enum DescribeStep
 {
-    /// <summary>Which numeric columns hold only zeros and ones, and how many rows and sites each group has.</summary>
+    /// <summary>Finds the numeric columns that hold only zeros and ones, and counts the rows and sites in each group.</summary>
     Groups,
 
-    /// <summary>The counts and the sums.</summary>
+    /// <summary>Collects the counts and sums of each column.</summary>
     Counts,
 
     /// <summary>
-    /// The squared deviations from each mean. A second pass preserves precision for columns whose values are far from zero.
+    /// Sums the squared deviations from each mean. This second pass preserves precision for columns whose values are far from
+    /// zero.
     /// </summary>
     Squares,
 
-    /// <summary>Counts at successively finer cut points, until the quartiles are known.</summary>
+    /// <summary>Counts the values at successively finer cut points until the quartiles are known.</summary>
     Search,
 }
 
@@ -22,7 +23,7 @@ internal enum DescribeStep
 /// <param name="Sites">The number of sites that have rows in each group.</param>
 internal sealed record DescribeState(DescribeStep Step, int[] Levels, long[] Sites, long?[] Sizes, ColumnFigures[] Figures)
 {
-    /// <summary>The cells for which the next query requests squared deviations or counts of far values.</summary>
+    /// <summary>The cells for which the next query requests squared deviations, or counts of values far from the mean.</summary>
     public DescribeCell[] Cells { get; init; } = [];
 
     public RankSearch[] Searches { get; init; } = [];

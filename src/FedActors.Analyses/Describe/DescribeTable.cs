@@ -48,7 +48,8 @@ internal sealed class DescribeTable
         count is null ? Withheld : rows > 0 ? $"{count} ({100.0 * count / rows:F1}%)" : $"{count}";
 
     /// <summary>
-    /// Returns a format that shows two significant digits of the standard deviation, and at least one decimal below 100.
+    /// Returns a number format that shows two significant digits of the standard deviation, and at least one decimal place for
+    /// values below 100.
     /// </summary>
     private static string FormatOf(ColumnSummary[] summaries)
     {

@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Describe;
 
-/// <summary>Quartiles as R's type 7 defines them, and the search that finds them from counts.</summary>
+/// <summary>Computes quartiles (R's quantile type 7) by a search that uses only counts.</summary>
 internal static class Quartiles
 {
     /// <summary>The cut points of 100 intervals, plus a margin for rounding at the ends.</summary>
@@ -11,9 +11,10 @@ internal static class Quartiles
     private const int StepsMax = 12;
 
     /// <summary>
-    /// Returns the zero-based ranks that enclose a quartile, or none if either rank is among the few highest or lowest.
+    /// Returns the zero-based ranks that enclose a quartile, or no ranks if either is closer to an extreme than the disclosure
+    /// threshold allows.
     /// </summary>
-    /// <param name="quartile">1, 2 or 3.</param>
+    /// <param name="quartile">The quartile's number: 1, 2 or 3.</param>
     public static long[] Ranks(long count, int quartile, int cellMin)
     {
         long lower = (count - 1) * quartile / 4, upper = (((count - 1) * quartile) + 3) / 4;
@@ -37,7 +38,9 @@ internal static class Quartiles
         return new DecimalCuts(column, group, (long)Math.Floor((mean - reach) / Math.Pow(10, exponent)), exponent);
     }
 
-    /// <summary>Finds the value among the cut points, or determines two more of its digits.</summary>
+    /// <summary>
+    /// Advances the search: either finds the target value among the cut points, or determines two more of its digits.
+    /// </summary>
     /// <param name="below">The number of values below each cut point.</param>
     /// <param name="upTo">The number of values below or equal to each cut point.</param>
     public static RankSearch Refine(RankSearch search, ReadOnlySpan<long> below, ReadOnlySpan<long> upTo)
@@ -60,9 +63,9 @@ internal sealed record DecimalCuts(int Column, int Group, long First, int Expone
     // Parse the decimal text, so that the value is rounded exactly as in the table reader.
     public double At(int position) => double.Parse($"{First + position}e{Exponent}", provider: null);
 
-    /// <summary>The cuts that divide the interval before a cut into a hundred.</summary>
+    /// <summary>Returns the cut points that divide the interval before the given cut point into 100 parts.</summary>
     public DecimalCuts Before(int position) => this with { First = (First + position - 1) * 100, Exponent = Exponent - 2 };
 }
 
-/// <summary>The search for the value of one rank.</summary>
+/// <summary>The state of the search for the value at one rank.</summary>
 internal sealed record RankSearch(DecimalCuts Cuts, long Rank, bool IsOpen = true, int Steps = 0, double? Value = null);

@@ -2,7 +2,7 @@ using FedActors.Analyses.Suppression;
 
 namespace FedActors.Analyses.Describe;
 
-/// <summary>A site's statistics, and the rules for which of them it may disclose.</summary>
+/// <summary>A site's statistics, and the rules that decide which statistics the site may disclose.</summary>
 internal sealed class SiteFigures
 {
     private readonly DescribePlan _plan;
@@ -20,7 +20,7 @@ internal sealed class SiteFigures
             .Select((size, group) => IsRefused(group) ? null : IsChecked(group) ? size : _sizes[group])];
     }
 
-    /// <summary>The number of rows in each group, or null if it is withheld.</summary>
+    /// <summary>The number of rows in each group; null for a group whose size is withheld.</summary>
     public long?[] Sizes { get; }
 
     public static SiteFigures Of(DescribePlan plan, ISiteData data) => data.Cached(plan, () => new SiteFigures(plan, data));
@@ -46,7 +46,8 @@ internal sealed class SiteFigures
     public bool HasRows(int group) => _sizes[group] > 0;
 
     /// <summary>
-    /// Whether this site may be the only one with rows in the group. If so, it sends final statistics, which need no search.
+    /// Whether this site may be the only one with rows in the group. If so, the site sends final statistics, and no quartile
+    /// search is needed.
     /// </summary>
     public bool IsOwn(int group) => _plan.Study.Sites.Count == 1 || (group != _plan.All && _sizes[group] == _data.Rows);
 

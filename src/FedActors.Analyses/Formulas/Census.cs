@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Formulas;
 
 /// <summary>
-/// The first round of a model: it counts rows and levels, finds unusable values and applies the disclosure rules.
+/// The first round of a model fit, which counts rows and levels, finds unusable values and applies the disclosure rules.
 /// </summary>
 internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
 {
@@ -9,7 +9,7 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
         .Count("rows").Count("levels", frame.Variables.Sum(variable => variable.Levels?.Count ?? 0))
         .Exact("outcome").Exact("sums", frame.Variables.Count);
 
-    /// <exception cref="DisclosureException">The site's rows are too few for this model.</exception>
+    /// <exception cref="DisclosureException">The site has too few rows for this model.</exception>
     public static void Answer(ModelFrame frame, ISiteData data, SumWriter sum)
     {
         ModelDisclosure.RequireRows(data);
@@ -43,7 +43,7 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
     /// <summary>
     /// Applies the site's disclosure rules before a later round, in case the seed node skipped the first round.
     /// </summary>
-    /// <exception cref="DisclosureException">The site's rows are too few for this model.</exception>
+    /// <exception cref="DisclosureException">The site has too few rows for this model.</exception>
     public static void RequireAnswerable(ModelFrame frame, ISiteData data)
     {
         if (data.CellMin > 1)
@@ -58,7 +58,7 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
         }
     }
 
-    /// <exception cref="AnalysisException">The data do not allow the model.</exception>
+    /// <exception cref="AnalysisException">The model cannot be fitted to the data.</exception>
     public static Census Read(ModelFrame frame, SumReader total)
     {
         ValueChecks.Require(frame, total);
@@ -110,7 +110,7 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
         return levels;
     }
 
-    // Not vectorised: the bits must not depend on the processor.
+    // Not vectorised, so that the result is bit-identical on every processor.
     private static double Sum(ReadOnlySpan<double> values)
     {
         double sum = 0;

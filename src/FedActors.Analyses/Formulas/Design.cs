@@ -2,19 +2,21 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Analyses.Formulas;
 
-/// <summary>The levels and centres of a model's variables, as determined in the first round.</summary>
-/// <param name="Levels">For each variable, the levels that have rows, with the reference first; empty for a number.</param>
+/// <summary>The levels and centring values of a model's variables, as determined in the first round.</summary>
+/// <param name="Levels">
+/// For each variable, the levels that have rows, with the reference level first; empty for a numeric variable.
+/// </param>
 /// <param name="Centres">The value subtracted from each design column, so that sums of products keep their precision.</param>
 internal sealed record Coding(int[][] Levels, double[] Centres);
 
-/// <summary>A column of a design matrix: the product of its factors, and 1 if it has none.</summary>
+/// <summary>A column of a design matrix: the product of its factors, or the constant 1 if there are no factors.</summary>
 /// <param name="Name">The column's name in R's notation.</param>
 internal sealed record DesignColumn(string Name, string Label, IReadOnlyList<DesignFactor> Factors);
 
 /// <summary>A numeric variable, or the indicator of one level of a category.</summary>
 internal readonly record struct DesignFactor(int Variable, int? Level);
 
-/// <summary>A design matrix with treatment contrasts, as R's <c>model.matrix</c> makes it.</summary>
+/// <summary>A design matrix with treatment contrasts, matching R's <c>model.matrix</c>.</summary>
 internal sealed class Design(ModelFrame frame, Coding coding)
 {
     public const int ColumnsMax = 300;

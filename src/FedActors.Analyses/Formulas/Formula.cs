@@ -35,7 +35,7 @@ internal sealed class Formula
     /// <summary>The outcome; in a survival model, the event.</summary>
     public FormulaNode Outcome { get; }
 
-    /// <summary>The value that the formula compares the outcome with, or null if there is no comparison.</summary>
+    /// <summary>The value that the outcome is compared with in the formula, or null if there is no comparison.</summary>
     public FormulaNode? Event { get; }
 
     /// <summary>The follow-up time; null unless this is a survival model.</summary>
@@ -47,7 +47,7 @@ internal sealed class Formula
 
     public IReadOnlyList<FormulaNode> Strata { get; }
 
-    /// <summary>The columns before the tilde.</summary>
+    /// <summary>The columns on the left-hand side of the formula.</summary>
     public IEnumerable<FormulaNode> LeftColumns => (Time?.Columns ?? []).Concat(Outcome.Columns);
 
     /// <exception cref="AnalysisException">The formula is invalid or uses an unsupported feature.</exception>
@@ -57,7 +57,7 @@ internal sealed class Formula
             : throw FormulaNode.ErrorAt(
                 1, $"expected a formula with ~, such as {(isSurvival ? "Surv(time, event)" : "y")} ~ age + sex.");
 
-    /// <param name="eventLevel">The outcome's value that counts as the event, if a setting states it.</param>
+    /// <param name="eventLevel">The outcome value that counts as the event, or null if no setting specifies one.</param>
     public AnalysisNeeds Needs(string summary, string? eventLevel = null)
     {
         if (eventLevel is not null && Event is not null)

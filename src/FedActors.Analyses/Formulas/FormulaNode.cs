@@ -2,7 +2,7 @@ namespace FedActors.Analyses.Formulas;
 
 internal enum NodeKind { Column, Number, Text, Dot, Call, Operator, Parentheses }
 
-/// <summary>A part of a formula's syntax tree.</summary>
+/// <summary>A node of a formula's syntax tree.</summary>
 /// <param name="Text">The name, operator or literal.</param>
 /// <param name="Position">
 /// The one-based position of the node's first character in the formula. For an operation, the position of its operator.
@@ -41,7 +41,7 @@ internal sealed record FormulaNode(NodeKind Kind, string Text, int Position, par
             + (Wording.Nearest(Text, names) is { } near ? $"Did you mean \"{near}\"?" : $"Columns: {string.Join(", ", names)}."));
     }
 
-    /// <summary>The text as R prints it, which is how R names terms.</summary>
+    /// <summary>Formats the expression as R prints it. R uses this text to name terms.</summary>
     public override string ToString() => (ArgumentName is null ? "" : $"{ArgumentName} = ") + Kind switch
     {
         NodeKind.Column => IsPlainName(Text) ? Text : $"`{Text}`",

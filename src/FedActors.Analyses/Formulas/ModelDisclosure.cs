@@ -2,11 +2,13 @@ namespace FedActors.Analyses.Formulas;
 
 /// <summary>
 /// The disclosure rules of a model. No term or outcome may single out a few rows, because the sums would describe those rows.
-/// The rules apply at a site if its contribution to the sums is identifiable, and otherwise to the masked totals.
+/// The rules apply to a site's own rows if its contribution to the sums is identifiable, and otherwise to the masked totals.
 /// </summary>
 internal static class ModelDisclosure
 {
-    /// <summary>DataSHIELD's limit: a model with more coefficients comes close to reproducing its rows.</summary>
+    /// <summary>
+    /// The same limit as in DataSHIELD. A model with fewer rows per coefficient comes close to reproducing the rows.
+    /// </summary>
     private const int RowsPerCoefficientMin = 3;
 
     public static SumLayout AddTo(SumLayout layout, ModelFrame frame) =>

@@ -5,7 +5,7 @@ internal enum OutcomeKind { Binary, Count, Number }
 /// <summary>A model's outcome as a number. An event is 1 and its absence 0.</summary>
 internal sealed class Response
 {
-    // The number or level index that represents the event, or null if the values are used unchanged.
+    // The number or level index that represents the event, or null if the outcome values are used unchanged.
     private readonly double? _event;
 
     public Response(Formula formula, Study study, OutcomeKind kind, string? eventLevel)
@@ -45,7 +45,7 @@ internal sealed class Response
     /// <summary>The display name, such as "status = dead".</summary>
     public string Label { get; }
 
-    /// <summary>The value that counts as the event; null if the outcome is used as it is.</summary>
+    /// <summary>The value that counts as the event, or null if the outcome values are used unchanged.</summary>
     public string? Event { get; }
 
     /// <summary>The error message for a row that <see cref="Allows"/> rejects.</summary>

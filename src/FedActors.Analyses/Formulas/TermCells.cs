@@ -1,8 +1,8 @@
 namespace FedActors.Analyses.Formulas;
 
 /// <summary>
-/// The contingency table of a term's untransformed columns. A number is classified as 0, 1 or other, because it may be an
-/// indicator.
+/// The contingency table of a term's untransformed columns. A numeric value is classified as 0, 1 or other, because the column
+/// may be an indicator.
 /// </summary>
 internal sealed class TermCells
 {
@@ -23,7 +23,7 @@ internal sealed class TermCells
 
     public int Length { get; }
 
-    /// <summary>The tables of the outcome and of each term.</summary>
+    /// <summary>Returns the contingency tables of the outcome and of each term.</summary>
     public static List<TermCells> Of(ModelFrame frame) =>
     [
         // A small number of censored rows discloses nothing, because a survival model has no sum over only those rows.
@@ -53,8 +53,8 @@ internal sealed class TermCells
     }
 
     /// <summary>
-    /// Whether any cell is below the disclosure threshold. For a number that is not an indicator, only the non-zero rows form a
-    /// cell.
+    /// Whether any cell is below the disclosure threshold. For a numeric column that is not an indicator, only the non-zero
+    /// rows form a cell.
     /// </summary>
     public bool HasFew(ReadOnlySpan<long> counts, int cellMin)
     {
@@ -91,7 +91,7 @@ internal sealed class TermCells
             return false;
         }
 
-        // If one value is that common, it occurs among the first rows.
+        // A value shared by all but a few rows must occur among the first rows, so only those are candidates.
         ReadOnlySpan<double> values = axis.Read(data);
         foreach (double candidate in values[..Math.Min(values.Length, data.CellMin)])
         {

@@ -2,7 +2,7 @@ using FedActors.Analyses.Numerics;
 
 namespace FedActors.Analyses.Formulas;
 
-/// <summary>Makes the rows of a table of coefficients.</summary>
+/// <summary>Builds the rows of a coefficient table.</summary>
 internal static class TermEstimates
 {
     /// <summary>An estimate with its Wald interval and test.</summary>
@@ -30,7 +30,9 @@ internal static class TermEstimates
     public static TermEstimate Collinear(DesignColumn column) =>
         new(column.Name, null, null) { Label = column.Label, Note = "collinear" };
 
-    /// <summary>A coefficient without a finite estimate. Its value is where the iterations stopped.</summary>
+    /// <summary>
+    /// Returns the row for a coefficient that has no finite estimate. The row shows the value from the last iteration.
+    /// </summary>
     public static TermEstimate Separated(DesignColumn column, double estimate) =>
         new(column.Name, estimate, null) { Label = column.Label, Note = "separation" };
 

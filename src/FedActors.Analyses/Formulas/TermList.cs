@@ -37,7 +37,7 @@ internal sealed class TermList
 
     private FormulaNode[] VariablesOf(BigInteger term) => [.. _variables.Where((_, bit) => !(term >> bit).IsEven)];
 
-    // A term is a set of variables, with one bit for each.
+    // Each term is a set of variables, represented as a bit mask.
     private List<BigInteger> Expand(FormulaNode node, Place place)
     {
         List<BigInteger> terms = [.. (node.Kind switch
@@ -85,7 +85,7 @@ internal sealed class TermList
 
     private static List<BigInteger> Power(FormulaNode node, List<BigInteger> terms)
     {
-        // R interprets x^2 as x, which is never what the user intended.
+        // R interprets x^2 as x, which users never intend.
         if (node.Parts is not [{ Kind: NodeKind.Parentheses or NodeKind.Dot },
             { Kind: NodeKind.Number, Number: 2 or 3 or 4 or 5 }]
             || (terms.Count == 1 && !node.Descendants.Any(part => part.Kind == NodeKind.Dot)))

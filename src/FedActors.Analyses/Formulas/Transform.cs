@@ -1,8 +1,8 @@
 namespace FedActors.Analyses.Formulas;
 
 /// <summary>
-/// Arithmetic on one column, such as <c>log(x + 1)</c>. It has at most one function or power, because free expressions could
-/// single out a row.
+/// An arithmetic expression on one column, such as <c>log(x + 1)</c>. At most one function or power is allowed, because
+/// arbitrary expressions could single out a row.
 /// </summary>
 internal static class Transform
 {

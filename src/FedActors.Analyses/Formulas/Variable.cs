@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Formulas;
 
-/// <summary>A column as a formula uses it: a category, or a number that may be transformed.</summary>
+/// <summary>A variable of a formula: a categorical column, or a numeric column with an optional transformation.</summary>
 internal sealed class Variable
 {
     private readonly double[]? _numberOfLevel;
@@ -34,7 +34,7 @@ internal sealed class Variable
     /// <summary>The levels of a category, or null for a numeric variable.</summary>
     public IReadOnlyList<string>? Levels { get; }
 
-    /// <summary>The position of the reference level, if the formula states one.</summary>
+    /// <summary>The position of the reference level, or null if the formula does not specify one.</summary>
     public int? Reference { get; }
 
     /// <summary>The display name.</summary>
@@ -42,7 +42,7 @@ internal sealed class Variable
         : Node.Kind == NodeKind.Column ? Column.Name + (Column.Unit is { } unit ? $" ({unit})" : "")
         : (Node.IsCall("I") ? Node.Parts[0].ToString() : Name).Replace("`", "");
 
-    /// <summary>Some of the column's levels, for messages.</summary>
+    /// <summary>The first few levels of the column, for use in messages.</summary>
     public string Examples => string.Join(", ", Column.Levels!.Take(8)) + (Column.Levels!.Count > 8 ? ", ..." : "");
 
     public static bool IsFactor(FormulaNode node) => node.IsCall("factor", "as.factor", "relevel");
@@ -72,7 +72,9 @@ internal sealed class Variable
         }
     }
 
-    /// <summary>The position of a level of the column, in any spelling that tables may use.</summary>
+    /// <summary>
+    /// Returns the position of a level in the column. The level may have any spelling that is accepted in tables.
+    /// </summary>
     public int LevelOf(string level, Func<string, AnalysisException> error)
     {
         List<string> levels = [.. Column.Levels!];
@@ -81,7 +83,7 @@ internal sealed class Variable
         return found >= 0 ? found : throw error($"\"{Column.Name}\" has no level \"{level}\". Its levels are {Examples}.");
     }
 
-    /// <summary>For each row, the number or the position of the level.</summary>
+    /// <summary>Returns each row's numeric value, or its level index for a category.</summary>
     public ReadOnlySpan<double> Values(ISiteData data) =>
         Levels is not null || (Node.Kind == NodeKind.Column && _numberOfLevel is null)
         ? data[Column.Name] : data.Cached((typeof(Variable), Name), () =>

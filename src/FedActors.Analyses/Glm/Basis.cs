@@ -3,8 +3,9 @@ using FedActors.Analyses.Numerics;
 namespace FedActors.Analyses.Glm;
 
 /// <summary>
-/// The columns that the sites multiply. Cross products square the condition number, so a column that earlier ones nearly
-/// explain, such as the square of a year, is replaced by its residual. That gives the accuracy of a QR decomposition.
+/// The basis in which the sites compute cross products. Cross products square the condition number, so a column that is nearly
+/// collinear with earlier columns, such as the square of a year, is replaced by its residual. This gives the accuracy of a QR
+/// decomposition.
 /// </summary>
 /// <param name="Additions">The multiples of earlier design columns that are added to each column. Usually empty.</param>
 internal sealed record Basis(double[][] Additions)
@@ -13,7 +14,7 @@ internal sealed record Basis(double[][] Additions)
 
     public static Basis Identity(int size) => new([.. Enumerable.Repeat<double[]>([], size)]);
 
-    /// <summary>Turns design columns into those of this basis.</summary>
+    /// <summary>Transforms a block of design columns into this basis.</summary>
     public void Apply(RowBlock block)
     {
         for (int column = Size - 1; column > 0; column--)
@@ -25,7 +26,7 @@ internal sealed record Basis(double[][] Additions)
         }
     }
 
-    /// <summary>The coefficients of the design columns that give the same predictions.</summary>
+    /// <summary>Converts coefficients in this basis to the equivalent coefficients of the design columns.</summary>
     public double[] ToDesign(double[] coefficients)
     {
         double[] result = [.. coefficients];
@@ -40,7 +41,9 @@ internal sealed record Basis(double[][] Additions)
         return result;
     }
 
-    /// <summary>Returns the packed matrix of the sum of squared design coefficients, starting at the given column.</summary>
+    /// <summary>
+    /// Returns the packed matrix of the quadratic form that sums the squared design coefficients from the given column onwards.
+    /// </summary>
     public double[] Squares(int first)
     {
         var packed = new double[SymmetricSystem.PackedLength(Size)];
@@ -58,14 +61,14 @@ internal sealed record Basis(double[][] Additions)
         return packed;
     }
 
-    /// <summary>This basis without any multiples of dropped columns, whose design coefficients must stay 0.</summary>
+    /// <summary>Returns this basis without any multiples of dropped columns, whose design coefficients must stay 0.</summary>
     public Basis Without(bool[] dropped) => Additions.Where((_, column) => !dropped[column])
         .Any(row => row.Where((_, earlier) => dropped[earlier]).Any(factor => factor != 0))
         ? new([.. Additions.Select(row => row.Select((factor, earlier) => dropped[earlier] ? 0 : factor).ToArray())]) : this;
 
     /// <summary>
-    /// Replaces each column that the system omits as nearly singular, except dropped columns, by its residual on the earlier
-    /// columns.
+    /// Replaces each nearly collinear column that the solver omitted by its residual on the earlier columns. Dropped columns
+    /// are not replaced.
     /// </summary>
     /// <param name="coefficients">The coefficients, which are converted in place. May be empty.</param>
     /// <param name="other">A packed matrix that is converted in place; may be empty.</param>
@@ -101,7 +104,7 @@ internal sealed record Basis(double[][] Additions)
     private double At(int column, int design) =>
         design == column ? 1 : design < Additions[column].Length ? Additions[column][design] : 0;
 
-    // Updates the cross products for subtracting a multiple of an earlier column from a column.
+    // Updates the cross products to reflect subtracting a multiple of an earlier column from the given column.
     private void Subtract(Span<double> packed, int column, int earlier, double slope)
     {
         double before = packed[SymmetricSystem.At(column, earlier)];

@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Glm;
 
 /// <summary>The fit of one row at a given linear predictor.</summary>
 /// <param name="Residual">The outcome minus its fitted mean.</param>
-/// <param name="Weight">The variance at that mean.</param>
+/// <param name="Weight">The variance of the outcome at the fitted mean.</param>
 internal readonly record struct RowFit(double Residual, double Weight, double Deviance);
 
 /// <summary>A distribution of the outcome, with its canonical link.</summary>
@@ -73,7 +73,7 @@ internal abstract record Family(string Name, string Title, string LinkName, stri
 
     private sealed record LogLinear() : Family("poisson", "Poisson regression", "log", "rate ratio", OutcomeKind.Count)
     {
-        // A step that overshoots must give a large deviance, not an overflow.
+        // Caps the linear predictor, so that a step that overshoots gives a large deviance instead of an overflow.
         private const double PredictorMax = 80;
 
         public override double Link(double mean) => Math.Log(mean);

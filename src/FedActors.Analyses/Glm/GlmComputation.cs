@@ -2,7 +2,9 @@ using FedActors.Analyses.Formulas;
 
 namespace FedActors.Analyses.Glm;
 
-/// <summary>The rounds of a model: counts, a least-squares start, Newton steps and, on request, robust errors.</summary>
+/// <summary>
+/// Fits a GLM in rounds: counts, least-squares starting values, Newton steps and, if requested, robust standard errors.
+/// </summary>
 internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : IComputation<GlmState, GlmQuery>
 {
     public GlmState Start() => new(GlmStage.Census);

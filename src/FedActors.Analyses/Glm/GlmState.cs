@@ -6,12 +6,12 @@ internal enum GlmStage
 {
     Census,
 
-    /// <summary>Least squares on the starting means. It also finds collinear columns.</summary>
+    /// <summary>Computes a least-squares fit at the starting means, and finds collinear columns.</summary>
     Start,
 
     Newton,
 
-    /// <summary>The middle of the sandwich estimator.</summary>
+    /// <summary>Computes the middle matrix (the "meat") of the sandwich variance estimator.</summary>
     Robust,
 
     Done,
@@ -32,7 +32,7 @@ internal sealed record GlmState(GlmStage Stage)
     /// <summary>The collinear columns.</summary>
     public bool[]? Dropped { get; init; }
 
-    /// <summary>The diagonal of the first information matrix, which is that of the centred design.</summary>
+    /// <summary>The diagonal of the first information matrix, which is computed from the centred design columns.</summary>
     public double[]? Squares { get; init; }
 
     /// <summary>The information matrix at the starting means. Unlike later matrices, it gives weight to every row.</summary>
@@ -40,7 +40,7 @@ internal sealed record GlmState(GlmStage Stage)
 
     public double[]? Coefficients { get; init; }
 
-    /// <summary>The point that the step to <see cref="Coefficients"/> began at; null before the first step.</summary>
+    /// <summary>The starting point of the step that led to <see cref="Coefficients"/>; null before the first step.</summary>
     public GlmPoint? Previous { get; init; }
 
     public NullModel? Null { get; init; }
@@ -53,17 +53,21 @@ internal sealed record GlmState(GlmStage Stage)
 }
 
 /// <param name="Objective">The deviance plus the penalty.</param>
-/// <param name="Decrement">The score times the step, which is the expected decrease of the objective in a Newton step.</param>
+/// <param name="Decrement">
+/// The Newton decrement: the dot product of the score and the step, which is the expected decrease of the objective.
+/// </param>
 internal sealed record GlmPoint(double[] Coefficients, double Objective, double Decrement);
 
-/// <summary>The model with only the intercept and the offset, which is fitted in the same rounds.</summary>
+/// <summary>
+/// The null model, which has only the intercept and the offset. It is fitted in the same rounds as the full model.
+/// </summary>
 internal sealed record NullModel(double Intercept, double Deviance = 0, bool HasConverged = false);
 
 /// <param name="Information">The information matrix, including the penalty.</param>
 /// <param name="Divergence">The direction in which the coefficients grow without bound; null if they have converged.</param>
 internal sealed record GlmFit(double Deviance, double Pearson, double[] Information, double[]? Divergence)
 {
-    /// <summary>The cross products of the rows' scores; null unless errors are robust.</summary>
+    /// <summary>The cross products of the rows' scores; null unless robust standard errors are requested.</summary>
     public double[]? Meat { get; init; }
 }
 

@@ -3,10 +3,10 @@ using FedActors.Analyses.Numerics;
 
 namespace FedActors.Analyses.Glm;
 
-/// <summary>Turns a finished fit into coefficients in the columns' own units, statistics and warnings.</summary>
+/// <summary>Summarises a finished fit as coefficients in the columns' original units, statistics and warnings.</summary>
 internal sealed class GlmSummary
 {
-    // Under separation a variance grows about 1e10-fold during the iterations.
+    // Threshold for detecting separation, under which a coefficient's variance grows about 1e10-fold during the iterations.
     private const double VarianceGrowthMax = 1e5;
 
     private readonly GlmOptions _options;
@@ -155,7 +155,7 @@ internal sealed class GlmSummary
         }
     }
 
-    // The terms that move the linear predictor most along the diverging direction.
+    // Names the terms that change the linear predictor most along the direction of divergence.
     private string Causes(double[] direction)
     {
         double[] moves = [.. _state.Basis!.ToDesign(direction).Select((move, column) =>

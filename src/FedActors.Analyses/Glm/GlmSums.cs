@@ -3,7 +3,7 @@ using FedActors.Analyses.Numerics;
 
 namespace FedActors.Analyses.Glm;
 
-/// <summary>A site's answer to a query: one pass over its rows.</summary>
+/// <summary>Computes a site's answer to a query in one pass over the site's rows.</summary>
 internal sealed class GlmSums(Family family, Design design, GlmQuery query)
 {
     private readonly double[] _predictors = new double[RowBlock.RowsMax], _weights = new double[RowBlock.RowsMax];
@@ -48,7 +48,7 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
         }
     }
 
-    // Using the working response instead of the residual makes the first solution the coefficients instead of a step.
+    // Uses the working response instead of the residual, so that the first solve yields the coefficients, not a step.
     private void Start(ReadOnlySpan<double> outcomes, ReadOnlySpan<double> offsets)
     {
         for (int row = 0; row < outcomes.Length; row++)

@@ -7,13 +7,15 @@ internal sealed class NewtonRound
 {
     private const int IterationsMax = 100;
 
-    // If the earlier columns leave a smaller share of a column's sum of squares, the normal equations lose too much precision.
+    // If the earlier columns leave less than this share of a column's sum of squares unexplained, the normal equations lose too
+    // much precision.
     private const double PivotMin = 1e-7;
 
-    // The square of the tolerance of R's glm.
+    // The square of the collinearity tolerance in R's glm.
     private const double CollinearShare = 1e-22;
 
-    // Corresponds to a step of about 3e-7 standard errors. That step is still taken, so the final error is much smaller.
+    // The convergence threshold, which corresponds to a step of about 3e-7 standard errors. That step is still taken, so the
+    // final error is much smaller.
     private const double ConvergedDecrement = 1e-13;
 
     private readonly GlmOptions _options;
@@ -128,7 +130,7 @@ internal sealed class NewtonRound
     private GlmState MoveTo(double[] coefficients) =>
         _state with { Coefficients = coefficients, Previous = new GlmPoint(coefficients, double.MaxValue, double.MaxValue) };
 
-    // The second test accepts a step that has stopped shrinking because it consists of rounding errors.
+    // The second condition detects a step that has stopped shrinking because it consists only of rounding error.
     private bool HasConverged(GlmPoint point, double movement) =>
         point.Decrement <= ConvergedDecrement * (IsLinear ? _objective / _state.Census!.Rows : 1)
         || ((IsLinear || Math.Max(point.Decrement, movement) < 1e-4) && point.Decrement > _state.Previous?.Decrement / 10);

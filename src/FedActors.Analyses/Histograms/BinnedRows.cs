@@ -3,13 +3,19 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Histograms;
 
-/// <summary>One byte per row that holds up to 256 consecutive bins of a feature. Code 255 means "none" unless all 256 are bins.</summary>
+/// <summary>
+/// A range of up to 256 consecutive bins of a feature, encoded in one byte per row. Code 255 means "no bin" unless the range
+/// has 256 bins.
+/// </summary>
 internal readonly record struct BinSlot(int Feature, int FirstBin, int Bins);
 
-/// <summary>Some rows of a site with each feature replaced by its bin, stored by column for splits and by group for histograms.</summary>
+/// <summary>
+/// A subset of a site's rows with each feature value replaced by its bin. The bins are stored by column for splitting, and by
+/// group of slots for building histograms.
+/// </summary>
 internal sealed class BinnedRows
 {
-    /// <summary>The histograms of this many slots fit the first-level cache.</summary>
+    /// <summary>The number of slots whose histograms fit in the L1 cache together.</summary>
     public const int GroupSlots = 7;
 
     private const int SlotBins = byte.MaxValue;
@@ -43,10 +49,13 @@ internal sealed class BinnedRows
 
     public IReadOnlyList<BinSlot> Slots => _slots;
 
-    /// <summary>The codes of each feature that has a single slot; otherwise null.</summary>
+    /// <summary>For each feature, the rows' one-byte bin codes, or null if the feature needs several slots.</summary>
     public byte[]?[] Narrow { get; }
 
-    /// <summary>The bins of each feature that has several slots, with the number of bins for a missing value; otherwise null.</summary>
+    /// <summary>
+    /// For each feature, the rows' bin indices, or null if the feature has a single slot. A missing value is encoded as the
+    /// number of bins.
+    /// </summary>
     public ushort[]?[] Wide { get; }
 
     public int Groups => (_slots.Count + GroupSlots - 1) / GroupSlots;

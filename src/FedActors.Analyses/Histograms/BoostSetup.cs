@@ -9,17 +9,20 @@ namespace FedActors.Analyses.Histograms;
 /// <param name="CountsRows">Whether histograms have a row count in each bin.</param>
 internal sealed record BoostSetup(float[][] Edges, float[] BaseMargins, float[] ClassWeights, double GradientBound, bool CountsRows)
 {
-    /// <summary>A gradient is an integer of at most 2^30 in magnitude, and a Hessian one of at most 2^29.</summary>
+    /// <summary>In fixed point, the magnitude of a gradient is at most 2^30 and that of a Hessian at most 2^29.</summary>
     public const int GradientBits = 30, HessianBits = GradientBits - 1;
 
-    /// <summary>The number of rows up to which no int64 sum of gradients or Hessians can overflow.</summary>
+    /// <summary>The largest row count for which no int64 sum of gradients or Hessians can overflow.</summary>
     public const long RowsMax = long.MaxValue >> GradientBits;
 
-    /// <summary>The value of a gradient of 1 in fixed point.</summary>
+    /// <summary>The real value of one fixed-point gradient unit.</summary>
     [JsonIgnore]
     public double GradientUnit => Math.ScaleB(GradientBound, -GradientBits);
 
-    /// <summary>The value of a Hessian of 1 in fixed point. Hessians are 1 in regression, and otherwise at most half the bound.</summary>
+    /// <summary>
+    /// The real value of one fixed-point Hessian unit. Hessians are 1 in regression, and otherwise at most half the gradient
+    /// bound.
+    /// </summary>
     [JsonIgnore]
     public double HessianUnit => ClassWeights.Length == 0 ? Math.ScaleB(1, -HessianBits) : GradientUnit;
 

@@ -4,15 +4,15 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.Histograms;
 
 /// <summary>
-/// Computes each row's gradient and Hessian and rounds them to integers, which makes sums independent of how rows are divided.
-/// Only IEEE 754 basic operations are used, so every processor gives the same bits.
+/// Computes each row's gradient and Hessian and rounds them to integers, so that sums do not depend on how the rows are
+/// partitioned. Only IEEE 754 basic operations are used, so the results are bit-identical on every processor.
 /// </summary>
 internal static class Gradients
 {
-    /// <summary>Arrays are padded to a multiple of this length, which every vector width divides.</summary>
+    /// <summary>Arrays are padded to a multiple of this length, which is a multiple of every SIMD vector width.</summary>
     public const int Padding = 16;
 
-    /// <param name="labels">Each row's number or class.</param>
+    /// <param name="labels">Each row's label: a numeric value or a class index.</param>
     /// <param name="weights">Each row's weight divided by the gradient unit.</param>
     /// <param name="pairs">For each output and row, receives the Hessian in the high half and the gradient in the low half.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -48,7 +48,8 @@ internal static class Gradients
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static Vector<float> Exp(Vector<float> x)
     {
-        // exp(x) = 2^n exp(r), where r = x - n ln 2. The first part of ln 2 has few enough bits for an exact product.
+        // exp(x) = 2^n exp(r), where r = x - n ln 2. The constant ln 2 is split into two parts, so that the product with the
+        // first part is exact.
         x = Vector.ClampNative(x, new Vector<float>(-80), new Vector<float>(80));
         Vector<float> n = Vector.Round(x * 1.44269504f), r = x - (n * 0.693145752f) - (n * 1.42860677e-6f);
         Vector<float> series = (r * (1f / 5040)) + new Vector<float>(1f / 720);

@@ -4,23 +4,24 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Analyses.Histograms;
 
 /// <summary>
-/// Sums the gradients of a node's rows by bin. It gathers a chunk of rows once and then passes over it for each group of features,
-/// so that the bins being updated stay in the first-level cache. One 128-bit addition updates gradient, Hessian and count.
+/// Sums the gradients of a node's rows by bin. Each chunk of rows is gathered once and then scanned for each group of features,
+/// so that the bins being updated stay in the L1 cache. One 128-bit addition updates the gradient, the Hessian and the count.
 /// </summary>
 internal sealed unsafe class HistogramBuilder
 {
     private const int ChunkRows = 4096, Lookahead = 16, CacheLine = 64;
 
-    // One more than the codes of a byte, so that equal codes of different slots fall into different cache sets.
+    // The stride is 257 instead of 256, so that equal bin codes of different slots fall into different cache sets.
     private const int SlotStride = 257, GroupStride = SlotStride * BinnedRows.GroupSlots;
 
-    // The count shares a word with the Hessian. The cells are emptied before the sum of Hessians can reach the count's bits.
+    // The row count shares a word with the Hessian sum. The cells are flushed before the Hessian sum can overflow into the
+    // count's bits.
     private const int BatchBits = 16, CountShift = BoostSetup.HessianBits + BatchBits + 1;
 
     private readonly BinnedRows _rows;
     private readonly int _groups;
 
-    // The pointers address this array, which is pinned.
+    // The pinned array that backs this class's pointers.
     private readonly byte[] _memory;
     private readonly Vector128<long>* _cells;
     private readonly Vector128<long>* _chunkPairs;
@@ -38,9 +39,11 @@ internal sealed unsafe class HistogramBuilder
 
     private static int ChunkStride => ChunkRows + 24;
 
-    /// <summary>Adds the sums of some rows to a histogram.</summary>
+    /// <summary>Adds the gradient sums of the given rows to a histogram.</summary>
     /// <param name="rows">Indices into the binned rows.</param>
-    /// <param name="pairs">For every row, the Hessian in the high half and the gradient in the low half, or 0 to skip it.</param>
+    /// <param name="pairs">
+    /// For every row, the Hessian in the high half and the gradient in the low half, or 0 to skip the row.
+    /// </param>
     public void Add(ReadOnlySpan<int> rows, ulong[] pairs, HistogramLayout layout, Span<long> histogram)
     {
         for (int start = 0; start < rows.Length; start += ChunkRows)
@@ -108,7 +111,7 @@ internal sealed unsafe class HistogramBuilder
         }
     }
 
-    /// <summary>Copies the first rows into the chunk, and returns how many of them are sampled.</summary>
+    /// <summary>Copies the leading rows into the chunk buffer, and returns the number of those rows that are sampled.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private int Gather(ReadOnlySpan<int> rows, int length, ulong[] allPairs)
     {
@@ -144,7 +147,7 @@ internal sealed unsafe class HistogramBuilder
         return (int)count;
     }
 
-    /// <summary>Adds the cells to the histogram and clears them.</summary>
+    /// <summary>Adds the accumulated cells to the histogram, and then clears the cells.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Drain(HistogramLayout layout, Span<long> histogram)
     {

@@ -15,7 +15,7 @@ internal sealed class RowPartition(BinnedRows binned, BoostSetup setup, TreeProb
     /// <summary>Applies the splits of the tree that are new since the last call.</summary>
     public void Follow(Tree tree) => Walk(tree, null);
 
-    /// <summary>Adds the leaves of the finished tree to the margins, and prepares for the next tree.</summary>
+    /// <summary>Adds the finished tree's leaf values to the margins, and prepares for the next tree.</summary>
     public void Finish(Tree tree, float[] margins)
     {
         Walk(tree, margins);
@@ -103,7 +103,8 @@ internal sealed class RowPartition(BinnedRows binned, BoostSetup setup, TreeProb
             return;
         }
 
-        // The rows of two leaves need not be moved. The leaves get empty ranges, so that nothing is added twice.
+        // If both children are leaves, their rows need not be partitioned. The leaves get empty ranges, so that no value is
+        // added twice.
         _nodes.AddRange((0, 0), (0, 0));
         if (narrow is null)
         {

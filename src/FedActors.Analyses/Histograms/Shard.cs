@@ -33,7 +33,7 @@ internal sealed class Shard
 
     public int Count => _rows.Length;
 
-    /// <summary>Each row's number or class, followed by padding.</summary>
+    /// <summary>Each row's label (a numeric value or a class index), followed by padding.</summary>
     public float[] Labels { get; }
 
     /// <summary>The margins by output and row, followed by padding.</summary>
@@ -72,7 +72,7 @@ internal sealed class Shard
     }
 
     /// <summary>Adds this shard's sums to one histogram for each requested node.</summary>
-    /// <param name="nodes">Pairs of an output and a node of its tree.</param>
+    /// <param name="nodes">The requested nodes, as pairs of an output index and a node index in that output's tree.</param>
     public void AddHistograms(
         int iteration, IReadOnlyList<Tree> growing, ReadOnlySpan<int> nodes, HistogramLayout layout, Span<long> histograms)
     {

@@ -44,7 +44,7 @@ internal sealed class CurveResult
 
     private bool HasTest => _statistics.ContainsKey("logRankPValue");
 
-    /// <summary>Rounds a value up to the nearest product of one of the digits and a power of ten.</summary>
+    /// <summary>Rounds a value up to the nearest number of the form d * 10^n, where d is one of the given digits.</summary>
     public static double RoundUp(double value, int[] digits)
     {
         int exponent = (int)Math.Floor(Math.Log10(value));

@@ -6,12 +6,15 @@ using FedActors.Analyses.Survival;
 namespace FedActors.Analyses.KaplanMeier;
 
 /// <summary>
-/// Computes the curves in two rounds. The first determines the grid's length, and the second counts each group's events and
-/// censorings per interval.
+/// Computes Kaplan-Meier curves in two rounds. The first round determines the grid's length, and the second counts each group's
+/// events and censorings per interval.
 /// </summary>
 internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<CurveState, CurveQuery>
 {
-    /// <summary>On a longer grid most intervals hold single rows, so the sites' permission is required even with masks.</summary>
+    /// <summary>
+    /// On a grid with more intervals than this, most intervals hold a single row, so the sites' permission is required even
+    /// with secure aggregation.
+    /// </summary>
     public const int IntervalsWithoutPermission = 500;
 
     private int TestedGroups => plan.Strata is null ? 0 : plan.Groups.Count;
@@ -85,7 +88,7 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
 
     public AnalysisResult Finish(CurveState state) => new CurveResult(plan, state).Result();
 
-    /// <summary>A round width of at least a tenth of the mean time.</summary>
+    /// <summary>Returns a grid whose interval width is a round number and at least a tenth of the mean follow-up time.</summary>
     private static TimeGrid CoarseGrid(double meanTime, double bound) =>
         new(bound == 0 ? 1 : CurveResult.RoundUp(Math.Max(meanTime / 10, bound / IntervalsWithoutPermission), [1, 2, 5]));
 

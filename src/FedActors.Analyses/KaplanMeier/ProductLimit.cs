@@ -5,8 +5,9 @@ using FedActors.Analyses.Survival;
 namespace FedActors.Analyses.KaplanMeier;
 
 /// <summary>
-/// One group's Kaplan-Meier estimate and its publishable part. A step of the curve discloses its events, so published values
-/// are separated by at least the disclosure threshold's number of events. Earlier requests have priority.
+/// One group's Kaplan-Meier estimate and its publishable part. A step of the curve discloses its number of events, so the
+/// number of events between any two published values must reach the disclosure threshold. Values that are requested first have
+/// priority.
 /// </summary>
 internal sealed class ProductLimit
 {
@@ -38,7 +39,9 @@ internal sealed class ProductLimit
     public Interval? Median => MedianOf(point => point.Survival) is { } median
         ? new Interval(median, MedianOf(point => point.Lower), MedianOf(point => point.Upper)) : null;
 
-    /// <summary>The median's lower limit, which may exist although the median does not.</summary>
+    /// <summary>
+    /// The lower confidence limit of the median survival time. The limit may be defined even if the median is not.
+    /// </summary>
     public double? MedianLower => MedianOf(point => point.Lower);
 
     private int Last => _points.FindLastIndex(point => point.AtRisk >= _cellMin);

@@ -23,7 +23,7 @@ public interface IAnalysisMethod
 
 /// <summary>A setting of a method.</summary>
 /// <param name="Name">The setting's key in the analysis's section.</param>
-/// <param name="Description">One or two sentences for the reference.</param>
+/// <param name="Description">A description of one or two sentences for the settings reference.</param>
 public sealed record AnalysisSetting(string Name, string Description);
 
 /// <summary>
@@ -31,7 +31,7 @@ public sealed record AnalysisSetting(string Name, string Description);
 /// </summary>
 /// <param name="Summary">A phrase that describes the computation to the person who approves it.</param>
 /// <param name="Columns">
-/// The columns that every analysed row must have. Rows with a missing value in any of them are excluded.
+/// The columns in which every analysed row must have a value. Rows with a missing value in any of these columns are excluded.
 /// </param>
 public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns)
 {
@@ -41,12 +41,12 @@ public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns
     /// <summary>The columns that are categories even if their values are numbers.</summary>
     public IReadOnlyList<string> Categorical { get; init; } = [];
 
-    /// <summary>Whether every column that the run does not ignore belongs to <see cref="Columns"/>.</summary>
+    /// <summary>Whether <see cref="Columns"/> implicitly includes every column that the run does not ignore.</summary>
     public bool UsesAllColumns { get; init; }
 
     /// <summary>
-    /// Whether the analysis reads the columns of the run's other analyses. If they name none, it reads every column that the
-    /// run does not ignore, as <see cref="OptionalColumns"/>.
+    /// Whether the analysis reads the same columns as the run's other analyses. If those analyses name no columns, this one
+    /// reads every non-ignored column as <see cref="OptionalColumns"/>.
     /// </summary>
     public bool FollowsOtherAnalyses { get; init; }
 
@@ -56,10 +56,12 @@ public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns
     /// <summary>The permissions that each site must grant.</summary>
     public SitePermissions Permissions { get; init; }
 
-    /// <summary>Whether it trains a model on every usable column, each of which may have missing values.</summary>
+    /// <summary>
+    /// Whether the analysis trains a model with every usable column as a feature. Features may have missing values.
+    /// </summary>
     internal bool UsesFeatures { get; init; }
 
-    /// <summary>Returns the needs with a label, which becomes the first required column.</summary>
+    /// <summary>Returns a copy of the requirements with the label added as the first required column.</summary>
     internal AnalysisNeeds WithLabel(string label, bool isRegression) => this with
     {
         Outcome = label, Columns = [.. Columns.Prepend(label).DistinctBy(Wording.Key)],

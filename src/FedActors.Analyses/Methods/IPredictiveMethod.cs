@@ -1,12 +1,14 @@
 namespace FedActors.Analyses.Methods;
 
-/// <summary>A method whose result is a model, so that it can be validated on rows that it was not fitted to.</summary>
+/// <summary>A method whose result is a predictive model, which can be validated on held-out rows.</summary>
 internal interface IPredictiveMethod : IAnalysisMethod
 {
     /// <summary>Returns the kind of value that the model predicts with these settings.</summary>
     PredictionKind KindOfPrediction(AnalysisSettings settings);
 
-    /// <summary>Creates a fit whose model only predicts held-out rows at the sites.</summary>
+    /// <summary>
+    /// Creates the computation for one validation fold. The fitted model is used only to predict held-out rows at the sites.
+    /// </summary>
     Computation CreateForFold(AnalysisSettings settings, Study study) => Create(settings, study);
 
     /// <summary>Applies a fitted model to a site's rows.</summary>
@@ -19,14 +21,16 @@ internal enum PredictionKind
     /// <summary>The probability of an outcome of 1 rather than 0.</summary>
     Probability,
 
-    /// <summary>The mean of a number or a count.</summary>
+    /// <summary>The expected value of a numeric or count outcome.</summary>
     Mean,
 
-    /// <summary>A log hazard ratio; the outcome is the event, 1 or 0.</summary>
+    /// <summary>A log hazard ratio. The observed outcome is the event indicator, 1 or 0.</summary>
     Risk,
 
-    /// <summary>A probability for each level of the outcome, row by row; the outcome is the position of its level.</summary>
-    /// <remarks>A method predicts two levels like <see cref="Probability"/>.</remarks>
+    /// <summary>One probability for each level of the outcome, row by row. The observed outcome is a level index.</summary>
+    /// <remarks>
+    /// For an outcome with two levels, a method returns predictions in the same form as <see cref="Probability"/>.
+    /// </remarks>
     Classes,
 }
 

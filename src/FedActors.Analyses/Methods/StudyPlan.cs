@@ -9,7 +9,7 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
 {
     public const string TreesKind = "trees";
 
-    /// <summary>Whether the run has <c>model.kind = trees</c>. Its only analysis is then the training.</summary>
+    /// <summary>Whether the run has <c>model.kind = trees</c>. In such a run, training the trees is the only analysis.</summary>
     [JsonIgnore]
     public bool TrainsTrees => Analyses is [{ Kind: TreesKind }];
 
@@ -40,7 +40,7 @@ internal sealed record ValidationPlan
     /// <summary>The number of folds that each site divides its rows into, or 0 for none.</summary>
     public int Folds { get; init; }
 
-    /// <summary>The column that gives each row's fold, or null to draw folds from the run's random seed.</summary>
+    /// <summary>The column that gives each row's fold, or null to assign folds at random using the run's random seed.</summary>
     public string? FoldColumn { get; init; }
 
     public bool LeaveOneSiteOut { get; init; }

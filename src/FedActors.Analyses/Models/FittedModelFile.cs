@@ -3,10 +3,10 @@ using FedActors.Analyses.Formulas;
 namespace FedActors.Analyses.Models;
 
 /// <summary>The contents of the metadata entry <c>fedactors.analysis</c> in a fitted model's file.</summary>
-/// <param name="Columns">The study's columns that the formula reads.</param>
+/// <param name="Columns">The study columns that the formula reads.</param>
 internal sealed record FittedNote(AnalysisSpec Analysis, IReadOnlyList<StudyColumn> Columns, AnalysisResult Result);
 
-/// <summary>The part that all methods' <see cref="AnalysisResult.Model"/> share.</summary>
+/// <summary>The properties of <see cref="AnalysisResult.Model"/> that are common to all methods.</summary>
 internal sealed record FittedCoefficients(Coding Coding, double[] Coefficients);
 
 [JsonSourceGenerationOptions(
@@ -16,8 +16,8 @@ internal sealed record FittedCoefficients(Coding Coding, double[] Coefficients);
 internal sealed partial class FittedJson : JsonSerializerContext;
 
 /// <summary>
-/// Fitted models as safetensors files. The tensor has the estimates in float32 for other readers; predictions use the float64
-/// values in the note.
+/// Reads and writes fitted models as safetensors files. The tensor holds the estimates as float32 for other tools; predictions
+/// use the float64 values in the metadata.
 /// </summary>
 internal static class FittedModelFile
 {
@@ -85,7 +85,7 @@ internal static class FittedModelFile
             .. frame.Variables.Select(variable => variable.Column),
             .. frame.Formula.LeftColumns.Concat(frame.Formula.Right.Columns).Select(column => study.Column(column.Text))];
 
-        // A column that is a category only in another analysis must accept any number.
+        // If only another analysis treats a numeric column as a category, this model must accept any number in that column.
         bool NeedsLevels(StudyColumn column) => (column == frame.Response.Variable.Column && frame.Response.Event is not null)
             || frame.Strata.Contains(column)
             || frame.Variables.Any(variable => variable.Column == column && variable.Levels is not null);

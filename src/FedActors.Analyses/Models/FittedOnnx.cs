@@ -5,8 +5,8 @@ using FedActors.Learning.Onnx;
 namespace FedActors.Analyses.Models;
 
 /// <summary>
-/// Writes a fitted model as an ONNX file with the inputs and outputs of <see cref="OnnxExport"/>. It computes in float64.
-/// A row that <see cref="FittedPredictor"/> cannot score gets NaN.
+/// Writes a fitted model as an ONNX file with the inputs and outputs of <see cref="OnnxExport"/>. The graph computes in
+/// float64, and yields NaN for a row that <see cref="FittedPredictor"/> cannot score.
 /// </summary>
 internal sealed class FittedOnnx
 {
@@ -28,7 +28,8 @@ internal sealed class FittedOnnx
             "ONNX", "the model has only an intercept, so there is no input. Use fedactors predict.");
 
     /// <summary>
-    /// The inputs that are float64, because rounding them to float32 would change the predictions, as for timestamps.
+    /// Returns the inputs that must be float64, such as timestamps, because rounding them to float32 would change the
+    /// predictions.
     /// </summary>
     public static IEnumerable<string> WideInputs(FittedModel model) => model.Design.Columns.Index()
         .Where(each => Math.Abs(model.Coefficients[each.Index] * model.Design.Coding.Centres[each.Index]) > 1e3 * model.Scale)

@@ -43,7 +43,9 @@ internal sealed class FittedPredictor : IPredictor
 
     public bool IsFloat64 => true;
 
-    /// <summary>The times at which a Cox model predicts survival. They must be within the range of its baseline.</summary>
+    /// <summary>
+    /// The times at which a Cox model predicts survival. The times must be within the range of the model's baseline hazard.
+    /// </summary>
     public IReadOnlyList<double> Times { get; init; } = [];
 
     public IReadOnlyList<string> FurtherScores => _model.Cox is null ? [] : ["hazardRatio", .. Times.Select(time => $"S({time})")];
@@ -139,7 +141,7 @@ internal sealed class FittedPredictor : IPredictor
         };
     }
 
-    // The study may have more levels than the fit.
+    // The study may have levels that did not occur in the fit.
     private int LevelOf(SchemaColumn column, int category) =>
         _model.Frame.Study.Column(column.Name).Levels!.TakeWhile(level => level != column.Categories[category]).Count();
 

@@ -8,7 +8,7 @@ namespace FedActors.Analyses.Numerics;
 /// </summary>
 internal static class Distributions
 {
-    /// <summary>The normal quantile of a two-sided 95 % interval.</summary>
+    /// <summary>The standard normal quantile for a two-sided 95 % confidence interval.</summary>
     public const double Normal95 = 1.959963984540054;
 
     public static double NormalTwoSided(double z) => SpecialFunctions.Erfc(Math.Abs(z) / Math.Sqrt(2));
@@ -16,7 +16,7 @@ internal static class Distributions
     public static double StudentTwoSided(double t, double degreesOfFreedom) =>
         SpecialFunctions.BetaRegularized(degreesOfFreedom / 2, 0.5, degreesOfFreedom / (degreesOfFreedom + (t * t)));
 
-    /// <summary>Student's quantile of a two-sided 95 % interval.</summary>
+    /// <summary>Returns the quantile of Student's t distribution for a two-sided 95 % confidence interval.</summary>
     public static double Student95(double degreesOfFreedom) => StudentT.InvCDF(0, 1, degreesOfFreedom, 0.975);
 
     public static double ChiSquaredUpper(double statistic, double degreesOfFreedom) =>

@@ -1,7 +1,8 @@
 namespace FedActors.Analyses.Numerics;
 
 /// <summary>
-/// Small vectors and packed symmetric matrices. Sums run in a fixed order, so that every machine gets the same bits.
+/// Operations on small vectors and packed symmetric matrices. Sums run in a fixed order, so that results are bit-identical on
+/// every machine.
 /// </summary>
 internal static class PackedMatrix
 {

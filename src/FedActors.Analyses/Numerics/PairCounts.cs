@@ -1,14 +1,16 @@
 namespace FedActors.Analyses.Numerics;
 
 /// <summary>
-/// The pairs behind Harrell's concordance, for each row. A pair is comparable if one row has its event while the other is still
-/// followed; two events at the same time are not. Each pair counts for both of its rows.
+/// Each row's pair counts for Harrell's concordance. A pair is comparable if one row has its event while the other is still
+/// under follow-up; two events at the same time are not comparable. Each pair is counted for both of its rows.
 /// </summary>
-/// <param name="Concordant">The pairs in which the earlier event has the higher risk. Equal risks count half.</param>
+/// <param name="Concordant">
+/// The number of pairs in which the row with the earlier event has the higher risk. A pair with equal risks counts as half.
+/// </param>
 internal sealed record PairCounts(double[] Concordant, double[] Comparable)
 {
-    /// <summary>Counts in O(n log n).</summary>
-    /// <param name="weights">The number of identical rows that each entry represents, or empty for one each.</param>
+    /// <summary>Counts the pairs in O(n log n) time.</summary>
+    /// <param name="weights">The number of identical rows that each entry represents; empty if each entry is one row.</param>
     public static PairCounts Of(
         ReadOnlySpan<double> times, ReadOnlySpan<double> events, ReadOnlySpan<double> risks,
         ReadOnlySpan<double> weights = default)
@@ -17,7 +19,7 @@ internal sealed record PairCounts(double[] Concordant, double[] Comparable)
         double[] sizes = weights.IsEmpty ? [.. Enumerable.Repeat(1.0, times.Length)] : weights.ToArray();
         for (int row = 0; row < steps.Length; row++)
         {
-            // A row that is censored at the time of an event outlives it.
+            // A row that is censored at the time of an event is ordered after that event.
             steps[row] = (2 * steps[row]) + (events[row] == 0 ? 1 : 0);
         }
 
@@ -30,7 +32,8 @@ internal sealed record PairCounts(double[] Concordant, double[] Comparable)
     }
 
     /// <summary>
-    /// A forward sweep pairs each row with the earlier events. A backward sweep pairs each event with the rows that outlive it.
+    /// A forward sweep pairs each row with the earlier events. A backward sweep pairs each event with the rows that survive
+    /// longer.
     /// </summary>
     private void Sweep(int[] order, int[] steps, int[] ranks, double[] sizes, bool isForward)
     {

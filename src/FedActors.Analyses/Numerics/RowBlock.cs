@@ -3,8 +3,8 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Analyses.Numerics;
 
 /// <summary>
-/// A block of matrix rows in column-major order, small enough for the processor's cache. Sums always use four lanes and fused
-/// multiply-add in a fixed order, so the results do not depend on the processor or the number of threads.
+/// A block of matrix rows in column-major order, small enough for the processor's cache. Sums always use four SIMD lanes and
+/// fused multiply-add in a fixed order, so the results do not depend on the processor or the number of threads.
 /// </summary>
 internal sealed class RowBlock(int columns)
 {
@@ -26,7 +26,7 @@ internal sealed class RowBlock(int columns)
     public void AddColumn(int column, double factor, Span<double> destination) =>
         System.Numerics.Tensors.TensorPrimitives.MultiplyAdd(this[column], factor, destination, destination);
 
-    /// <summary>Adds X'v.</summary>
+    /// <summary>Adds X'v to the sums, where X is this block and v is the vector.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddProducts(ReadOnlySpan<double> vector, Span<double> sums)
     {
@@ -44,7 +44,7 @@ internal sealed class RowBlock(int columns)
         }
     }
 
-    /// <summary>Adds X'WX to a packed lower triangle.</summary>
+    /// <summary>Adds X'WX to a packed lower triangle, where X is this block and W is the diagonal matrix of weights.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddCrossProducts(ReadOnlySpan<double> weights, Span<double> packed)
     {

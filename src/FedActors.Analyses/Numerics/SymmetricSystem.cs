@@ -42,7 +42,7 @@ internal sealed class SymmetricSystem
     /// <summary>The position of an element in the packed lower triangle.</summary>
     public static int At(int row, int column) => row >= column ? (row * (row + 1) / 2) + column : At(column, row);
 
-    /// <summary>Solves the system. Dropped columns get 0.</summary>
+    /// <summary>Solves the linear system. The solution is 0 for dropped columns.</summary>
     public double[] Solve(ReadOnlySpan<double> right)
     {
         var solution = new double[Size];
@@ -67,7 +67,7 @@ internal sealed class SymmetricSystem
     public double[][] Inverse() =>
         [.. Enumerable.Range(0, Size).Select(row => Solve([.. Enumerable.Range(0, Size).Select(at => at == row ? 1.0 : 0)]))];
 
-    // Not vectorised: every machine must get the same bits.
+    // Not vectorised, so that the result is bit-identical on every machine.
     private static double Dot(ReadOnlySpan<double> left, ReadOnlySpan<double> right, int length)
     {
         double sum = 0;

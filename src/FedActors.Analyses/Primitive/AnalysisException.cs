@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Primitive;
 
-/// <summary>The settings or the data do not allow an analysis. The message gives the cause and the fix.</summary>
+/// <summary>Thrown if an analysis cannot run with the given settings or data. The message gives the cause and the fix.</summary>
 public sealed class AnalysisException(string message) : Exception(message)
 {
     /// <summary>The setting to correct, such as <c>formula</c>, or null if no single setting is at fault.</summary>

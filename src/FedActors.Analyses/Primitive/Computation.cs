@@ -4,7 +4,7 @@ namespace FedActors.Analyses.Primitive;
 
 /// <summary>
 /// An <see cref="IComputation{TState, TQuery}"/> with its state and queries as JSON, so that hosts and other computations can
-/// run it without knowing its types.
+/// run it without depending on its type arguments.
 /// </summary>
 public abstract class Computation
 {
@@ -20,7 +20,9 @@ public abstract class Computation
     }
 
     /// <summary>Wraps a computation.</summary>
-    /// <param name="json">Source-generated metadata for both types, which starts faster; null to use reflection.</param>
+    /// <param name="json">
+    /// Source-generated JSON metadata for both types, which reduces start-up time; null to use reflection.
+    /// </param>
     public static Computation Of<TState, TQuery>(IComputation<TState, TQuery> computation, JsonSerializerContext? json = null)
         where TQuery : class => new Typed<TState, TQuery>(computation, json?.Options ?? ByReflection);
 

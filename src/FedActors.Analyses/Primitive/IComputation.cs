@@ -1,8 +1,9 @@
 namespace FedActors.Analyses.Primitive;
 
 /// <summary>
-/// A computation over the rows of all sites: send a query, receive the exact sum of the answers, choose the next query.
-/// Masking, the journal and failover need no code here, provided that every method is a pure function of its arguments.
+/// A computation over the rows of all sites. Each round sends a query, receives the exact sum of the answers and chooses the
+/// next query. The runtime handles masking, the journal and failover, provided that every method is a pure function of its
+/// arguments.
 /// </summary>
 /// <typeparam name="TState">The seed node's state between rounds. It is stored as JSON after each round.</typeparam>
 /// <typeparam name="TQuery">The query that the sites receive, as JSON.</typeparam>
@@ -23,14 +24,14 @@ public interface IComputation<TState, TQuery>
     void Answer(TQuery query, ISiteData data, SumWriter sum);
 
     /// <summary>Returns the next state, given the sum of all sites' answers. Runs on the seed node.</summary>
-    /// <exception cref="AnalysisException">The data do not allow the analysis.</exception>
+    /// <exception cref="AnalysisException">The analysis cannot be performed on the data.</exception>
     TState Update(TState state, SumReader total);
 
     /// <summary>Returns the result of a finished state. Runs on the seed node.</summary>
     AnalysisResult Finish(TState state);
 }
 
-/// <summary>A computation that can describe its progress better than by a round number.</summary>
+/// <summary>A computation that reports its progress as descriptive text instead of a round number.</summary>
 internal interface IReportsProgress<in TState>
 {
     /// <summary>Returns a phrase such as "tree 12 of 100", or null if there is none.</summary>

@@ -10,8 +10,8 @@ public interface ISiteData
     int Site { get; }
 
     /// <summary>
-    /// The site's disclosure threshold: the minimum number of rows behind any figure that is attributable to the site. 1
-    /// disables it.
+    /// The site's disclosure threshold: the minimum number of rows behind any statistic that is attributable to the site. A
+    /// value of 1 disables the threshold.
     /// </summary>
     int CellMin { get; }
 
@@ -19,12 +19,12 @@ public interface ISiteData
     bool IsMasked { get; }
 
     /// <summary>
-    /// A column, by its <see cref="StudyColumn.Name"/>. Numbers are as written, a category is the position of its level, and a
-    /// missing value is NaN.
+    /// Returns a column by its <see cref="StudyColumn.Name"/>. Numbers are unscaled, a categorical value is its level index,
+    /// and a missing value is NaN.
     /// </summary>
     ReadOnlySpan<double> this[string column] { get; }
 
-    /// <summary>The threads that an answer may use.</summary>
+    /// <summary>The threads that may be used to compute an answer.</summary>
     internal IRangeRunner Threads => InlineRangeRunner.Instance;
 
     /// <summary>Whether the site's policy grants the permission.</summary>
@@ -44,7 +44,8 @@ public interface ISiteData
 }
 
 /// <summary>
-/// Disclosures that a site must permit explicitly, because thresholds and masks do not protect its rows from them.
+/// Disclosures that a site must permit explicitly, because disclosure thresholds and secure aggregation do not protect the
+/// site's rows in these cases.
 /// </summary>
 [Flags]
 public enum SitePermissions
@@ -55,7 +56,7 @@ public enum SitePermissions
     /// <summary>Sums for each event time, which often differ by a single person.</summary>
     EventTimes = 1,
 
-    /// <summary>Sums over all sites but one, which reveal that site's part despite masks.</summary>
+    /// <summary>Sums over all sites but one, which reveal the omitted site's contribution despite secure aggregation.</summary>
     LeaveOneSiteOut = 2,
 
     /// <summary>Publishing the site's counts and scores under its name. No analysis requires this permission.</summary>
@@ -65,10 +66,13 @@ public enum SitePermissions
     TestScores = 8,
 
     /// <summary>
-    /// Repeating a masked study with one or two sites added or removed. The node checks this; no analysis requires it.
+    /// Repeating a study under secure aggregation with one or two sites added or removed. The node checks this permission; no
+    /// analysis requires it.
     /// </summary>
     ChangedSites = 16,
 
-    /// <summary>Histograms of boosted trees without masks. Their bins often hold a single row.</summary>
+    /// <summary>
+    /// Sending the histograms of boosted trees without secure aggregation. A histogram bin often holds a single row.
+    /// </summary>
     UnmaskedHistograms = 32,
 }

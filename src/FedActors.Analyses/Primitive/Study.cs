@@ -5,10 +5,15 @@ namespace FedActors.Analyses.Primitive;
 /// <param name="Sites">The names of the sites, in ordinal order. Each of them answers every query.</param>
 public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<string> Sites)
 {
-    /// <summary>The column that holds each row's site, unless the tables have a column of that name.</summary>
+    /// <summary>
+    /// The name of the implicit column that holds each row's site. A table column with the same name takes precedence.
+    /// </summary>
     public const string SiteColumn = "site";
 
-    /// <summary>The column of each site's data that numbers the groups of <c>data.csv.group</c>, or the rows if there are none.</summary>
+    /// <summary>
+    /// The name of the column that holds each row's group number according to <c>data.csv.group</c>. Without groups, the column
+    /// holds row numbers.
+    /// </summary>
     internal const string GroupColumn = "(group)";
 
     /// <summary>The highest disclosure threshold of the sites, which applies to totals.</summary>
@@ -18,8 +23,8 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     public bool IsMasked { get; init; }
 
     /// <summary>
-    /// The entries of <see cref="Sites"/> that are regions, or null if there are none. All sites of a region use the region's
-    /// index, so their values at that index are summed.
+    /// The entries of <see cref="Sites"/> that are regions, or null if there are none. All sites of a region share the region's
+    /// index, so their per-site values are summed.
     /// </summary>
     public IReadOnlyList<string>? Regions { get; init; }
 
@@ -32,17 +37,19 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>The seed node's store for large parts of a computation's state; null at a site.</summary>
     internal PageStore? Pages { get; init; }
 
-    /// <summary>The column that a trained model predicts from all others; null in a run of analyses.</summary>
+    /// <summary>
+    /// The column that a trained model predicts from all other columns; null if the run performs analyses instead of training.
+    /// </summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Label { get; init; }
 
     /// <summary>
-    /// The sites' own markers for missing values, which a trained model's file records; null if there are none.
+    /// The site-specific markers for missing values, which are recorded in a trained model's file; null if there are none.
     /// </summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? MissingWords { get; init; }
 
-    /// <summary>Receives the progress of training at the seed node; null if nobody follows it.</summary>
+    /// <summary>Receives training progress at the seed node; null if there is no observer.</summary>
     internal Action<IterationReport>? Observe { get; init; }
 
     /// <summary>The number of computations that share each answer, such as a model and its folds.</summary>
@@ -51,8 +58,8 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>The number of int64 values that one computation may ask for in a round.</summary>
     internal int AnswerBudget => Query.AnswerLengthMax / Math.Max(1, SideBySide);
 
-    /// <summary>A column by its name, in any of the spellings that tables may use.</summary>
-    /// <exception cref="AnalysisException">There is no such column.</exception>
+    /// <summary>Returns a column by its name in any accepted spelling.</summary>
+    /// <exception cref="AnalysisException">The column does not exist.</exception>
     public StudyColumn Column(string name) => Find(name) ?? throw new AnalysisException($"there is no column \"{name}\".");
 
     /// <summary>Returns a column by its name in any accepted spelling, or null if there is none.</summary>
@@ -61,8 +68,8 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
 }
 
 /// <summary>A column of a study.</summary>
-/// <param name="Name">The spelling that the sites have agreed on.</param>
-/// <param name="Levels">A category's levels, the reference level first; null for numbers.</param>
+/// <param name="Name">The column's name, in the spelling that the sites have agreed on.</param>
+/// <param name="Levels">The levels of a category, with the reference level first; null for a numeric column.</param>
 public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = null)
 {
     /// <summary>The unit of the column's values, or null if the tables give none.</summary>

@@ -12,14 +12,19 @@ public sealed class SumLayout
     internal IReadOnlyList<AnswerField> Fields => _fields;
 
     /// <summary>
-    /// Adds a field of row counts. Without masks, a site refuses to send a count below its disclosure threshold.
+    /// Adds a field of row counts. Without secure aggregation, a site refuses to send a count below its disclosure threshold.
     /// </summary>
     public SumLayout Count(string name, int length = 1) => Add(name, FieldKind.Count, length);
 
-    /// <summary>Adds integers that the threshold does not apply to, such as fixed-point values. Sums wrap at 2^64.</summary>
+    /// <summary>
+    /// Adds a field of integers that are exempt from the disclosure threshold, such as fixed-point values. Sums wrap at 2^64.
+    /// </summary>
     public SumLayout Fixed(string name, int length = 1) => Add(name, FieldKind.Fixed, length);
 
-    /// <summary>Adds float64 values, which are summed without rounding. Each takes 15 integers and must be below 2^256.</summary>
+    /// <summary>
+    /// Adds a field of float64 values, which are summed without rounding. Each value occupies 15 integers and must be below
+    /// 2^256.
+    /// </summary>
     public SumLayout Exact(string name, int length = 1) => Add(name, FieldKind.Exact, length);
 
     /// <summary>Adds the fields of another computation. Access them through <c>Part(name)</c> of a writer or reader.</summary>

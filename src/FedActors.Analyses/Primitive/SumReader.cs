@@ -32,7 +32,10 @@ public sealed class SumReader
     /// <summary>The fields that were declared with <see cref="SumLayout.Part"/>.</summary>
     public SumReader Part(string name) => new(_layout, _total, $"{_prefix}{name}/");
 
-    /// <summary>Returns an integer field without copying it. The values are valid only during the update.</summary>
+    /// <summary>
+    /// Returns an integer field without copying it. The values are valid only during the computation's current <c>Update</c>
+    /// call.
+    /// </summary>
     internal ReadOnlySpan<long> Span(string name)
     {
         AnswerField field = _layout.Find(_prefix + name, isExact: false);

@@ -15,7 +15,7 @@ public sealed record AnalysisResult(string Title)
     /// <summary>The model's formula, if it has one.</summary>
     public string? Formula { get; init; }
 
-    /// <summary>The method in one or two sentences, as a paper would state it.</summary>
+    /// <summary>A description of the method in one or two sentences, suitable for a publication.</summary>
     public string? Method { get; init; }
 
     /// <summary>The coefficients of a model.</summary>
@@ -27,10 +27,12 @@ public sealed record AnalysisResult(string Title)
     /// <summary>The reference level of each category in the model, by column.</summary>
     public IReadOnlyDictionary<string, string>? References { get; init; }
 
-    /// <summary>Single finite figures under camel-case names, such as <c>rows</c>, <c>events</c> and <c>logLikelihood</c>.</summary>
+    /// <summary>
+    /// Finite scalar statistics with camel-case names, such as <c>rows</c>, <c>events</c> and <c>logLikelihood</c>.
+    /// </summary>
     public IReadOnlyDictionary<string, double>? Statistics { get; init; }
 
-    /// <summary>Further tables.</summary>
+    /// <summary>Additional result tables.</summary>
     public IReadOnlyList<ResultTable>? Tables { get; init; }
 
     /// <summary>Warnings about the result, as complete sentences.</summary>
@@ -40,11 +42,11 @@ public sealed record AnalysisResult(string Title)
     [JsonInclude]
     internal IReadOnlyList<SurvivalCurve>? Curves { get; init; }
 
-    /// <summary>The figures behind a descriptive table.</summary>
+    /// <summary>The statistics from which a descriptive table is built.</summary>
     [JsonInclude]
     internal IReadOnlyList<ColumnSummary>? Summaries { get; init; }
 
-    /// <summary>The model's performance on held-out rows, one entry for each scheme.</summary>
+    /// <summary>The model's performance on held-out rows, with one entry for each validation scheme.</summary>
     [JsonInclude]
     internal IReadOnlyList<ValidationResult>? Validation { get; init; }
 
@@ -84,7 +86,7 @@ public sealed record TermEstimate(
     /// <summary>The exponentiated estimate and interval.</summary>
     public Interval? Ratio { get; init; }
 
-    /// <summary>Why figures are missing: <c>collinear</c> or <c>separation</c>.</summary>
+    /// <summary>The reason why values are missing: <c>collinear</c> or <c>separation</c>.</summary>
     public string? Note { get; init; }
 }
 

@@ -1,6 +1,9 @@
 namespace FedActors.Analyses.Results;
 
-/// <summary>One column in one group of a descriptive table. A figure is null if the disclosure threshold withholds it.</summary>
+/// <summary>
+/// The statistics of one column in one group of a descriptive table. A statistic is null if the disclosure threshold withholds
+/// it.
+/// </summary>
 /// <param name="Group">The group, or null for all rows.</param>
 internal sealed record ColumnSummary(string Column, string? Group, long? Rows, long? Missing)
 {

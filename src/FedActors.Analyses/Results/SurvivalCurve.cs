@@ -6,7 +6,7 @@ namespace FedActors.Analyses.Results;
 /// </param>
 internal sealed record SurvivalCurve(string Group, long Rows, long? Events, IReadOnlyList<SurvivalPoint> Points)
 {
-    /// <summary>The median survival time; null if the curve does not reach one half.</summary>
+    /// <summary>The median survival time; null if the curve stays above 0.5.</summary>
     public Interval? Median { get; init; }
 
     /// <summary>The numbers at risk at a few times starting at 0. All groups use the same times.</summary>

@@ -41,7 +41,7 @@ internal sealed record HeldOutScores(string? Site, long? Rows)
 
     public Interval? Concordance { get; init; }
 
-    /// <summary>Why scores are missing.</summary>
+    /// <summary>The reason why scores are missing, if any are.</summary>
     public string? Note { get; init; }
 }
 

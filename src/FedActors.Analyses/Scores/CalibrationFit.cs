@@ -17,7 +17,7 @@ internal sealed record CalibrationFit(bool HasSlope, double[]? Next)
 
     public int Rounds { get; init; }
 
-    /// <summary>The best coefficients so far, and their deviance.</summary>
+    /// <summary>The best coefficients so far.</summary>
     public double[]? Best { get; init; }
 
     public double Deviance { get; init; }

@@ -3,7 +3,9 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 namespace FedActors.Analyses.Scores;
 
 /// <param name="Sizes">The number of rows in each class, or null before the first round.</param>
-/// <param name="Losses">The sums of the squared errors, the log losses, the squares of both, and the correct rows.</param>
+/// <param name="Losses">
+/// The sums of the squared errors, the log losses and the squares of both, followed by the number of correctly classified rows.
+/// </param>
 /// <param name="Ranks">One table for two classes; otherwise one table for each class against the rest.</param>
 /// <param name="Fits">The fits of the calibration slope and intercept. Empty for more than two classes.</param>
 internal sealed record ClassScoringState(long[]? Sizes, double[] Losses, RankTable[] Ranks, CalibrationFit[] Fits);

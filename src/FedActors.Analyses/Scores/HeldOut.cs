@@ -10,13 +10,13 @@ internal sealed record PredictionTarget(PredictionKind Kind, int Classes = 0)
     public int Width => Math.Max(1, Classes);
 }
 
-/// <summary>A site's predictions for rows that the predicting model was not fitted to.</summary>
+/// <summary>A site's predictions for held-out rows, which were not used to fit the model.</summary>
 /// <param name="Values"><see cref="PredictionTarget.Width"/> values for each row.</param>
 /// <param name="Times">The follow-up times of a survival model; otherwise empty.</param>
 /// <param name="Folds">The fold whose model predicted each row.</param>
 internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[] Outcomes, double[] Times, int[] Folds)
 {
-    // The spacing of float64 at 1, at which R also clips probabilities.
+    // Machine epsilon for float64. R clips probabilities at the same value.
     private const double ProbabilityMin = 2.220446049250313e-16;
 
     public int Rows => Outcomes.Length;
@@ -27,7 +27,9 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
     /// <summary>Whether rows are left out because they have no prediction.</summary>
     public bool HasGaps { get; private init; }
 
-    /// <summary>The minimum number of rows in a cell of an answer, or 1 if masks hide the site's contribution.</summary>
+    /// <summary>
+    /// The minimum number of rows in a cell of an answer, or 1 if secure aggregation hides the site's contribution.
+    /// </summary>
     public int CellMin { get; init; } = 1;
 
     /// <summary>The number of rows in each class, or the number of events. Empty for a numeric outcome.</summary>
@@ -46,7 +48,7 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
         [.. folds.SelectMany(fold => fold.Times ?? [])],
         [.. folds.SelectMany((fold, at) => Enumerable.Repeat(at, fold.Outcomes.Length))]);
 
-    /// <summary>Whether a row has a prediction. A model returns NaN for an unseen level or if it has diverged.</summary>
+    /// <summary>Whether a row has a prediction. A model predicts NaN for an unseen level, or if the fit has diverged.</summary>
     public bool HasPrediction(int row) => double.IsFinite(Values[row * Target.Width]);
 
     public HeldOut Predictable() => Only([.. Enumerable.Range(0, Rows).Where(HasPrediction)]);
@@ -107,7 +109,8 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
     }
 
     /// <summary>
-    /// Replaces each value by the mean of at least <see cref="CellMin"/> neighbouring values, so that no bin has fewer rows.
+    /// Replaces each value by the mean of at least <see cref="CellMin"/> neighbouring values, so that every non-empty bin meets
+    /// the disclosure threshold.
     /// </summary>
     public double[] Coarsened(double[] values)
     {

@@ -13,7 +13,9 @@ internal sealed record ScoringSites(long Scoring, long Absent, long Unlisted, lo
 internal sealed record HeldOutState(ScoringSites? Sites, JsonElement Pooled);
 
 /// <param name="Pooled">The query for the pooled scores, or null in the first round.</param>
-/// <param name="IsExposed">Whether so few sites score their rows that masks do not hide their contributions.</param>
+/// <param name="IsExposed">
+/// Whether so few sites score their rows that secure aggregation does not hide their contributions.
+/// </param>
 internal sealed record HeldOutQuery(JsonElement? Pooled, bool IsExposed);
 
 /// <summary>
@@ -31,7 +33,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
 
     public static HeldOutScores Diverged { get; } = new(null, null) { Note = "The predictions are not finite." };
 
-    /// <summary>The result of a computation that only scores.</summary>
+    /// <summary>Wraps validation scores as the result of a computation that fits no model.</summary>
     public static AnalysisResult Result(ValidationResult result) => new("Validation") { Validation = [result] };
 
     public static AnalysisResult Result(HeldOutScores scores) => Result(new ValidationResult("", scores));
@@ -116,7 +118,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         });
     }
 
-    /// <summary>The predictions that a site adds to the scores of all sites.</summary>
+    /// <summary>Returns the predictions that a site contributes to the pooled scores.</summary>
     private HeldOut Offered(HeldOut all, ISiteData data, bool isExposed)
     {
         int cellMin = data.IsMasked && !isExposed ? 1 : data.CellMin;
@@ -126,7 +128,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     }
 
     /// <summary>
-    /// Computes the site's scores. The bins stay at the site, so the disclosure threshold applies only to the final figures.
+    /// Computes the site's scores. The bins stay at the site, so the disclosure threshold applies only to the final scores.
     /// </summary>
     private HeldOutScores OwnScores(HeldOut rows, int cellMin)
     {

@@ -1,14 +1,15 @@
 namespace FedActors.Analyses.Scores;
 
 /// <summary>
-/// The centres for the second round's sums, and the standard deviation of the predictions. All are 0 in the first round.
+/// The centring values for the second round's sums, and the standard deviation of the predictions. All values are 0 in the
+/// first round.
 /// </summary>
 internal sealed record MeanScoringQuery(bool IsFirst, double Outcome, double Prediction, double Deviation);
 
 /// <param name="Result">The result, or null until the second round has ended.</param>
 internal sealed record MeanScoringState(MeanScoringQuery Next, ValidationResult? Result);
 
-/// <summary>Scores held-out predictions of a number or a count, in two rounds.</summary>
+/// <summary>Scores held-out predictions of a numeric or count outcome in two rounds.</summary>
 /// <param name="cellMin">The disclosure threshold for published values.</param>
 internal sealed class MeanScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
     : IComputation<MeanScoringState, MeanScoringQuery>

@@ -11,11 +11,13 @@ internal static class OwnModelComparison
     private const string Title = "The federated model against this site's own";
 
     /// <summary>
-    /// Computes the comparison and stores it at the site. This must not throw, because a failure would be visible outside the
-    /// site.
+    /// Computes the comparison and stores it at the site. This method must not throw, because a failure would be visible
+    /// outside the site.
     /// </summary>
     /// <param name="groups">The group of each held-out row; rows of a group count as one unit in the intervals.</param>
-    /// <param name="own">Fits the site's own model to each training fold and predicts the same rows. It may add warnings.</param>
+    /// <param name="own">
+    /// Fits the site's own model to each training fold and predicts the same held-out rows. The function may add warnings.
+    /// </param>
     public static void Keep(ISiteData data, string name, HeldOut federated, int[] groups, Func<List<string>, HeldOut> own)
     {
         AnalysisResult result;
@@ -115,7 +117,10 @@ internal static class OwnModelComparison
             return new(key, label, direction, mean, [.. values.Select(value => (value - mean) / scale)]);
         }
 
-        /// <summary>DeLong's placements: the share of the other class that a row is ranked correctly against.</summary>
+        /// <summary>
+        /// Uses DeLong's placement values: for each row, the fraction of the other class's rows against which it is ranked
+        /// correctly.
+        /// </summary>
         private static Measure? Auc(HeldOut rows)
         {
             double cases = rows.Outcomes.Sum(), others = rows.Rows - cases;

@@ -1,30 +1,32 @@
 namespace FedActors.Analyses.Scores;
 
-/// <summary>The bins that a round splits. Each has the width 2^<paramref name="Shift"/> and is split into 2^Bits parts.</summary>
+/// <summary>
+/// A query for the bins that a round splits. Each bin has the width 2^<paramref name="Shift"/> and is split into 2^Bits parts.
+/// </summary>
 internal sealed record RankQuery(long[] Starts, int Shift, int Bits)
 {
     public int Length => 2 * (Starts.Length << Bits);
 }
 
 /// <summary>
-/// The cases and non-cases of all sites in ascending, non-empty bins of the predicted probability. Pairs within a bin count
-/// half, so bins that contain both cases and non-cases are split in further rounds.
+/// The pooled counts of cases and non-cases in ascending, non-empty bins of the predicted probability. Pairs within a bin count
+/// as ties, so bins that contain both cases and non-cases are split in further rounds.
 /// </summary>
-/// <param name="Shifts">The width of each bin as a power of 2.</param>
+/// <param name="Shifts">The base-2 logarithm of each bin's width.</param>
 /// <param name="Next">The next query, or null if the table is final.</param>
 internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long[] Others, RankQuery? Next)
 {
     private const int KeyBits = 32, FirstBits = 14;
     private const double ErrorWanted = 1e-6;
 
-    // Half of all bins lie within this distance of the logit 0.
+    // Half of all bins cover the logits whose magnitude is below this value.
     private const double LogitScale = 4;
 
     /// <param name="tables">The number of tables that share an answer.</param>
     public static RankTable Start(int tables) =>
         new([], [], [], [], new RankQuery([0], KeyBits, Math.Max(8, FirstBits - int.Log2(tables))));
 
-    /// <summary>Counts a site's rows: for each part of a bin, its non-cases and then its cases.</summary>
+    /// <summary>Counts a site's rows in each subdivision of a bin: first the non-cases, then the cases.</summary>
     public static void Answer(RankQuery query, HeldOut rows, int label, Span<long> counts)
     {
         foreach (IGrouping<bool, int> side in Enumerable.Range(0, rows.Rows).GroupBy(row => rows.Outcomes[row] == label))

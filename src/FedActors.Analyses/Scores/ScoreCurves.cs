@@ -2,7 +2,7 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 
 namespace FedActors.Analyses.Scores;
 
-/// <summary>Rows with neighbouring predictions.</summary>
+/// <summary>A band of rows with similar predictions.</summary>
 /// <param name="Cases">The number of rows with the outcome, or 0 for a numeric outcome.</param>
 /// <param name="Predicted">The sum of the rows' predictions.</param>
 internal readonly record struct ScoreBand(long Rows, long Cases, double Predicted)
@@ -25,7 +25,10 @@ internal static class ScoreCurves
     public const int CalibrationGroups = 10;
     private const int RocPointsMax = 200;
 
-    /// <summary>Builds both curves from the same bands, so that comparing them reveals no smaller group.</summary>
+    /// <summary>
+    /// Builds the ROC and calibration curves from the same bands, so that comparing the curves reveals no smaller group of
+    /// rows.
+    /// </summary>
     public static (RocPoint[] Roc, CalibrationPoint[] Calibration) Of(RankTable table, int cellMin)
     {
         double cases = table.Cases.Sum(), others = table.Others.Sum();
@@ -45,7 +48,7 @@ internal static class ScoreCurves
             new CalibrationPoint(group.Rows, group.Predicted / group.Rows, ScoreIntervals.Share(group.Cases, group.Rows)))]);
     }
 
-    /// <summary>Joins bands into ten groups of similar size, or fewer.</summary>
+    /// <summary>Merges bands into at most ten groups of similar size.</summary>
     public static List<ScoreBand> Deciles(IReadOnlyList<ScoreBand> bands, int cellMin)
     {
         long rows = bands.Sum(band => band.Rows);
@@ -53,7 +56,7 @@ internal static class ScoreCurves
             (before + band.Rows) * CalibrationGroups / rows > before * CalibrationGroups / rows, cellMin);
     }
 
-    /// <param name="isFull">Whether a band may end, given the rows before it.</param>
+    /// <param name="isFull">Returns whether a merged band is complete, given the number of rows that precede it.</param>
     private static List<ScoreBand> Merged(IEnumerable<ScoreBand> bands, Func<ScoreBand, long, bool> isFull, int cellMin)
     {
         bool HasFew(ScoreBand band) => IsFew(band.Cases, cellMin) || IsFew(band.Rows - band.Cases, cellMin);

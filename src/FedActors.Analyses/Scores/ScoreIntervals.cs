@@ -5,7 +5,9 @@ namespace FedActors.Analyses.Scores;
 /// <summary>95 % confidence intervals of scores.</summary>
 internal static class ScoreIntervals
 {
-    /// <summary>A normal interval within the score's range; none if the variance is unknown.</summary>
+    /// <summary>
+    /// Returns a normal-approximation interval clamped to the score's range, or only the estimate if the variance is unknown.
+    /// </summary>
     public static Interval Normal(
         double estimate, double variance, double min = double.NegativeInfinity, double max = double.PositiveInfinity)
     {
@@ -18,7 +20,7 @@ internal static class ScoreIntervals
     public static Interval Mean(double sum, double squares, long rows, double min = double.NegativeInfinity) =>
         Normal(sum / rows, rows < 2 ? double.NaN : (squares - (sum * sum / rows)) / (rows - 1) / rows, min);
 
-    /// <summary>Wilson's interval of a proportion.</summary>
+    /// <summary>Returns the Wilson score interval of a proportion.</summary>
     public static Interval Share(double count, double rows)
     {
         const double Z = Distributions.Normal95;
@@ -34,7 +36,7 @@ internal static class ScoreIntervals
         Math.Round(score.Estimate, 4), score.Lower is { } lower ? Math.Round(lower, 4) : null,
         score.Upper is { } upper ? Math.Round(upper, 4) : null);
 
-    /// <summary>A figure with its interval, as tables show it.</summary>
+    /// <summary>Formats a score and its confidence interval for a table cell.</summary>
     public static string Text(Interval? score) => score is null ? "-"
         : score is { Lower: { } lower, Upper: { } upper } ? $"{Text(score.Estimate)} ({Text(lower)} to {Text(upper)})"
         : Text(score.Estimate);

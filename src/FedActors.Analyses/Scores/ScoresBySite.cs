@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Scores;
 /// </summary>
 internal static class ScoresBySite
 {
-    /// <summary>The note, rows and events, and three values for each score.</summary>
+    /// <summary>A site's slot holds a note code, the row count, the event count, and three values for each score.</summary>
     public const int SlotLength = 3 + (9 * 3);
 
     // The first note applies to a site that leaves its slot at zero.
@@ -47,7 +47,8 @@ internal static class ScoresBySite
     }
 
     /// <summary>
-    /// Withholds further sites' scores if subtracting the published scores from the total would reveal withheld ones.
+    /// Withholds the scores of additional sites if subtracting the published scores from the total would reveal withheld
+    /// scores.
     /// </summary>
     /// <param name="unlisted">
     /// The number of sites that contribute to the total but whose policy withholds their per-site scores.

@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Studies;
 
-/// <summary>A site's table with the kinds and levels that the sites have agreed on.</summary>
+/// <summary>A site's table, encoded with the column types and levels that the sites have agreed on.</summary>
 internal sealed class CodedRows
 {
     /// <exception cref="DisclosureException">The study has a column that the site's plan does not read.</exception>
@@ -45,7 +45,7 @@ internal sealed class CodedRows
         };
     }
 
-    /// <summary>The complete rows.</summary>
+    /// <summary>The rows that have a value in every required column.</summary>
     public SiteData Data { get; }
 
     public long Incomplete { get; }
@@ -56,14 +56,17 @@ internal sealed class CodedRows
     public long[] Missing { get; }
 
     /// <summary>
-    /// For each column of the study, whether a complete row has a value that is not a listed level or not a number.
+    /// For each column of the study, whether a complete row has an invalid value: an unlisted level, or text in a numeric
+    /// column.
     /// </summary>
     public bool[] IsUnlisted { get; }
 
-    /// <summary>Whether such a value rules out any computation.</summary>
+    /// <summary>Whether an invalid value prevents any computation on these rows.</summary>
     public bool HasErrors { get; }
 
-    /// <summary>Whether a level that the study does not list counts as a missing value, which holds only for features.</summary>
+    /// <summary>
+    /// Whether a level that the study does not list is treated as a missing value. This is true only for features.
+    /// </summary>
     public static bool ToleratesUnlisted(Study study, StudyColumn column) =>
         study.Label is { } label && column is { Levels: not null, IsAuxiliary: false } && column.Name != label;
 
@@ -95,8 +98,8 @@ internal sealed class CodedRows
     }
 
     /// <summary>
-    /// Returns the level index of each distinct value, or -1 if it has none. Only a yes/no column may use synonyms of the
-    /// levels.
+    /// Returns the level index of each distinct value, or -1 for a value that matches no level. Only a yes/no column may use
+    /// synonyms of the levels.
     /// </summary>
     private static double[] LevelsOf(ValueColumn own, IReadOnlyList<string> levels)
     {

@@ -7,11 +7,11 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
         .Where(column => !DataRequest.Names(table.Options.Ignored.Concat(table.Options.Owners()), column.Name))
         .Where(column => !(key is { NamesSites: true } && StudyNeeds.IsSite(key.Name) && StudyNeeds.IsSite(column.Name)))];
 
-    /// <summary>The columns that a model would use as features, but cannot. <see cref="Run"/> sets them.</summary>
+    /// <summary>The candidate feature columns that are unusable, with the reason for each. Set by <see cref="Run"/>.</summary>
     public IReadOnlyList<(string Name, string Reason)> Skipped { get; private set; } = [];
 
-    /// <summary>The columns in the table's order, and whether a row needs a value in each.</summary>
-    /// <exception cref="DataRequestException">The table does not offer a column that the study names.</exception>
+    /// <summary>Returns the selected columns in table order, each with a flag for whether a value is required.</summary>
+    /// <exception cref="DataRequestException">A column that the study names is absent from the table or excluded.</exception>
     public (ColumnProfile Column, bool IsRequired)[] Run()
     {
         string[] named = [.. needs.Columns, .. needs.OptionalColumns], offered = [.. _offered.Select(column => column.Name)];
@@ -44,14 +44,15 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
         ];
     }
 
-    /// <summary>A column that is constant here is still a feature, because it may differ between sites.</summary>
+    /// <summary>A column that is constant at this site is still a feature, because its value may differ between sites.</summary>
     private string? WhyNoFeature(ColumnProfile column) =>
         StudyNeeds.IsSite(column.Name) ? "that name stands for the site of a row. To use it, rename it with data.csv.spellings"
         : StudyNeeds.For(plan.Levels, column.Name) is not null
             || (column.IsConstant && !Identifiers.TellWhose(column.Name, column.Categories)) ? null : column.PassedOver;
 
     /// <summary>
-    /// Creates the error for an unavailable column. The operator's message does not reveal whether it is absent or excluded.
+    /// Creates the error for an unavailable column. The message for the operator does not reveal whether the column is absent
+    /// or excluded.
     /// </summary>
     private DataRequestException NotOffered(string name, string[] offered)
     {
@@ -71,7 +72,8 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
 }
 
 /// <summary>
-/// The column by which a single process divides a table among sites. An analysis reads it only if it names the column.
+/// The column by which a single process divides a table among sites. An analysis reads this column only by naming it
+/// explicitly.
 /// </summary>
 /// <param name="NamesSites">Whether each distinct value is a separate site.</param>
 internal sealed record DividingColumn(string Name, bool NamesSites);

@@ -1,13 +1,13 @@
 namespace FedActors.Analyses.Studies;
 
 /// <summary>
-/// The first round of a study, which counts the analysed and the excluded rows. With masks, the totals are exact and the seed
-/// node applies the disclosure threshold. A per-site count is checked at its site.
+/// The first round of a study, which counts the analysed and the excluded rows. With secure aggregation, the totals are exact
+/// and the seed node applies the disclosure threshold. Each site checks its own per-site counts.
 /// </summary>
 internal static class ParticipantCount
 {
-    // The value that a site adds to its slot for a withheld count. The sum stays negative whatever the other sites of its
-    // region add.
+    // The value that a site adds to its slot for a withheld count. The sum stays negative regardless of what other sites in the
+    // same region add.
     private const long Withheld = -(1L << 40);
 
     public static SumLayout Layout(Study study) => new SumLayout()
@@ -72,9 +72,9 @@ internal static class ParticipantCount
     }
 
     /// <summary>
-    /// Returns the counts that may be published with their total. The total minus the published counts is the sum of the
-    /// withheld counts, or a lower bound if rows count twice. While that difference is small, the smallest remaining count is
-    /// withheld too.
+    /// Returns the counts that may be published alongside their total. The total minus the published counts is the sum of the
+    /// withheld counts, or a lower bound if rows are counted twice. As long as that difference is below the disclosure
+    /// threshold, the smallest remaining count is withheld too.
     /// </summary>
     internal static long?[] ShownBeside(IEnumerable<long?> counts, long? total, int cellMin)
     {

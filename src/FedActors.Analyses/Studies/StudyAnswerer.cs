@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Studies;
 
 /// <summary>
-/// The site's side of a study. It computes only what the site's copy of the plan describes, under the site's rules.
+/// The site's side of a study. It runs only the computations in the site's copy of the plan, under the site's disclosure rules.
 /// </summary>
 internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, StudyTable table, StudySite site) : IQueryAnswerer
 {

@@ -9,17 +9,18 @@ internal static class StudyComputations
     /// <exception cref="AnalysisException">The settings do not match the study's columns.</exception>
     public static Computation Create(AnalysisSpec analysis, StudyPlan plan, MethodCatalogue methods, Study study)
     {
-        // A run may leave its label to the sites, so the label comes from the study.
+        // A run may let the sites' settings determine the label, so take the label from the study.
         analysis = study.Label is not { } label ? analysis
             : analysis.With("label", label).With("regression", study.Column(label).Levels is null ? "true" : "false");
 
-        // A site has completed its plan with its own test share. The seed node only needs to know that test rows are expected.
+        // Each site has added its own test share to its copy of the plan. The seed node only needs a setting that indicates
+        // that test rows exist.
         analysis = study.Label is null || analysis.Settings.ContainsKey("test-share") ? analysis
             : analysis.With("test-share", $"{CsvOptions.TestShareDefault}");
         return Validated.Wrap(StudyNeeds.MethodOf(analysis, methods), analysis, study, plan.Validation);
     }
 
-    /// <summary>The fields of a round in which the unfinished analyses run side by side.</summary>
+    /// <summary>Returns the combined answer layout of a round that all unfinished analyses share.</summary>
     /// <param name="layoutOf">
     /// Returns the layout of the analysis at an index of the plan, or null if that analysis has finished.
     /// </param>

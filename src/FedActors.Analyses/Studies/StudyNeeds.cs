@@ -4,8 +4,8 @@ namespace FedActors.Analyses.Studies;
 internal static class StudyNeeds
 {
     /// <returns>
-    /// The needs of all analyses. <see cref="AnalysisNeeds.FollowsOtherAnalyses"/> holds only if no analysis names columns to follow,
-    /// so that every column is read.
+    /// The combined requirements of all analyses. <see cref="AnalysisNeeds.FollowsOtherAnalyses"/> is true only if no analysis
+    /// names any columns, in which case every column is read.
     /// </returns>
     /// <exception cref="AnalysisException">A method is not installed, or a setting is wrong.</exception>
     public static AnalysisNeeds Of(StudyPlan plan, MethodCatalogue methods)
@@ -45,7 +45,9 @@ internal static class StudyNeeds
         };
     }
 
-    /// <summary>The entry for a column in any spelling; null if there is none.</summary>
+    /// <summary>
+    /// Returns the entry for a column, matching any accepted spelling of its name, or null if there is no entry.
+    /// </summary>
     public static T? For<T>(IReadOnlyDictionary<string, T>? byColumn, string column)
         where T : class => byColumn?.FirstOrDefault(entry => Wording.Key(entry.Key) == Wording.Key(column)).Value;
 

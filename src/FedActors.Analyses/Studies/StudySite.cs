@@ -15,8 +15,8 @@ internal sealed record StudySite(string Name)
     public Action<AnalysisResult>? Keep { get; init; }
 
     /// <summary>
-    /// Called with each query's study and, once counted, the analysed and incomplete rows of all sites. It may throw
-    /// <see cref="QueryRefusedException"/>.
+    /// Called with each query's study and, once known, the total numbers of analysed and incomplete rows. The callback may
+    /// throw <see cref="QueryRefusedException"/>.
     /// </summary>
     public Action<Study, long?, long?>? Admit { get; init; }
 

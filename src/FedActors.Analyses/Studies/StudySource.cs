@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Studies;
 /// <summary>The seed node's side of a study. It counts the participants and then runs all analyses in shared rounds.</summary>
 internal sealed class StudySource : IQuerySource
 {
-    // Checkpoints are spaced so that they write at most this much per round on average.
+    // Checkpoints are spaced so that they write at most this many bytes per round on average.
     private const int CheckpointBytesPerRound = 1 << 15;
 
     private readonly StudyPlan _plan;
@@ -17,7 +17,7 @@ internal sealed class StudySource : IQuerySource
     private Step? _lastStep;
 
     /// <exception cref="AnalysisFailedException">The settings of an analysis do not match the study's columns.</exception>
-    /// <param name="inputs">Pages that the settings name by their key, such as a model to continue from.</param>
+    /// <param name="inputs">The pages that the settings refer to by key, such as a model to continue from.</param>
     public StudySource(StudyPlan plan, MethodCatalogue methods, Study study, params IEnumerable<byte[]> inputs)
     {
         foreach (byte[] page in inputs)
@@ -98,7 +98,9 @@ internal sealed class StudySource : IQuerySource
 
     private static byte[] Write(StudyState state) => JsonSerializer.SerializeToUtf8Bytes(state, StudyMessages.Default.StudyState);
 
-    /// <summary>Decodes a state and prepares its query. A round needs this several times, so the last result is kept.</summary>
+    /// <summary>
+    /// Decodes a state and prepares its query. Each round calls this method several times, so the last result is cached.
+    /// </summary>
     private Step StepOf(ReadOnlyMemory<byte> state)
     {
         if (_lastStep is { } last && state.Span.SequenceEqual(last.Bytes))
@@ -165,7 +167,7 @@ internal sealed class StudySource : IQuerySource
         return new(body, layout.Length) { Purpose = purpose };
     }
 
-    /// <summary>Calls the method of each analysis, and names the analysis if that throws.</summary>
+    /// <summary>Calls a function for each analysis. If a call throws, the resulting exception names the analysis.</summary>
     private T[] Each<T>(Func<int, T> call) => [.. _plan.Analyses.Select((analysis, i) =>
     {
         try

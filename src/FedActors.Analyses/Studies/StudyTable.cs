@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Studies;
 
 /// <summary>
-/// A site's columns for a study, before the sites have agreed on kinds and levels. It includes the incomplete rows.
+/// A site's columns for a study, before the sites have agreed on column types and levels. Incomplete rows are included.
 /// </summary>
 internal sealed class StudyTable
 {
@@ -16,10 +16,10 @@ internal sealed class StudyTable
 
     public IReadOnlyList<ValueColumn> Columns { get; }
 
-    /// <summary>For each column, whether a row without a value in it is incomplete.</summary>
+    /// <summary>For each column, whether a missing value makes a row incomplete.</summary>
     public IReadOnlyList<bool> IsRequired { get; }
 
-    /// <summary>The group of each row by <c>data.csv.group</c>; null if the table has none.</summary>
+    /// <summary>The group of each row according to <c>data.csv.group</c>; null if the table has no groups.</summary>
     public int[]? Groups { get; }
 
     /// <summary>The positions of the complete rows.</summary>
@@ -35,10 +35,10 @@ internal sealed class StudyTable
     /// <summary>The line numbers of the complete rows.</summary>
     public long[] Lines => field ??= Array.ConvertAll(CompleteRows, row => _lines[row]);
 
-    /// <summary>The fingerprints of the complete rows. The first use needs the <see cref="SiteRows"/> to be open.</summary>
+    /// <summary>The fingerprints of the complete rows. The <see cref="SiteRows"/> must still be open on first access.</summary>
     public ulong[] Fingerprints => field ??= Array.ConvertAll(CompleteRows, row => _fingerprints.Value[row]);
 
-    /// <summary>Whether <see cref="Only"/> has left out rows.</summary>
+    /// <summary>Whether <see cref="Only"/> has excluded any rows.</summary>
     public bool HoldsBack { get; private set; }
 
     /// <summary>The table's own settings.</summary>
@@ -47,10 +47,12 @@ internal sealed class StudyTable
     /// <inheritdoc cref="ColumnChoice.Skipped"/>
     public IReadOnlyList<(string Name, string Reason)> Skipped { get; private init; } = [];
 
-    /// <summary>The fraction of rows that a trained model holds out: the run's, or else the table's own.</summary>
+    /// <summary>
+    /// The fraction of rows held out for testing a trained model. The run's setting takes precedence over the table's setting.
+    /// </summary>
     public double TestShare { get; private init; }
 
-    /// <exception cref="DataRequestException">A column is not offered, or cannot be read.</exception>
+    /// <exception cref="DataRequestException">A column is unavailable or cannot be read.</exception>
     public static StudyTable Read(SiteRows rows, StudyPlan plan, AnalysisNeeds needs, DividingColumn? key = null)
     {
         Table table = rows.Table;
@@ -95,7 +97,7 @@ internal sealed class StudyTable
         return lacks.Contains(true) ? [.. Enumerable.Range(0, rows).Where(row => !lacks[row])] : Enumerable.Range(0, rows).ToArray();
     }
 
-    /// <summary>Returns the table without the complete rows whose fingerprints are not in the set.</summary>
+    /// <summary>Returns a copy of the table that omits each complete row whose fingerprint is not in the set.</summary>
     public StudyTable Only(IReadOnlySet<ulong> fingerprints)
     {
         HashSet<int> dropped = [.. CompleteRows.Where((_, i) => !fingerprints.Contains(Fingerprints[i]))];

@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.StudyResults;
 
-/// <summary>The result of a run of analyses. The run's last record refers to its JSON.</summary>
+/// <summary>The result of a run of analyses. The run's last journal record refers to this result, stored as JSON.</summary>
 internal sealed record StudyResult(Study Study, Participants Participants, IReadOnlyList<AnalysisResult> Analyses)
 {
     /// <summary>
@@ -10,7 +10,7 @@ internal sealed record StudyResult(Study Study, Participants Participants, IRead
     public bool IsOfTraining { get; init; }
 
     /// <summary>
-    /// Returns the result as people and exports get it: without the encoded trees, which have a file of their own.
+    /// Returns the result for display and export. The encoded trees are omitted, because they are stored in a separate file.
     /// </summary>
     public StudyResult WithoutTrees() => this with
     {
@@ -30,7 +30,10 @@ internal sealed record Participants(long Analysed, long? Incomplete)
     /// <summary>The number of missing values in each required column. Columns without missing values are not listed.</summary>
     public IReadOnlyDictionary<string, long?> Missing { get; init; } = new Dictionary<string, long?>();
 
-    /// <summary>The features with levels that no site may name, which count as missing values; null if there are none.</summary>
+    /// <summary>
+    /// The features that have levels too rare for any site to disclose; null if there are none. Such levels count as missing
+    /// values.
+    /// </summary>
     public IReadOnlyList<string>? WithRareLevels { get; init; }
 }
 

@@ -17,7 +17,7 @@ internal static class CellSuppression
         return [.. table.Select(row => row[0])];
     }
 
-    /// <summary>Sets the withheld cells to null. Cells that are null already are protected too.</summary>
+    /// <summary>Sets the withheld cells to null. Cells that are already null are protected too.</summary>
     /// <param name="table">
     /// The table. Its last row holds the column totals, which are withheld only as a last resort. If there are several columns,
     /// the last column holds the row totals.
@@ -52,7 +52,7 @@ internal static class CellSuppression
     {
         int height = table.Length, width = table[0].Length;
 
-        // A reader knows that a withheld cell is not empty, so zeros cannot be corners.
+        // A withheld cell is known to be non-zero, so a zero cell cannot be a corner of a withheld rectangle.
         double Cost(int row, int column) => table[row][column] switch
         {
             null => 0,

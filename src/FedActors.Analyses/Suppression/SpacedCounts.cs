@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Suppression;
 
 /// <summary>
-/// The published values of a cumulative count, starting with 0. Any two are equal or differ by at least the disclosure
+/// The published values of a cumulative count, starting with 0. Any two values are equal or differ by at least the disclosure
 /// threshold.
 /// </summary>
 internal sealed class SpacedCounts(int cellMin)
@@ -9,7 +9,7 @@ internal sealed class SpacedCounts(int cellMin)
     private readonly SortedSet<long> _published = [0];
 
     /// <summary>
-    /// Whether a figure based on this count may be published. If so, the count is recorded and restricts later calls.
+    /// Whether a statistic based on this count may be published. If so, the count is recorded and restricts later calls.
     /// </summary>
     public bool Admit(long count) => _published.Contains(count)
         || (_published.GetViewBetween(count - cellMin + 1, count + cellMin - 1).Count == 0 && _published.Add(count));

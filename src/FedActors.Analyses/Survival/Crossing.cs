@@ -1,6 +1,9 @@
 namespace FedActors.Analyses.Survival;
 
-/// <summary>All combinations of the levels of some categories: the strata of a model, or the groups of curves.</summary>
+/// <summary>
+/// All combinations of the levels of a set of categorical columns. The combinations are a model's strata, or the groups of
+/// survival curves.
+/// </summary>
 internal sealed class Crossing
 {
     private const int CountMax = 1 << 16;
@@ -20,7 +23,7 @@ internal sealed class Crossing
 
     public string Names => string.Join(" and ", Columns.Select(column => column.Name));
 
-    /// <summary>Each row's combination. The last column varies fastest.</summary>
+    /// <summary>Returns the index of each row's combination of levels. The last column varies fastest.</summary>
     public int[] Of(ISiteData data)
     {
         var combinations = new int[data.Rows];

@@ -3,8 +3,8 @@ using FedActors.Analyses.Formulas;
 namespace FedActors.Analyses.Survival;
 
 /// <summary>
-/// A formula's strata if event times never leave a site. Each stratum is then split by site, so the sites count how many of
-/// them have rows in each stratum, and the result warns about strata that were split.
+/// The strata of a model whose event times never leave a site. Each stratum is split by site, so the number of sites with rows
+/// in each stratum is counted, and the result warns about strata that were split.
 /// </summary>
 internal sealed class SiteStrata(ModelFrame frame)
 {
@@ -21,7 +21,7 @@ internal sealed class SiteStrata(ModelFrame frame)
     {
         foreach ((int stratum, int rows) in frame.Strata.Count == 0 ? [] : Of(data).CountBy(stratum => stratum))
         {
-            // Without masks, a site does not disclose its rare levels.
+            // Without secure aggregation, a site does not disclose its rare levels.
             sum.Integers("strata")[stratum] = data.IsMasked || rows >= data.CellMin ? 1 : 0;
         }
     }

@@ -5,11 +5,11 @@ namespace FedActors.Analyses.Survival;
 /// </summary>
 internal sealed record TimeGrid(double Width)
 {
-    // A site reports its longest time only as a flag for the next power of two.
+    // A site reports its longest follow-up time only approximately, by setting a flag for the next higher power of two.
     private const int Magnitudes = 128, Bias = 64;
     private const long CountsMax = 1 << 21;
 
-    /// <summary>The setting <c>grid</c>; null if it is not stated.</summary>
+    /// <summary>Reads the <c>grid</c> setting, or returns null if it is not set.</summary>
     public static TimeGrid? Read(AnalysisSettings settings) => !settings.Has("grid") ? null
         : settings.Number("grid") is var width && width > 0 ? new TimeGrid(width)
         : throw new AnalysisException(
@@ -28,11 +28,12 @@ internal sealed record TimeGrid(double Width)
         }
     }
 
-    /// <summary>The lowest power of two above all times; 0 if all are 0.</summary>
+    /// <summary>Returns the smallest power of two above all follow-up times, or 0 if all times are 0.</summary>
     public static double ReadBound(SumReader total) =>
         Array.FindLastIndex(total.Integers("magnitude"), sites => sites > 0) is >= 0 and var at ? Math.ScaleB(1, at - Bias) : 0;
 
-    // The margin keeps a time such as 1.1 on a grid of 0.1, although the quotient is slightly above 11.
+    // The tolerance keeps a time such as 1.1 in interval 11 of a grid of width 0.1, although the computed quotient is slightly
+    // above 11.
     public double IntervalOf(double time) => Math.Ceiling(time / Width * (1 - 1e-13));
 
     public double TimeOf(long interval) => double.Parse($"{interval * Width:G15}", provider: null);

@@ -5,8 +5,8 @@ using FedActors.Learning.Onnx;
 namespace FedActors.Analyses.TreeExports;
 
 /// <summary>
-/// Writes boosted trees as an ONNX file with the inputs and outputs of <see cref="OnnxExport"/>. The operator for trees cannot test
-/// membership in a set, so each distinct split on a category becomes a feature that is 0 for left and 1 for right.
+/// Writes boosted trees as an ONNX file with the inputs and outputs of <see cref="OnnxExport"/>. ONNX's tree ensemble operator
+/// cannot test set membership, so each distinct categorical split becomes a feature that is 0 for left and 1 for right.
 /// </summary>
 internal sealed class TreeOnnx
 {
@@ -55,7 +55,7 @@ internal sealed class TreeOnnx
             }
         }
 
-        // The first feature keeps the input of the trees from being empty if no category has a split.
+        // Prepend one extra feature, so that the ensemble's input is not empty if no category has a split.
         string margins = Ensemble(Join([_present[0], .. _features]));
         string hasValue = Node("Greater", Node("ReduceMax", Join(_present), Axis()), Number(0));
         string scores = Model.Objective == TreeObjective.SquaredError ? margins : _graph.Node(
@@ -89,7 +89,7 @@ internal sealed class TreeOnnx
         string matches = Cast(Join([.. column.Categories.Select(level =>
             _graph.Node("RegexFullMatch", [text], ("pattern", WordPattern.Of(level, column.Kind == ColumnKind.YesNo))))]), OnnxType.Float);
 
-        // The code is the level plus 1, or 0 for a missing or unknown value.
+        // The code is the level index plus 1, or 0 for a missing or unknown value.
         string codes = _graph.Constant([.. Enumerable.Range(1, levels).Select(n => (float)n)], levels);
         string code = Node("ReduceMax", Node("Mul", matches, codes), Axis());
         _present.Add(code);

@@ -47,8 +47,8 @@ internal static class XGBoostJson
     }
 
     /// <summary>
-    /// XGBoost stores a logistic base margin as a float32 probability, which is coarse near 1. The residual is the part of the
-    /// margin that this loses; it is added to the leaves of the first tree.
+    /// XGBoost stores a logistic base margin as a float32 probability, which is imprecise near 1. The residual is the part of
+    /// the margin lost in that conversion, and is added to the leaves of the first tree.
     /// </summary>
     private static (float[] Scores, float Residual) BaseScores(TreeModel model)
     {
@@ -82,7 +82,9 @@ internal static class XGBoostJson
             ("tree_param", Parameters(("num_deleted", 0), ("num_feature", features), ("num_nodes", nodes.Length), ("size_leaf_vector", 1))));
     }
 
-    /// <summary>Each feature's levels as an Arrow string array, and their order when they are compared as signed bytes.</summary>
+    /// <summary>
+    /// Encodes each feature's levels as an Arrow string array, together with their sort order when compared as signed bytes.
+    /// </summary>
     private static string Categories(IReadOnlyList<StudyColumn> features)
     {
         static sbyte[] Bytes(string level) => Array.ConvertAll(Encoding.UTF8.GetBytes(level), value => (sbyte)value);

@@ -4,13 +4,13 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.TreeFiles;
 
 /// <summary>
-/// Boosted trees as a safetensors file: <see cref="TreeTensors"/>, and the schema of the columns as a note. The file names no run
-/// and no site, so equal models have equal files.
+/// Boosted trees as a safetensors file: <see cref="TreeTensors"/>, with the column schema in the metadata. The file contains no
+/// run or site names, so identical models have identical files.
 /// </summary>
 /// <param name="MissingWords">The tables' markers for missing values, besides the usual ones.</param>
 internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> MissingWords)
 {
-    /// <summary>The note that marks a file as boosted trees. Its value is the version of the format.</summary>
+    /// <summary>The metadata key that identifies a file as boosted trees. The entry's value is the format version.</summary>
     public const string Note = "fedactors.trees";
 
     private const string Version = "1";
@@ -27,7 +27,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
 
     public ModelCard Card => new() { Schema = Schema };
 
-    /// <summary>The digest of the tensors, as for every other model.</summary>
+    /// <summary>The digest of the tensors, computed in the same way as for other models.</summary>
     public Sha256Digest Digest => ModelFile.Digest(TreeTensors.Of(Model));
 
     /// <summary>Returns the ensemble in a run's result, or null if the run did not train trees.</summary>

@@ -3,8 +3,8 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.TreeFiles;
 
 /// <summary>
-/// An ensemble as float32 tensors. The nodes of all trees follow each other in breadth-first order, which determines their
-/// children. A tensor without elements is omitted.
+/// An ensemble as float32 tensors. The nodes of all trees are stored consecutively in breadth-first order, which determines the
+/// child indices. Empty tensors are omitted.
 /// </summary>
 internal sealed class TreeTensors
 {

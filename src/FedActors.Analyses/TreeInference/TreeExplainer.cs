@@ -22,7 +22,7 @@ internal sealed class TreeExplainer(TreeModel model)
         _ => "the prediction",
     };
 
-    /// <param name="values">A number or the index of a level for each feature, or NaN if it is missing.</param>
+    /// <param name="values">For each feature, a number, a level index, or NaN for a missing value.</param>
     public Explanation Explain(double[] values)
     {
         double[][] contributions = _shap.Of(Array.ConvertAll(values, TreeModel.FeatureValue));

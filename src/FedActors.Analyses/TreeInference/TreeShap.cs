@@ -20,8 +20,10 @@ internal sealed class TreeShap
         }
     }
 
-    /// <summary>Returns, for each margin, the contribution of each feature and then the bias. They add up to the margin.</summary>
-    /// <param name="row">Results of <see cref="TreeModel.FeatureValue"/>.</param>
+    /// <summary>
+    /// Returns, for each margin, the contribution of each feature followed by the bias. These values add up to the margin.
+    /// </summary>
+    /// <param name="row">The row's feature values, as returned by <see cref="TreeModel.FeatureValue"/>.</param>
     public double[][] Of(ReadOnlySpan<float> row)
     {
         double[][] contributions = [.. _biases.Select(bias => (double[])[.. new double[_model.Features.Count], bias])];
@@ -72,7 +74,7 @@ internal sealed class TreeShap
         Visit(nodes, node.Left + 1, path, earlier.Times(1 - share, 1 - left), row, contributions);
     }
 
-    /// <summary>Puts a step in the last place of a path and updates the weights of all subset sizes.</summary>
+    /// <summary>Writes a step to the last position of a path and updates the weights of all subset sizes.</summary>
     private static void Extend(Span<PathStep> path, PathStep step)
     {
         int last = path.Length - 1;
@@ -85,7 +87,7 @@ internal sealed class TreeShap
         }
     }
 
-    /// <summary>Returns the sum of the weights that the path has without one step, and optionally removes that step.</summary>
+    /// <summary>Returns the sum of the path's weights with the given step excluded, and optionally removes that step.</summary>
     private static double Unwind(Span<PathStep> path, int index, bool removes)
     {
         (int last, PathStep step) = (path.Length - 1, path[index]);
@@ -106,7 +108,7 @@ internal sealed class TreeShap
         return sum * path.Length;
     }
 
-    /// <param name="Share">The share of the cover that takes the path at the feature's splits.</param>
+    /// <param name="Share">The fraction of the cover (the Hessian sum) that follows the path at the feature's splits.</param>
     /// <param name="Follows">1 if the row takes the path at all of the feature's splits, otherwise 0.</param>
     /// <param name="Weight">The Shapley weight of the subsets whose size is this step's position in the path.</param>
     [StructLayout(LayoutKind.Auto)]

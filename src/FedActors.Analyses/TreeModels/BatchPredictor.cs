@@ -1,8 +1,8 @@
 namespace FedActors.Analyses.TreeModels;
 
 /// <summary>
-/// Evaluates trees for many rows, with the same bits as adding <see cref="Tree.Predict"/> in order. Eight rows descend a tree
-/// together without branches, so that the processor overlaps their loads and mispredicts nothing.
+/// Evaluates trees for many rows. The results are bit-identical to adding <see cref="Tree.Predict"/> in order. Eight rows
+/// descend a tree together in branch-free code, so that their memory loads overlap and no branch is mispredicted.
 /// </summary>
 internal sealed class BatchPredictor
 {
@@ -110,7 +110,7 @@ internal sealed class BatchPredictor
         {
             int key = Unsafe.Add(ref Unsafe.Add(ref keys, node.Keys), lane);
 
-            // A node without levels reads bit 0, which is clear.
+            // A node that does not split on a category reads bit 0, which is always clear.
             uint bit = (uint)((node.FirstBit + key) & (-node.FirstBit >> 31));
             uint listed = (Unsafe.Add(ref MemoryMarshal.GetArrayDataReference(levelBits), bit >> 5) >> (int)bit) & 1;
             return node.Left + listed + (key >= node.Threshold ? 1u : 0u);

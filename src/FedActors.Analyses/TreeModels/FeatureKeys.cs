@@ -1,13 +1,13 @@
 namespace FedActors.Analyses.TreeModels;
 
 /// <summary>
-/// Converts a block of rows to integer keys that need no test for missing values. A numeric feature has one column of keys in which
-/// missing values are smallest, and one in which they are largest. A category has the key 0 if it is missing, or its level plus 1.
-/// Only the columns that a split uses are computed.
+/// Converts a block of rows to integer keys that need no test for missing values. A numeric feature has one column of keys in
+/// which missing values are smallest, and one in which they are largest. A categorical value's key is its level index plus 1,
+/// or 0 if it is missing. Only the columns that a split uses are computed.
 /// </summary>
 internal sealed class FeatureKeys(IReadOnlyList<StudyColumn> features)
 {
-    /// <summary>The keys of a block with some tens of features fit the first-level cache.</summary>
+    /// <summary>With this many rows per block, the keys of a few dozen features fit in the L1 cache.</summary>
     public const int BlockRows = 64;
 
     /// <summary>A threshold above every key.</summary>
@@ -17,10 +17,10 @@ internal sealed class FeatureKeys(IReadOnlyList<StudyColumn> features)
 
     private readonly OrderedDictionary<(int Feature, int Missing), StudyColumn> _columns = [];
 
-    /// <summary>The number of keys in a block. Leaves read the first column, so there is always one.</summary>
+    /// <summary>The number of keys in a block. Leaves read the first column, so a block always has at least one column.</summary>
     public int Length => Math.Max(1, _columns.Count) * BlockRows;
 
-    /// <summary>Returns an integer with the same order as the number.</summary>
+    /// <summary>Maps a number to an integer key, preserving order.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int OfNumber(float value)
     {

@@ -1,6 +1,9 @@
 namespace FedActors.Analyses.TreeModels;
 
-/// <summary>A node of a <see cref="FlatTree"/>. A row goes right if its key reaches the threshold or its level's bit is set.</summary>
+/// <summary>
+/// A node of a <see cref="FlatTree"/>. A row goes right if its key is at least the threshold, or if the bit for its level is
+/// set.
+/// </summary>
 /// <param name="Keys">The offset of the feature's keys in a block.</param>
 /// <param name="Left">The left child. A leaf is its own left child.</param>
 /// <param name="FirstBit">The position of key 0 in <see cref="FlatTree.LevelBits"/>, or 0 unless the split is on a category.</param>

@@ -3,7 +3,10 @@ namespace FedActors.Analyses.TreeModels;
 /// <summary>Applies trees to the columns of a site.</summary>
 internal static class SiteMargins
 {
-    /// <summary>Adds the leaves of tree <c>t</c> to <c>margins[t % margins.Length]</c>, whose order is that of the rows.</summary>
+    /// <summary>
+    /// Adds the leaf values of tree <c>t</c> to <c>margins[t % margins.Length]</c>, which has one element per row, in row
+    /// order.
+    /// </summary>
     public static void Add(
         IReadOnlyList<Tree> trees, IReadOnlyList<StudyColumn> features, ISiteData data, ReadOnlySpan<int> rows, float[][] margins) =>
         new BatchPredictor(trees, features).Add(data, rows, margins);

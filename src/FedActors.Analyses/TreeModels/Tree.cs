@@ -13,7 +13,9 @@ internal readonly record struct TreeNode(int Feature, float Value, int Left)
     /// <summary>The levels that go right, in ascending order, or null unless the split is on a category.</summary>
     public int[]? RightLevels { get; init; }
 
-    /// <summary>The sum of the Hessians of the node's training rows. SHAP values need it. Sites never receive it.</summary>
+    /// <summary>
+    /// The sum of the Hessians of the node's training rows. Required for SHAP values, and never sent to the sites.
+    /// </summary>
     public float Cover { get; init; }
 
     /// <summary>The loss reduction of the split, as XGBoost defines it. Sites never receive it.</summary>
@@ -21,7 +23,7 @@ internal readonly record struct TreeNode(int Feature, float Value, int Left)
 
     public static TreeNode Leaf(float value) => new(-1, value, -1);
 
-    /// <param name="value">A result of <see cref="TreeModel.FeatureValue"/>.</param>
+    /// <param name="value">A feature value, as returned by <see cref="TreeModel.FeatureValue"/>.</param>
     public bool GoesLeft(float value) => float.IsNaN(value) ? MissingGoesLeft
         : RightLevels is null ? value < Value : Array.BinarySearch(RightLevels, (int)value) < 0;
 }

@@ -9,11 +9,14 @@ internal enum TreeObjective
     /// <summary>Three or more classes, with one margin for each level of the label.</summary>
     Softmax,
 
-    /// <summary>A number. The margin is the prediction.</summary>
+    /// <summary>A numeric label. The margin is the prediction.</summary>
     SquaredError,
 }
 
-/// <summary>A trained ensemble. A margin is its base margin plus one leaf of each of its trees, added in order as float32.</summary>
+/// <summary>
+/// A trained ensemble. Each margin is a base margin plus one leaf value from each of that margin's trees, added in order as
+/// float32.
+/// </summary>
 /// <param name="Trees">Tree <c>t</c> contributes to margin <c>t % Outputs</c>.</param>
 internal sealed record TreeModel(
     TreeObjective Objective, StudyColumn Label, IReadOnlyList<StudyColumn> Features, float[] BaseMargins,
@@ -25,7 +28,7 @@ internal sealed record TreeModel(
     [JsonIgnore]
     public int Outputs => BaseMargins.Length;
 
-    /// <summary>Converts a cell to the value that trees compare: a float32, the index of a level, or NaN if it is missing.</summary>
+    /// <summary>Converts a cell to the value that trees compare: a float32, a level index, or NaN for a missing value.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static float FeatureValue(double cell) =>
         Math.Abs(cell) > MagnitudeMax ? (cell > 0 ? MagnitudeMax : -MagnitudeMax) : (float)cell + 0f;

@@ -5,10 +5,10 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
 {
     public const int CountMax = 10_000, DepthMax = 12, BinsMax = 256, ClassesMax = 100, FeaturesMax = 2000;
 
-    /// <summary>A setting with this prefix and a column's name lists that column's bin edges.</summary>
+    /// <summary>The prefix of the settings that list a column's bin edges. The column's name follows the prefix.</summary>
     public const string EdgesPrefix = "edges.";
 
-    /// <summary>The number of boosting iterations. With three or more classes, each grows one tree per class.</summary>
+    /// <summary>The number of boosting iterations. With three or more classes, each iteration grows one tree per class.</summary>
     public int Count { get; init; } = 100;
 
     public int Depth { get; init; } = 6;
@@ -35,14 +35,14 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
 
     public bool BalancesClasses { get; init; }
 
-    /// <summary>One weight for each level of the label, or empty for none.</summary>
+    /// <summary>One weight for each level of the label; empty if classes are not weighted.</summary>
     public IReadOnlyList<double> ClassWeights { get; init; } = [];
 
     public IReadOnlyList<string> Increasing { get; init; } = [];
 
     public IReadOnlyList<string> Decreasing { get; init; } = [];
 
-    /// <summary>The stated bin edges by column, in ascending order.</summary>
+    /// <summary>The configured bin edges by column, in ascending order.</summary>
     public IReadOnlyDictionary<string, float[]> Edges { get; init; } = new Dictionary<string, float[]>();
 
     /// <summary>The share of rows that are held out for test scores and early stopping.</summary>
@@ -51,13 +51,17 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
     /// <summary>The test metric that selects the number of trees, or null to keep all trees.</summary>
     public string? BestBy { get; init; }
 
-    /// <summary>Training stops after this many iterations without a better <see cref="BestBy"/>. 0 disables that.</summary>
+    /// <summary>
+    /// The number of iterations without improvement in <see cref="BestBy"/> after which training stops. 0 disables this rule.
+    /// </summary>
     public int Patience { get; init; }
 
     /// <summary>Training stops when <see cref="BestBy"/> reaches this value.</summary>
     public double? Target { get; init; }
 
-    /// <summary>The key in the study's <see cref="PageStore"/> of the model to continue from, as UTF-8 JSON, or null.</summary>
+    /// <summary>
+    /// The <see cref="PageStore"/> key of the model to continue from, which is stored as UTF-8 JSON; null for a new model.
+    /// </summary>
     public string? From { get; init; }
 
     /// <exception cref="AnalysisException">A setting is missing or out of range.</exception>

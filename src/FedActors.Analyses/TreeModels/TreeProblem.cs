@@ -1,9 +1,11 @@
 namespace FedActors.Analyses.TreeModels;
 
-/// <summary>The options of boosted trees, resolved against the columns of a study. The seed node and all sites derive the same.</summary>
+/// <summary>
+/// The options of boosted trees, resolved against the columns of a study. The seed node and all sites derive identical values.
+/// </summary>
 internal sealed class TreeProblem
 {
-    /// <exception cref="AnalysisException">The options do not fit the columns.</exception>
+    /// <exception cref="AnalysisException">The options do not match the study's columns.</exception>
     public TreeProblem(TreeOptions options, Study study)
     {
         (Options, Study, Label) = (options, study, study.Column(options.Label));

@@ -10,7 +10,10 @@ internal static class TreePredictions
     public static JsonElement ForSites(TreeModel model) =>
         (model with { Trees = TreeCodec.Decode(TreeCodec.ForSites(model.Trees)) }).ToJson();
 
-    /// <summary>Returns one number per row, the probability of the second of two classes, or one probability per class.</summary>
+    /// <summary>
+    /// Returns each row's prediction: a number for regression, the probability of the second class for two classes, or one
+    /// probability per class otherwise.
+    /// </summary>
     public static Predicted Of(TreeModel model, ISiteData data, int[] rows)
     {
         float[][] margins = [.. model.BaseMargins.Select(margin => Enumerable.Repeat(margin, rows.Length).ToArray())];

@@ -3,12 +3,14 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Trees;
 
-/// <summary>Describes a trained ensemble for people: the method, feature importance, test scores and warnings.</summary>
+/// <summary>
+/// Builds the human-readable summary of a trained ensemble: the method, feature importance, test scores and warnings.
+/// </summary>
 internal static class TreeResult
 {
     public const string TestScheme = "hold-out validation";
 
-    // Scores this good are rarely real if they rest almost entirely on one feature.
+    // Thresholds for suspecting label leakage: a near-perfect score that depends almost entirely on one feature.
     private const double LeakScoreMin = 0.995, LeakShareMin = 0.9;
 
     /// <param name="test">The scores of the final model, or null without test rows.</param>

@@ -3,7 +3,7 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Trees;
 
-/// <param name="Scores">Null until the last tree is grown, and if no site scores test rows.</param>
+/// <param name="Scores">The state of test scoring; null until the last tree is grown, or if no site scores test rows.</param>
 internal sealed record TreeTrainingState(BoostState Boost, HeldOutState? Scores);
 
 /// <param name="Model">The final model without node statistics; set together with <paramref name="Scores"/>.</param>

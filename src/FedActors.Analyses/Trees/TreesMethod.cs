@@ -12,10 +12,10 @@ internal sealed class TreesMethod : IPredictiveMethod
 
     int IAnalysisMethod.RoundsMax => int.MaxValue;
 
-    /// <summary>Empty, because the configuration derives the settings from those of a training run.</summary>
+    /// <summary>Always empty, because this method's settings are derived from the settings of the training run.</summary>
     public IReadOnlyList<AnalysisSetting> Settings => [];
 
-    /// <remarks>A run may leave the label, and whether it is a number, to the sites' own settings.</remarks>
+    /// <remarks>A run may let the sites' own settings determine the label and whether it is numeric.</remarks>
     public AnalysisNeeds Needs(AnalysisSettings settings)
     {
         var options = TreeOptions.Read(settings.Has("label") ? settings : settings.With("label", ""));

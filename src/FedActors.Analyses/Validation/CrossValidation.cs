@@ -10,7 +10,10 @@ internal sealed record FoldScoring(JsonElement?[] Models, string[] Notes, HeldOu
 /// <summary>The query of the current stage. If all properties are null, it requests the fold check.</summary>
 internal sealed record CrossValidationQuery(JsonElement?[]? Fits, JsonElement?[]? Models, HeldOutQuery? Scores);
 
-/// <summary>Fits a model without each fold, all in the same rounds, and scores the predictions of the held-out rows.</summary>
+/// <summary>
+/// Fits one model per fold with that fold held out, and scores the predictions of the held-out rows. All fits share the same
+/// rounds.
+/// </summary>
 internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme)
     : IComputation<CrossValidationState, CrossValidationQuery>
 {
