@@ -6,7 +6,9 @@ namespace FedActors.Computations;
 /// </summary>
 /// <param name="Length">The length of each site's vector.</param>
 /// <param name="Sites">The number of participating sites.</param>
-/// <param name="NormMax">The maximum norm of a site's vector, which determines the range of the ring for masked values.</param>
+/// <param name="NormMax">
+/// The maximum norm of a site's vector, which determines the fixed-point range used for secure aggregation.
+/// </param>
 internal sealed record AddingRun(string Name, string Description, string TrainerKind, int Length, int Rounds, int Sites, double NormMax)
 {
     // Sums are quick to compute, so the deadline is shorter than for training. A disconnected site still gets time to
@@ -14,7 +16,7 @@ internal sealed record AddingRun(string Name, string Description, string Trainer
     private static readonly TimeSpan DeadlineMax = TimeSpan.FromSeconds(30), ReconnectGrace = TimeSpan.FromSeconds(10);
 
     /// <summary>Creates the configuration of the auxiliary run.</summary>
-    /// <param name="main">The run that it belongs to.</param>
+    /// <param name="main">The main run that the auxiliary run belongs to.</param>
     public FederationOptions Of(FederationOptions main)
     {
         RunOptions run = main.Run;

@@ -2,7 +2,8 @@ namespace FedActors.Computations;
 
 /// <summary>
 /// Answers the rounds of an <see cref="AddingRun"/>. It sends column statistics and test scores as float32 updates, which nodes
-/// of every release support. Implement any new sum over sites as an <see cref="IComputation{TState, TQuery}"/> instead.
+/// of every release support. To add a new kind of sum over sites, implement <see cref="IComputation{TState, TQuery}"/> instead
+/// of using this class.
 /// </summary>
 /// <param name="length">The length of an answer.</param>
 internal sealed class AddingTrainer(int length, int rounds, long examples, AddingTrainer.Answer answer) : ITrainer
@@ -13,7 +14,7 @@ internal sealed class AddingTrainer(int length, int rounds, long examples, Addin
 
     public long Examples => examples;
 
-    /// <summary>A script's metrics, which are sent under the same masks; null for none.</summary>
+    /// <summary>A training script's metrics, which are masked together with the answer; null if there are none.</summary>
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
     public ModelShape Shape => ModelShape.Flat(length);

@@ -8,10 +8,11 @@ namespace FedActors.Export;
 /// </summary>
 internal sealed class RunExports : IDisposable
 {
-    // The most sites with their own series. Each needs a folder or a metric name, and more would be unreadable.
+    // The maximum number of sites that get their own series. Each site needs a folder or a metric name, and more series would
+    // be unreadable.
     private const int SitesMax = 200;
 
-    // Observing an event only queues it. Events are converted to metrics in batches shortly afterwards.
+    // The limit on queued events. Events are queued when observed, and converted to metrics in batches shortly afterwards.
     private const int HeardMax = 4096;
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(200);
 
@@ -31,7 +32,7 @@ internal sealed class RunExports : IDisposable
     /// <summary>One message for each failing receiver.</summary>
     public IEnumerable<string> Alarms => _receivers.Select(receiver => receiver.Alarm).OfType<string>();
 
-    /// <summary>Exports nothing, not even to the process's meters and traces.</summary>
+    /// <summary>Returns an instance that exports nothing, not even to the process's meters and traces.</summary>
     public static RunExports Muted() => new([], _ => { }) { _isMuted = true };
 
     /// <summary>Creates the exports that the settings and the environment specify; there may be none.</summary>
@@ -90,7 +91,7 @@ internal sealed class RunExports : IDisposable
     }
 
     /// <summary>Exports a site's evaluation of a model.</summary>
-    /// <param name="isOfExported">Whether the run has ended and this is its final model.</param>
+    /// <param name="isOfExported">Whether the run has ended and the evaluated model is its final model.</param>
     public void Hear(string runId, ClientId client, CentreReport report, bool isOfExported = false)
     {
         lock (_gate)
@@ -133,7 +134,7 @@ internal sealed class RunExports : IDisposable
 
     /// <summary>Exports the scripts' test metrics of the final model. Called again when more sites report.</summary>
     /// <param name="endsCurves">
-    /// Whether no round's record contains these values, so that they are also the last points of their series.
+    /// Whether to write these values as the last points of their series as well, because no round's record contains them.
     /// </param>
     public void JudgeNamed(int round, IReadOnlyDictionary<string, double>? metrics, bool endsCurves = true)
     {
@@ -150,7 +151,7 @@ internal sealed class RunExports : IDisposable
         }
     }
 
-    /// <summary>Exports an iteration of boosted trees, which is one step of their series.</summary>
+    /// <summary>Exports one iteration of boosted trees as one step of each metric series.</summary>
     public void Iterate(IterationReport report)
     {
         lock (_gate)
@@ -248,7 +249,8 @@ internal sealed class RunExports : IDisposable
         else if (run is { TellsSites: true, ExportsRounds: true } && _tasks.Hear(now, happened) is { } took
             && happened is RunEvent.SlotEnded { Outcome: SlotOutcome.Counted or SlotOutcome.Straggler } ended)
         {
-            // Held until the round commits: before the first commit, the run has no identity to find it by.
+            // Buffer the metric until the round commits. Before the first commit, the run has no identity by which a receiver
+            // could find it.
             _openRound.AddRange(OfSite(run, ended.Client, ended.Key.Round.Value, at, [new Figure("seconds", took.TotalSeconds)]));
         }
     }

@@ -37,7 +37,7 @@ internal sealed partial class ConfigSection
     public bool Bool(string name, bool fallback) =>
         Read<bool>(name, TryBoolean, _ => true, "true, yes or on, or false, no or off", "true") ?? fallback;
 
-    /// <summary>Reads a string. Numbers and booleans are returned as they were written.</summary>
+    /// <summary>Reads a string. Numbers and booleans are returned as they appear in the source text.</summary>
     public string String(string name, string fallback) => ReadText(name) ?? fallback;
 
     /// <summary>Like <see cref="String"/>, for a setting that is required and must not be empty.</summary>
@@ -104,7 +104,10 @@ internal sealed partial class ConfigSection
         return Read<long>(name, Units.TrySize, n => n >= min && n <= max, Units.SizeWanted + "," + bounds, SizeExample(fallback, min, max)) ?? fallback;
     }
 
-    /// <summary>Reads a list of strings. If the setting is absent or null, returns the fallback, or an empty list.</summary>
+    /// <summary>
+    /// Reads a list of strings. If the setting is absent or null, returns the fallback, or an empty list if there is no
+    /// fallback.
+    /// </summary>
     public IReadOnlyList<string> Strings(string name, IReadOnlyList<string>? fallback = null) => ReadList<string>(
         name, (text, out value) => (value = text) is not null, _ => true, "a text", "[\"one\", \"two\"]") ?? fallback ?? [];
 
@@ -184,7 +187,8 @@ internal sealed partial class ConfigSection
     {
         if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value))
             return true;
-        // The comparison with the double rejects values that decimal rounds to a whole number, such as 1e-30.
+        // Comparing with the value parsed as a double rejects numbers, such as 1e-30, that decimal parsing rounds to an
+        // integer.
         if (!decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
             || number != decimal.Truncate(number)
             || number is < long.MinValue or > long.MaxValue
@@ -222,7 +226,7 @@ internal sealed partial class ConfigSection
         return "a number" + low + (low.Length > 0 && high.Length > 0 ? " and" : "") + high;
     }
 
-    // Uses the default value as the example, or a small number in range if the default is not valid.
+    // Returns an example value for error messages: the default, or a small number in range if the default is not valid.
     private static string Example(long min, long max, long? usual = null) =>
         (usual >= min && usual <= max ? usual.Value : Math.Clamp(10, min, max)).ToString(CultureInfo.InvariantCulture);
 

@@ -1,11 +1,9 @@
 namespace FedActors.Hocon;
 
-/// <summary>
-/// Reads typed settings by name. It records every name that is queried, so that it can report unknown settings.
-/// </summary>
+/// <summary>Reads typed settings by name. Every queried name is recorded, so that unknown settings can be reported.</summary>
 /// <remarks>
 /// A name may be a path such as <c>network.port</c>. A setting that is <c>null</c> counts as absent. Every failure is a
-/// <see cref="HoconException"/> that says what was found and what was expected, and gives an example.
+/// <see cref="HoconException"/> that states what was found and what was expected, and gives an example.
 /// </remarks>
 internal sealed partial class ConfigSection
 {
@@ -60,13 +58,13 @@ internal sealed partial class ConfigSection
         return children;
     }
 
-    /// <summary>Whether the setting is present and not null. The query marks the name as known.</summary>
+    /// <summary>Whether the setting is present and not null. Calling this method marks the name as known.</summary>
     public bool HasValue(string name) => Find(name, out _) is not null;
 
     /// <summary>Returns the setting and its contents as JSON, for custom readers, or null if it is absent.</summary>
     public string? Json(string name) => Find(name, out _)?.ToCanonicalJson();
 
-    /// <summary>Returns a section with any keys as JSON, with numbers in their original form, or null if it is absent.</summary>
+    /// <summary>Returns a free-form section as JSON, with numbers as written, or null if the section is absent.</summary>
     public string? FreeSection(string name) => Find(name, out var path) switch
     {
         null => null,
@@ -95,7 +93,10 @@ internal sealed partial class ConfigSection
     public HoconException Error(string path, string problem) =>
         new(OriginOf(path), KeyPath.Show([.. _path, .. KeyPathParser.Parse(path).Names]), problem);
 
-    /// <summary>Throws for the first setting, in file order, that was never queried, in this section or any subsection.</summary>
+    /// <summary>
+    /// Throws if this section or any subsection has a setting that was never queried. The error names the first such setting in
+    /// file order.
+    /// </summary>
     public void RejectUnknown()
     {
         foreach (var (name, field) in _object.Fields)

@@ -28,7 +28,8 @@ internal static class HoconDocument
     }
 
     /// <summary>
-    /// Parses and resolves text whose root must be an object. <paramref name="sourceName"/> identifies it in locations.
+    /// Parses and resolves text whose root must be an object. <paramref name="sourceName"/> identifies the text in source
+    /// locations.
     /// </summary>
     public static HoconObject ParseText(string text, string sourceName = "(text)", HoconParseOptions? options = null)
     {
@@ -49,7 +50,7 @@ internal static class HoconDocument
 
     /// <summary>
     /// Builds the override <c>path=value</c> for one item of a list of values. Valid HOCON such as <c>10</c> or <c>[1, 2]</c>
-    /// is used as it is. Other text, for example text with a comma, is quoted.
+    /// is used unchanged. Other text, for example text with a comma, is quoted.
     /// </summary>
     public static string Assignment(string path, string text)
     {

@@ -5,10 +5,12 @@ namespace FedActors.Analyses.Validation;
 /// </summary>
 internal static class FoldDraw
 {
-    /// <summary>The fold of each row. Folds differ in size, and in the rows of each stratum, by at most one group.</summary>
-    /// <param name="contents">A hash of each row. Equal rows may get different folds.</param>
-    /// <param name="groups">Rows with the same value get the same fold.</param>
-    /// <param name="strata">The class of each row; null for none.</param>
+    /// <summary>
+    /// Returns the fold of each row. Fold sizes differ by at most one group, both overall and within each stratum.
+    /// </summary>
+    /// <param name="contents">A hash of each row. Identical rows may be assigned to different folds.</param>
+    /// <param name="groups">The group of each row. Rows of the same group are assigned to the same fold.</param>
+    /// <param name="strata">The class of each row, or null if the folds are not stratified.</param>
     public static int[] Of(ulong[] contents, int[] groups, double[]? strata, int count, ulong seed)
     {
         var occurrences = new Dictionary<ulong, ulong>();
@@ -24,7 +26,7 @@ internal static class FoldDraw
         var units = Enumerable.Range(0, contents.Length).GroupBy(row => groups[row]).Select(group => Unit([.. group]))
             .OrderBy(unit => unit.Stratum).ThenBy(unit => unit.Key).ToList();
 
-        // Each site starts with a different fold, so that the remainders do not all fall into the first fold.
+        // Each site starts with a different fold, so that the leftover rows do not all end up in the first fold.
         int first = (int)(units.Aggregate(0UL, (sum, unit) => sum + unit.Key) % (ulong)count);
         int[] folds = new int[contents.Length], sizes = new int[count];
         foreach (int[] rows in units.Select(unit => unit.Rows))
@@ -37,7 +39,9 @@ internal static class FoldDraw
         return folds;
     }
 
-    /// <summary>Hashes the rows of a study. The site's name is left out, because hosts may spell it differently.</summary>
+    /// <summary>
+    /// Returns a hash of each row of a study. The site's name is excluded, because different hosts may spell it differently.
+    /// </summary>
     public static ulong[] ContentsOf(Study study, ISiteData data)
     {
         var contents = new ulong[data.Rows];

@@ -6,7 +6,8 @@ internal sealed record FoldFitState(JsonElement Fit, string? Failure);
 internal sealed record FoldFitQuery(JsonElement Fit);
 
 /// <summary>
-/// A method's fit to the rows outside one fold. If the data do not allow it, the result has a warning and no model.
+/// Fits a method to the rows outside one fold. If the model cannot be fitted to those rows, the result has a warning and no
+/// model.
 /// </summary>
 internal sealed class FoldFit(ValidatedModel model, FoldScheme scheme, int fold) : IComputation<FoldFitState, FoldFitQuery>
 {

@@ -1,11 +1,14 @@
 namespace FedActors.Analyses.Validation;
 
-/// <summary>What a site needs to score its held-out rows of a trained model. Weights are float32 as bytes.</summary>
+/// <summary>
+/// The models that a site needs to score its held-out rows when a trained model is cross-validated. Weights are float32 values
+/// encoded as bytes.
+/// </summary>
 /// <param name="First">The model that training starts from.</param>
-/// <param name="Folds">The model trained without each fold; null if that training has failed.</param>
+/// <param name="Folds">For each fold, the model trained with that fold held out; null if its training failed.</param>
 internal sealed record FoldModels(byte[] First, IReadOnlyList<FoldModel?> Folds, TrainingAlone Alone)
 {
-    /// <summary>Serialises the model's tensors, excluding any extra state that a strategy shares with them.</summary>
+    /// <summary>Serialises the model's tensors, excluding any extra state that a strategy stores alongside them.</summary>
     public static byte[] Pack(ModelVector model) =>
         MemoryMarshal.AsBytes(model.Values[..SharedLayout.ModelOf(model.Shape).Dimension]).ToArray();
 
@@ -16,8 +19,8 @@ internal sealed record FoldModels(byte[] First, IReadOnlyList<FoldModel?> Folds,
 internal sealed record FoldModel(byte[] Weights, int Rounds);
 
 /// <summary>
-/// How a site trains a model of its own for the comparison: the run's local training and schedule, as federated averaging with
-/// one site, and without clipping or compression.
+/// The settings with which a site trains its own model for comparison. They are the run's local training and schedule, applied
+/// as federated averaging with one site and without clipping or compression.
 /// </summary>
 internal sealed record TrainingAlone(ulong Seed, LocalTraining Local, LearningRateSchedule Schedule)
 {

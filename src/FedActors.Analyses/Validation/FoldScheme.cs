@@ -1,8 +1,8 @@
 namespace FedActors.Analyses.Validation;
 
 /// <summary>A way to divide the rows of a study into folds.</summary>
-/// <param name="Folds">The name of each fold in messages.</param>
-/// <param name="Assign">The fold of each of a site's rows.</param>
+/// <param name="Folds">The name of each fold, for use in messages.</param>
+/// <param name="Assign">Returns the fold of each of a site's rows.</param>
 internal sealed record FoldScheme(string Name, IReadOnlyList<string> Folds, Func<ISiteData, int[]> Assign)
 {
     private const int GivenFoldsMax = 50;
@@ -37,7 +37,7 @@ internal sealed record FoldScheme(string Name, IReadOnlyList<string> Folds, Func
     /// <summary>Returns the fold of each row. The assignment is computed once and cached.</summary>
     public int[] FoldsOf(ISiteData data) => data.Cached(Assign, () => Assign(data));
 
-    /// <summary>The rows that a fold holds out, or all the others.</summary>
+    /// <summary>Returns either the fold's held-out rows or its training rows.</summary>
     public int[] RowsOf(ISiteData data, int fold, bool isHeldOut) =>
         [.. FoldsOf(data).Index().Where(row => (row.Item == fold) == isHeldOut).Select(row => row.Index)];
 

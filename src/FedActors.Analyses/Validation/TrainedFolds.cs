@@ -1,9 +1,9 @@
 namespace FedActors.Analyses.Validation;
 
-/// <summary>How the sites divide their training rows when a trained model is cross-validated.</summary>
+/// <summary>The settings with which the sites divide their training rows into folds to cross-validate a trained model.</summary>
 internal sealed record FoldTerms(int Count, ulong Seed);
 
-/// <summary>A site's training rows in folds, for a model that is trained in rounds.</summary>
+/// <summary>A site's training rows, divided into folds, for a model that is trained in rounds.</summary>
 internal sealed class TrainedFolds
 {
     private const int NeverHeldOut = -1;
@@ -14,8 +14,8 @@ internal sealed class TrainedFolds
 
     /// <param name="groups">The group of each example, or null if the examples are not grouped.</param>
     /// <param name="heldOutMin">
-    /// The minimum size of a fold. Below it, the site holds out no rows, because comparing its updates with and without them
-    /// would disclose those rows.
+    /// The minimum number of rows in a fold. If a fold would be smaller, the site holds out no rows, because comparing its
+    /// updates with and without those rows would disclose them.
     /// </param>
     public TrainedFolds(ModelSpec spec, ExampleSet examples, int[]? groups, FoldTerms terms, int heldOutMin = 1)
     {
@@ -45,7 +45,10 @@ internal sealed class TrainedFolds
     /// <summary>The examples that a fold's model is trained on.</summary>
     public ExampleSet Without(int fold) => _examples.Subset(RowsOf(fold, isHeldOut: false));
 
-    /// <summary>Predicts each fold by its model, and compares that privately with models that the site trains alone.</summary>
+    /// <summary>
+    /// Predicts each fold's rows with that fold's model, and privately compares the predictions with those of models that the
+    /// site trains alone.
+    /// </summary>
     public HeldOut Predict(FoldModels models, ISiteData site, CancellationToken cancellation)
     {
         int[] folds =

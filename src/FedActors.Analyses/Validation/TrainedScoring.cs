@@ -6,7 +6,9 @@ internal sealed record TrainedScoringQuery(IReadOnlyList<string> Sites, int Cell
 /// <summary>
 /// The seed node's side of scoring the folds of a trained model. The result is a <see cref="StudyResult"/> as JSON.
 /// </summary>
-/// <param name="study">The sites that answer, their threshold and their masks; it has no columns.</param>
+/// <param name="study">
+/// The participating sites, their disclosure threshold and whether answers are masked. The study has no columns.
+/// </param>
 /// <param name="notes">Notes on the training of the folds, for the result.</param>
 internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldModels models, IReadOnlyList<string> notes)
     : IQuerySource

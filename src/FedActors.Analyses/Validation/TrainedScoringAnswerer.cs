@@ -2,7 +2,8 @@ namespace FedActors.Analyses.Validation;
 
 /// <summary>The site's side of <see cref="TrainedScoring"/>. It scores only the first set of models that it receives.</summary>
 /// <param name="rules">
-/// The site's threshold, masking and permissions, and the destination of its private result. It has no rows.
+/// The site's disclosure threshold, masking and permissions, and the destination of its private result. This object has no
+/// rows.
 /// </param>
 /// <param name="isApproved">Whether the run's description covers the training that the comparison needs.</param>
 internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, SiteData rules, Func<FoldModels, bool> isApproved)

@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Validation;
 
-/// <summary>A site's rows without its threshold, for sums that masks hide or that do not leave the site.</summary>
+/// <summary>
+/// A view of a site's rows with the disclosure threshold disabled, for sums that are masked or that do not leave the site.
+/// </summary>
 /// <param name="staysAtSite">Whether all results stay at the site, so that no permission is needed either.</param>
 internal sealed class UncheckedRows(ISiteData rows, bool staysAtSite) : ISiteData
 {

@@ -5,7 +5,9 @@ namespace FedActors.Analyses.Validation;
 /// <summary>Adds the run's <c>validation</c> to an analysis.</summary>
 internal static class Validated
 {
-    /// <summary>The method's computation, with the folds fitted beside it if the method predicts.</summary>
+    /// <summary>
+    /// Returns the method's computation. For a predictive method, the computation also fits the validation folds.
+    /// </summary>
     /// <exception cref="AnalysisException">The settings or the plan do not match the study.</exception>
     public static Computation Wrap(IAnalysisMethod method, AnalysisSpec spec, Study study, ValidationPlan? plan)
     {
@@ -33,7 +35,8 @@ internal static class Validated
     }
 
     /// <summary>
-    /// Withholds counts and curves if subtracting them from the fit's counts would describe a few unscored rows.
+    /// Withholds counts and curves if subtracting them from the fit's counts would disclose information about a few unscored
+    /// rows.
     /// </summary>
     private static ValidationResult Protected(ValidationResult scheme, AnalysisResult fit, int cellMin)
     {

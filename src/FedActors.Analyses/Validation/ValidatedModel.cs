@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Validation;
 
-/// <summary>An analysis that fits a model, with what a site needs to predict its held-out rows.</summary>
+/// <summary>An analysis that fits a model, together with the functions that a site uses to predict its held-out rows.</summary>
 internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec, Study study)
 {
     private readonly AnalysisSettings _settings = new(spec.Settings);
@@ -17,14 +17,18 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
     public Computation FitForFold() => method.CreateForFold(_settings, study);
 
     /// <summary>
-    /// Returns the rows outside a fold. The fit to all rows has already passed the site's disclosure checks. With masks, the
-    /// checks are skipped here: they would refuse a level whose rows are all in one fold, although nothing more is disclosed.
+    /// Returns the training rows of a fold. The fit to all rows has already passed the site's disclosure checks. With secure
+    /// aggregation, the checks are skipped here, because they would reject a level whose rows are all in one fold although
+    /// nothing more is disclosed.
     /// </summary>
     public ISiteData Training(FoldScheme scheme, int fold, ISiteData data) => data.Cached((scheme.Assign, fold), () =>
         (FoldCheck.HasOwnSums(study, Needs, data) ? data : new UncheckedRows(data, staysAtSite: false))
         .Subset(scheme.RowsOf(data, fold, isHeldOut: false)));
 
-    /// <summary>Predicts each fold by its model, and compares that privately with the site's own models.</summary>
+    /// <summary>
+    /// Predicts each fold's rows with that fold's model, and privately compares the predictions with those of the site's own
+    /// models.
+    /// </summary>
     /// <param name="models">The model of each fold. The rows of a fold whose model is null are excluded.</param>
     public HeldOut Predict(FoldScheme scheme, JsonElement?[] models, ISiteData data)
     {

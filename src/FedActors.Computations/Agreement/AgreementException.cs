@@ -1,7 +1,8 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
-/// The sites' tables are incompatible. The message names the sites, what each one has, and the setting that fixes the problem.
+/// Thrown if the sites' tables are incompatible. The message names the sites, how their tables differ, and the setting that
+/// fixes the problem.
 /// </summary>
 internal sealed class AgreementException(string message) : Exception(message)
 {

@@ -1,7 +1,7 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>A group of sites that are connected, directly or indirectly, by shared levels of a category.</summary>
-/// <param name="Words">The levels of all sites in the group, each in one spelling.</param>
+/// <param name="Words">The levels of all sites in the group, with one spelling per level.</param>
 internal sealed record CategoryClusters(IReadOnlyList<string> Sites, IReadOnlyList<string> Words)
 {
     /// <summary>

@@ -1,12 +1,13 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
-/// Two classes that never occur at the same site and appear to replace each other. They are probably two names for one class.
+/// Two classes that never occur at the same site and appear to be used interchangeably. They are probably two names for one
+/// class.
 /// </summary>
-/// <param name="Usual">The class that more sites use, and those sites.</param>
+/// <param name="Usual">The class name that more sites use, together with those sites.</param>
 internal sealed record ClassTwins((string Word, CategoryClusters Found) Usual, (string Word, CategoryClusters Found) Other)
 {
-    /// <summary>Returns the first such pair, or null if the sites merely lack examples of some classes.</summary>
+    /// <summary>Returns the first pair of probable synonyms, or null if the sites merely lack examples of some classes.</summary>
     /// <param name="sites">The classes of each site. Sites without classes are ignored.</param>
     public static ClassTwins? Of(IEnumerable<(string Site, IReadOnlyList<string> Words)> sites)
     {
@@ -37,7 +38,7 @@ internal sealed record ClassTwins((string Word, CategoryClusters Found) Usual, (
             return false;
         }
 
-        // If the names are similar, the pair counts even if one of the sites also lacks other classes.
+        // Two classes with similar names are reported even if one of the sites also lacks other classes.
         HashSet<string> besideOne = [.. one.Sites.SelectMany(site => site.Keys).Except(pair)], besideOther = [.. other.Sites.SelectMany(site => site.Keys).Except(pair)];
         bool areSpecialised = besideOne.All(word => GenericClassNames.SaysNone(word) || GenericClassNames.NamesOne(word)) && GenericClassNames.NamesOne(one.Word) && GenericClassNames.NamesOne(other.Word);
         return (Wording.AreAlike(one.Word, other.Word) && (besideOne.IsSubsetOf(besideOther) || besideOther.IsSubsetOf(besideOne)))

@@ -1,15 +1,17 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
-/// Agrees on the label and the features of a model that is trained as a study. Columns that cannot be features are skipped with a
-/// note. Features and levels get an order that does not depend on which site has which rows.
+/// Determines the common label and features of a model that is trained as a study. Columns that cannot be features are skipped
+/// with a note. The order of features and levels does not depend on which site has which rows.
 /// </summary>
 internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table)[] sites, List<string> notes)
 {
     private const int LevelsMax = 1000;
 
-    /// <summary>Returns the needs with the label that the sites have resolved.</summary>
-    /// <exception cref="AgreementException">The sites predict different columns, or one in different ways.</exception>
+    /// <summary>Returns the requirements with the label that the sites have resolved.</summary>
+    /// <exception cref="AgreementException">
+    /// The sites use different label columns, or disagree on whether the task is classification or regression.
+    /// </exception>
     public AnalysisNeeds WithLabel(AnalysisNeeds needs)
     {
         static string Target(SiteTable table) => $"\"{table.Label}\" as {(table.Classes is null ? "a number" : "a class")}";
@@ -22,7 +24,9 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
                 + ". Set data.label and data.regression in the run file.");
     }
 
-    /// <summary>Returns the tables with only the columns that every site offers, in the order that most sites have.</summary>
+    /// <summary>
+    /// Returns the tables with only the columns that every site offers, in the column order that most sites use.
+    /// </summary>
     public (string Site, SiteTable Table)[] Common()
     {
         HashSet<string> skipped = [.. sites.SelectMany(each => each.Table.Columns).Select(column => column.Name)
@@ -37,7 +41,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         }))];
     }
 
-    /// <summary>Orders the levels of the merged columns, and skips features with too many.</summary>
+    /// <summary>Orders the levels of the merged columns, and skips features that have too many levels.</summary>
     public IEnumerable<StudyColumn> Arrange(IEnumerable<StudyColumn> columns, string label)
     {
         foreach (StudyColumn column in columns)
@@ -50,7 +54,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
             }
             else if (isLabel)
             {
-                // The second of two classes is the positive one, as for other models.
+                // With two classes, the second is the positive class, as in other models.
                 yield return levels.Count == 2 ? column with { Levels = [.. levels.Order(StringComparer.Ordinal)] } : column;
             }
             else if (levels.Count > LevelsMax)
@@ -60,7 +64,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
             }
             else
             {
-                // Which spelling is the most frequent depends on the sites, so the order ignores spelling.
+                // Sort by the normalised name, because the most frequent spelling of a level depends on which sites take part.
                 yield return StudyLevels.AreNumbers(levels) ? column
                     : column with { Levels = [.. levels.OrderBy(CategoryKey.Of, StringComparer.Ordinal)] };
             }

@@ -2,7 +2,7 @@ namespace FedActors.Computations.Agreement;
 
 /// <summary>
 /// Distinguishes generic class names, such as "none" and "ill", which have many synonyms, from the name of a specific disease
-/// or fault. Specialised sites share the class "none", and each has its own disease.
+/// or fault. For example, specialised sites may share the class "none" while each has a class for a different disease.
 /// </summary>
 internal static class GenericClassNames
 {

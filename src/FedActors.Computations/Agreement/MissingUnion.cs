@@ -1,11 +1,11 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>Combines the sites' missing-value markers into those of the run.</summary>
+/// <summary>Combines the sites' missing-value markers into one list for the run.</summary>
 internal static class MissingUnion
 {
     /// <summary>
-    /// Returns every site's markers, except those that are a real value at some site. The built-in markers also apply unless
-    /// all sites disable them.
+    /// Returns every site's missing-value markers, except those that are a real value at some site. The built-in markers also
+    /// apply unless all sites disable them.
     /// </summary>
     /// <param name="values">The levels and classes of all sites.</param>
     /// <param name="notes">Receives a note if markers are applied to a site that did not declare them.</param>

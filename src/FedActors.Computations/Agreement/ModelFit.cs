@@ -3,7 +3,9 @@ namespace FedActors.Computations.Agreement;
 /// <summary>Checks that a run's model can predict the label of the sites' tables.</summary>
 internal static class ModelFit
 {
-    /// <summary>Throws an <see cref="AgreementException"/> that names the fix if the model does not fit the label.</summary>
+    /// <summary>
+    /// Throws an <see cref="AgreementException"/> if the model is unsuitable for the label. The message explains the fix.
+    /// </summary>
     /// <param name="schema">The sites' schema; null if they do not disclose it.</param>
     public static void Require(FederationOptions run, Schema? schema)
     {

@@ -15,7 +15,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
     private readonly List<string> _notes = [];
 
-    // The setting with which sites map their own spellings, for use in messages.
+    // The name of the setting that maps a site's spellings to the common ones, for use in messages.
     private readonly string _spellings = sites.Any(each => each.Table.Picture is not null) ? "data.pictures.spellings" : "data.csv.spellings";
 
     /// <summary>The highest disclosure threshold of the sites.</summary>
@@ -146,8 +146,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     }
 
     /// <summary>
-    /// Adds a note if a site has fewer classes than the others. It may simply have no such rows, or it may combine classes that
-    /// other sites distinguish; only the user can tell.
+    /// Adds a note if a site has fewer classes than the others. The site may have no rows of those classes, or may combine
+    /// classes that other sites distinguish; only the user can tell which.
     /// </summary>
     private void NoteMissing(string name, IReadOnlyList<string> classes)
     {
@@ -181,7 +181,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         {
             ((string usual, CategoryClusters most), (string other, CategoryClusters few)) = (twins.Usual, twins.Other);
 
-            // Numeric codes are mapped only within the label column, because they mean something else in other columns.
+            // Numeric codes are mapped only within the label column, because the same numbers have other meanings in other
+            // columns.
             string howToMap = usual.Concat(other).Any(char.IsLetter) ? $"set at {Names(few.Sites)}: {_spellings} = {{ {Quoted(other)} = {Quoted(usual)} }}"
                 : HowToMap([most, few], sites.First(each => each.Site == few.Sites[0]).Table.Label);
             throw new AgreementException(
@@ -200,7 +201,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
     private static string Quoted(string word) => word.All(char.IsLetter) ? word : $"\"{word.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    /// <summary>Suggests how to map the other sites' levels to those that most sites use.</summary>
+    /// <summary>Suggests how the minority of sites can map their levels to those that most sites use.</summary>
     private string HowToMap(IReadOnlyList<CategoryClusters> clusters, string? column = null)
     {
         CategoryClusters[] byUse = [.. clusters.OrderByDescending(cluster => cluster.Sites.Count)];
@@ -225,7 +226,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
                     groups.Add(key, group = new Group([]));
                 }
 
-                // A column kind inferred from a few rows is unreliable, so it must not conflict with that of a larger site.
+                // A column type inferred from only a few rows is unreliable, so it is ignored if a larger site describes the
+                // column.
                 group.Found.Add((site, table.IsSmall && hasLarger ? new SiteColumn(column.Name, ColumnKind.Category) { Words = [] } : column));
             }
         }
@@ -234,8 +236,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     }
 
     /// <summary>
-    /// Rejects column names that differ by only a few letters, because they are probably the same column and would otherwise be
-    /// dropped silently. All cases are reported together, each with the name that more sites use.
+    /// Rejects column names that differ by only a few letters, because they probably refer to the same column, which would
+    /// otherwise be dropped silently. All such pairs are reported together, each with the spelling that more sites use.
     /// </summary>
     private void RefuseMisspelled(Group[] groups)
     {
@@ -363,7 +365,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             return United(named, out isYesNo);
         }
 
-        // In a yes/no column, the undisclosed rare level must be the opposite answer.
+        // In a yes/no column with one disclosed level, the undisclosed rare level must be its opposite.
         if (withRare.All(column => column.Kind == ColumnKind.YesNo) && named.All(word => Wording.YesOrNo(word) is not null))
         {
             return United(named.Concat(["no", "yes"]), out isYesNo);
@@ -380,8 +382,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     }
 
     /// <summary>
-    /// Returns the distinct levels in ordinal order, each in its most common spelling. If they all mean no or yes, returns one
-    /// level for each.
+    /// Returns the distinct levels in ordinal order, each in its most common spelling. If every level means no or yes, returns
+    /// one level for no and one for yes.
     /// </summary>
     internal static IReadOnlyList<string> United(IEnumerable<string> words, out bool isYesNo)
     {

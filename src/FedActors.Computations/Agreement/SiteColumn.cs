@@ -31,15 +31,16 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     public bool IsTicked { get; init; }
 
     /// <summary>
-    /// Why the site would not use the column as a feature, for example because every value is different; null if it would.
+    /// The reason why the site would not use the column as a feature, such as every value being different; null if the column
+    /// is usable.
     /// </summary>
     public string? PassedOver { get; init; }
 
-    /// <summary>Whether the description says nothing about the column's contents, because too few rows have a value.</summary>
+    /// <summary>Whether the description omits the column's contents, because too few rows have a value.</summary>
     [JsonIgnore]
     public bool IsEmpty => Words is { Count: 0 } && PassedOver is null;
 
-    /// <summary>Describes a column within the site's disclosure threshold.</summary>
+    /// <summary>Describes a column, subject to the site's disclosure threshold.</summary>
     /// <param name="declared">
     /// The levels declared in the site's settings. They are not derived from rows, so they are disclosed however rare they are.
     /// </param>

@@ -1,8 +1,8 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
-/// A site's description of its table before a run starts: names, kinds, levels and orders of magnitude. It contains no rows or
-/// sums.
+/// A site's description of its table before a run starts: column names, types, levels and orders of magnitude. The description
+/// contains no rows or sums.
 /// </summary>
 /// <param name="Label">The name of the label column in the site's file.</param>
 /// <param name="Columns">The other columns, in file order.</param>
@@ -30,19 +30,21 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     public int? CellMin { get; init; }
 
     /// <summary>
-    /// Whether the site has fewer rows than its threshold. It then discloses only its column names and whether they are
-    /// numeric.
+    /// Whether the site has fewer rows than its disclosure threshold. Such a site discloses only its column names and whether
+    /// each column is numeric.
     /// </summary>
     public bool IsSmall { get; init; }
 
-    /// <summary>The names in the run's <c>data.ignored</c> that match no column offered by the site; null for none.</summary>
+    /// <summary>
+    /// The names in the run's <c>data.ignored</c> that match no column offered by the site; null if there are none.
+    /// </summary>
     public IReadOnlyList<string>? Lacks { get; init; }
 
     /// <summary>For a region in an analysis run, the tables of its sites by name; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, SiteTable>? Parts { get; init; }
 
-    /// <summary>Describes a site's images within its disclosure threshold.</summary>
+    /// <summary>Describes a site's images, subject to the site's disclosure threshold.</summary>
     /// <param name="pictures">The schema that the site derives from its own images.</param>
     /// <param name="counts">
     /// The number of images of each class; null if the class names do not come from the site's images.
@@ -54,7 +56,8 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     };
 
     /// <summary>
-    /// Describes a site's table within its disclosure threshold. Columns that the site or the run excludes are omitted.
+    /// Describes a site's table, subject to the site's disclosure threshold. Columns that the site or the run excludes are
+    /// omitted.
     /// </summary>
     /// <exception cref="MalformedInputException">The table has no label column.</exception>
     public static SiteTable Of(TableProfile profile, TableOptions options, int cellMin)

@@ -6,7 +6,8 @@ namespace FedActors.Computations.Agreement;
 internal static class StudyDescription
 {
     /// <summary>
-    /// Describes a table. A numeric column that the study uses as a category keeps its kind and also lists its levels.
+    /// Describes a table. A numeric column that the study uses as a category is still described as numeric, and its levels are
+    /// listed too.
     /// </summary>
     public static SiteTable Of(StudyTable table, int cellMin) => new(table.Options.Label ?? "",
     [
@@ -15,7 +16,7 @@ internal static class StudyDescription
             column => new SiteColumn(column.Name, ColumnKind.Category) { Words = [], PassedOver = column.Reason }),
     ])
     {
-        // The classes themselves are the levels of the label's column.
+        // An empty list only marks the task as classification. The classes are sent as the levels of the label column.
         Classes = table.Options is { Label: not null, IsRegression: false } ? [] : null,
         CellMin = cellMin,
         GivesSums = false,

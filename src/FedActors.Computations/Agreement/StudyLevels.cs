@@ -1,6 +1,6 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>Decides the levels of a study's category and their order, as R's <c>factor</c> does.</summary>
+/// <summary>Determines the levels of a categorical study column and their order, as R's <c>factor</c> does.</summary>
 internal static class StudyLevels
 {
     // The search for similar levels compares every pair, which would take minutes for a column of identifiers.
@@ -15,7 +15,8 @@ internal static class StudyLevels
         string[] words = [.. found.SelectMany(each => each.Column.Words ?? [])];
         IReadOnlyList<string> distinct = SchemaMerge.Distinct(words);
 
-        // N, O and S at one site are three levels, although each letter also means yes or no in some language.
+        // If one site has the values N, O and S, they are three distinct levels, although each letter abbreviates yes or no in
+        // some language.
         bool isYesNo = merged.Kind == ColumnKind.YesNo
             && found.All(each => each.Column.IsEmpty || each.Column.Kind != ColumnKind.Category);
         if (isYesNo && distinct.Count > 2 && distinct.Any(word => Wording.Key(word) is [not ('y' or 'n' or '0' or '1')]))

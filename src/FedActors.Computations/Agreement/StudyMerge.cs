@@ -1,7 +1,8 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
-/// Merges the sites' descriptions into the columns of a study. Unlike training, it drops no column and merges no rare level.
+/// Merges the sites' descriptions into the columns of a study. Unlike the merge for training, this merge neither drops columns
+/// nor combines rare levels.
 /// </summary>
 internal sealed class StudyMerge
 {
@@ -37,7 +38,8 @@ internal sealed class StudyMerge
         var merge = new SchemaMerge([.. _sites.Select(each => (each.Site, each.Table with { Columns = [.. each.Table.Columns.Select(ForMerge)] }))]);
         var notes = new List<string>();
 
-        // "." expands in table order. Otherwise use the order of the formulas, which readers expect.
+        // If a formula contains ".", keep the table's column order. Otherwise use the order of the formulas, which readers
+        // expect.
         List<string> order = _needs.UsesAllColumns ? [] : [.. Named];
         List<StudyColumn> columns = [.. merge.Columns(notes).Where(IsUsable).Select(ColumnOf).OrderBy(column => (uint)order.IndexOf(column.Name))];
         columns = _features is null ? columns : [.. _features.Arrange(columns, _needs.Outcome!)];
@@ -92,7 +94,8 @@ internal sealed class StudyMerge
 
     private SiteColumn ForMerge(SiteColumn column)
     {
-        // A text such as "not measured" in all rows of one site does not conflict with numbers at other sites.
+        // If all rows of one site contain text such as "not measured", the column does not conflict with numeric columns at
+        // other sites.
         bool isBlank = column.Words?.All(word => Cells.Usual.IsMissingNumber(word)) == true && Found(column.Name).Any(found => found.Column.Words is null);
         return column.Words is null ? column : column with { Kind = ColumnKind.Category, HasOther = false, Words = isBlank ? [] : column.Words };
     }
@@ -113,8 +116,8 @@ internal sealed class StudyMerge
     }
 
     /// <summary>
-    /// A column that is included only in a description of all columns is dropped if no site may disclose it, instead of failing
-    /// the run.
+    /// Returns false for a column that no site may disclose and that no analysis requires. Such a column is dropped instead of
+    /// failing the run.
     /// </summary>
     private bool IsUsable(SchemaColumn column)
     {

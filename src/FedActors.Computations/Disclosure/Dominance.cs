@@ -2,7 +2,7 @@ namespace FedActors.Computations.Disclosure;
 
 /// <summary>
 /// The dominance rule of statistical disclosure control. If a few extreme values account for most of a column's variance, the
-/// largest could be inferred from the mean and standard deviation, so they are excluded from both.
+/// largest could be inferred from the mean and standard deviation, so the extreme values are excluded from both statistics.
 /// </summary>
 internal static class Dominance
 {
@@ -14,7 +14,7 @@ internal static class Dominance
     /// </summary>
     public static ColumnProfile Remove(ColumnProfile column, int cellMin)
     {
-        // For a binary column, the seed node applies the threshold to the number of ones instead.
+        // For a binary column, the seed node applies the disclosure threshold to the number of ones instead.
         if (column.Sample.Count <= cellMin || NumberDisclosure.IsBinary(column))
         {
             return column with { Sample = [] };
@@ -41,7 +41,8 @@ internal static class Dominance
     /// </summary>
     private static ReadOnlySpan<double> WithoutFew(ReadOnlySpan<double> sorted, double mean, double squares, long present, int cellMin)
     {
-        // The sample of a long column may miss some extreme values, but none is farther from the mean than this.
+        // The sample of a long column may miss some extreme values, but no value is farther from the mean than the minimum or
+        // maximum.
         double farthest = Math.Max(mean - sorted[0], sorted[^1] - mean), few = cellMin * farthest * farthest;
         double median = sorted[sorted.Length / 2];
         for (int removed = 1; removed < cellMin && sorted.Length > cellMin && few >= ShareMin * squares; removed++)

@@ -8,7 +8,7 @@ internal static class NumberDisclosure
 {
     /// <param name="rows">The row count that is disclosed with the statistics.</param>
     /// <param name="isMasked">
-    /// Whether the statistics are sent masked, in which case the seed node applies the threshold to counts.
+    /// Whether the statistics are sent masked, in which case the seed node applies the disclosure threshold to counts.
     /// </param>
     public static ColumnProfile Limit(ColumnProfile column, long rows, int cellMin, bool isMasked)
     {
@@ -29,7 +29,7 @@ internal static class NumberDisclosure
             present = rows - cellMin >= cellMin ? rows - cellMin : rows;
         }
 
-        // The minimum and maximum are single rows, so in a long column replace them with the nearest percentiles.
+        // The minimum and maximum each disclose one row's value, so in a long column replace them with the nearest percentiles.
         IReadOnlyList<double> quantiles = cellMin > 1 && column.Present > column.Quantiles.Count && column.Quantiles is [_, var low, .., var high, _]
             ? [.. column.Quantiles.Select(each => Math.Clamp(each, low, high))] : column.Quantiles;
         return column with { Present = present, Squares = present == column.Present ? column.Squares : column.Squares * present / column.Present, Quantiles = quantiles };
@@ -53,8 +53,8 @@ internal static class NumberDisclosure
 
         if (column.Present > quantiles.Count)
         {
-            // Two lower bounds on the number of other rows: each inner quantile represents 1 % of the rows, and no row lies
-            // beyond the extremes.
+            // Take the larger of two lower bounds on the number of rows with another value. One bound uses that each inner
+            // quantile represents 1 % of the rows; the other uses the sum of squares and the column's extremes.
             double farthest = Math.Max(value - quantiles[0], quantiles[^1] - value);
             double squares = column.Squares + (column.Present * Math.Pow(column.Mean - value, 2));
             others = Math.Max((others - 2) * column.Present / (quantiles.Count - 1), squares / (farthest * farthest));

@@ -1,15 +1,16 @@
 namespace FedActors.Computations.Disclosure;
 
 /// <summary>
-/// Suppresses counts below a threshold. Sites apply it to unmasked counts, and seed nodes to the totals that they publish.
+/// Suppresses counts below a disclosure threshold. Sites apply this suppression to unmasked counts, and seed nodes apply it to
+/// the totals that they publish.
 /// </summary>
 internal static class SmallCells
 {
     public static bool IsSmall(long count, int cellMin) => count > 0 && count < cellMin;
 
     /// <summary>
-    /// Sets small counts to 0. The remainder (the total minus the counts) must not be small either, so rows are moved to it
-    /// from the largest count if necessary. No count ever exceeds its true value.
+    /// Sets small counts to 0. The remainder (the total minus the counts) must not be small either, so the largest count is
+    /// reduced if necessary. No count ever exceeds its true value.
     /// </summary>
     /// <param name="rows">The total that is published with the counts.</param>
     public static void Suppress(Span<long> counts, long rows, int cellMin)

@@ -2,7 +2,7 @@ namespace FedActors.Computations.InProcess;
 
 /// <summary>
 /// The aggregator side and site side of a study that runs in one process. Columns are merged as on a cluster, but without
-/// thresholds or policies.
+/// disclosure thresholds or site policies.
 /// </summary>
 internal sealed class LocalStudy
 {
@@ -11,10 +11,10 @@ internal sealed class LocalStudy
     private readonly Func<int, string>? _regionOf;
     private readonly ConcurrentDictionary<(int Site, string Name), AnalysisResult> _kept = new();
 
-    /// <param name="options">The run, after secure aggregation has been decided.</param>
+    /// <param name="options">The run's options, with the use of secure aggregation already resolved.</param>
     /// <param name="regionOf">The name of each site's region, by the site's position; null without regions.</param>
     /// <exception cref="AgreementException">The tables are incompatible.</exception>
-    /// <exception cref="AnalysisFailedException">An analysis does not fit the tables' columns.</exception>
+    /// <exception cref="AnalysisFailedException">An analysis does not match the tables' columns.</exception>
     public LocalStudy(
         FederationOptions options, AnalysisNeeds needs, IEnumerable<(string Site, StudyTable Table)> sites,
         Func<int, string>? regionOf = null)

@@ -2,19 +2,21 @@ namespace FedActors.Computations.InProcess;
 
 /// <summary>The tables of all sites of a study, in one process.</summary>
 /// <param name="Sites">The sites, in ordinal order of their names.</param>
-/// <param name="Notes">Lines for the user about how the files were read.</param>
+/// <param name="Notes">Notes for the user about how the files were read.</param>
 internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)> Sites, IReadOnlyList<string> Notes)
 {
     /// <summary>Reads each site's file, or partitions one table among the sites.</summary>
-    /// <param name="count">The number of sites to partition one table into; null for one site per key.</param>
+    /// <param name="count">
+    /// The number of sites to partition one table into; null for one site per distinct value of the key column.
+    /// </param>
     /// <param name="directory">A directory that overrides the configured location of the files; null for no override.</param>
-    /// <exception cref="MalformedInputException">A table is missing or damaged, or does not fit the analyses.</exception>
+    /// <exception cref="MalformedInputException">A table is missing or damaged, or does not match the analyses.</exception>
     public static LocalTables Read(FederationOptions options, AnalysisNeeds needs, int? count, string? directory)
     {
         var notes = new List<string>();
         SiteRows Open(string file)
         {
-            // The key stays available as a column, because one process has no need to hide it from other sites.
+            // Keep the key column available to analyses, because a single process does not need to hide it from other sites.
             CsvOptions csv = options.Data.Csv with { File = file, Table = options.Data.Csv.Table with { Key = null } };
             SiteRows rows = SiteRows.OpenLocalForStudy(options.Data with { Csv = csv }, directory, needs.Columns,
                 needs.UsesFeatures);

@@ -1,7 +1,7 @@
 namespace FedActors.Computations.InProcess;
 
 /// <summary>Partitions one table among the sites of a study, according to the <c>partition</c> settings.</summary>
-/// <param name="count">The number of sites; null for one site per key.</param>
+/// <param name="count">The number of sites; null for one site per distinct value of the key column.</param>
 internal sealed class SiteDivision(FederationOptions options, Table table, int? count)
 {
     private const int SitesMax = 1000;
@@ -14,7 +14,7 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
 
     private string? Key => options.Data.Csv.Table.Key;
 
-    /// <summary>Reads the key of each row. Call it before <see cref="Divide"/>.</summary>
+    /// <summary>Reads the partition key of each row. Must be called before <see cref="Divide"/>.</summary>
     /// <returns>The key column, or null if there is none.</returns>
     public DividingColumn? ReadKeys()
     {

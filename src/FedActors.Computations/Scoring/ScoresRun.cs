@@ -1,8 +1,8 @@
 namespace FedActors.Computations.Scoring;
 
 /// <summary>
-/// The scoring round that follows a run with secure aggregation. The sites sum their test results for the final model under the
-/// same masks, which gives the overall accuracy without revealing that of any site.
+/// The scoring round that follows a run with secure aggregation. The sites' test results for the final model are also summed by
+/// secure aggregation, which gives the overall accuracy without revealing any site's accuracy.
 /// </summary>
 internal static class ScoresRun
 {
@@ -12,7 +12,7 @@ internal static class ScoresRun
     private const string Infix = ".scores-";
 
     /// <summary>Creates a site's contribution to the round.</summary>
-    /// <param name="tellsStep">Whether the site also adds its own accuracy, anonymously and in steps of 1/20.</param>
+    /// <param name="tellsStep">Whether the site also reports its own accuracy, anonymously and in steps of 0.05.</param>
     public static AddingTrainer PartOf(SiteScores scores, bool tellsStep) =>
         new(LengthFor(scores.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0), rounds: 1, examples: 1, (_, _, part) =>
         {
@@ -26,7 +26,8 @@ internal static class ScoresRun
         };
 
     /// <summary>
-    /// Whether a run ends with a scoring round. Runs with differential privacy do not, because the sums have no noise.
+    /// Whether a run ends with a scoring round. Runs with differential privacy have none, because no noise is added to the
+    /// summed scores.
     /// </summary>
     public static bool Follows(FederationOptions main) => main is { Data.Source: DataSource.Declared } or { Run.Local.WantsMetrics: true }
         && main is { DrawsUpdates: false, Run: { Encryption: not null, Privacy: null, Local.ExamplePrivacy: null } };
@@ -54,8 +55,8 @@ internal static class ScoresRun
     }
 
     /// <summary>
-    /// The length of a site's vector. Named metrics are sent separately, as in any masked round, so without predictions the
-    /// vector is a single zero.
+    /// Returns the length of a site's vector. Named metrics are sent separately, as in any masked round, so the vector is a
+    /// single zero if there are no predictions.
     /// </summary>
     public static int LengthFor(int classes, int outputs) => classes + outputs == 0 ? 1 : ScoreDigits.LengthFor(classes, outputs);
 }

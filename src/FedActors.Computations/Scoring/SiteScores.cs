@@ -4,10 +4,10 @@ namespace FedActors.Computations.Scoring;
 /// <param name="Counts">
 /// The counts of the model's predictions on the test rows; null if there are none or the policy withholds them.
 /// </param>
-/// <param name="Metrics">A script's metrics; null for none.</param>
+/// <param name="Metrics">A training script's metrics; null if there are none.</param>
 internal sealed record SiteScores(ScoreCounts? Counts, IReadOnlyList<NamedMetric>? Metrics)
 {
-    /// <summary>Returns null if there is nothing to contribute.</summary>
+    /// <summary>Creates a site's contribution, or returns null if there are neither counts nor metrics.</summary>
     public static SiteScores? Of(ScoreCounts? counts, IReadOnlyList<NamedMetric>? metrics) =>
         counts is null && metrics is null ? null : new SiteScores(counts, metrics);
 }

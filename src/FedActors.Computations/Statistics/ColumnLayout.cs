@@ -1,17 +1,17 @@
 namespace FedActors.Computations.Statistics;
 
 /// <summary>
-/// The layout of the column statistics in the flat vector that the sites sum. The vector is sent like an update, masked if the
-/// run masks updates. The first round finds each column's approximate mean and scale, and the second measures relative to them,
-/// so that float32 is precise enough.
+/// The layout of the column statistics in the flat vector that the sites sum. The vector is sent like an update, and is masked
+/// if the run uses secure aggregation. The first round finds each column's approximate mean and scale. The second round
+/// measures values relative to those, so that float32 is precise enough.
 /// </summary>
 internal sealed class ColumnLayout
 {
     public const int Rounds = 2;
 
     /// <summary>
-    /// The elements per numeric column and round: the share of rows with a value, and the first and second moments about the
-    /// centre.
+    /// The number of elements per numeric column and round: the share of rows with a value, and the first and second moments
+    /// about the centre.
     /// </summary>
     internal const int Moments = 3;
 
@@ -50,7 +50,7 @@ internal sealed class ColumnLayout
     /// <summary>The number of float32 elements in the vector.</summary>
     public int Length { get; }
 
-    /// <summary>The columns, followed by the label.</summary>
+    /// <summary>The feature columns, followed by the label.</summary>
     internal IReadOnlyList<Field> Fields { get; }
 
     /// <summary>The number of histogram bins per numeric column; 0 if there are too many columns for histograms.</summary>
@@ -68,9 +68,9 @@ internal sealed class ColumnLayout
 
     internal int HistogramOf(int field) => _offsets[field] + (Rounds * Moments);
 
-    /// <summary>Returns the centre and unit relative to which a round measures a numeric column.</summary>
+    /// <summary>Returns the centre and unit by which a round standardises a numeric column.</summary>
     /// <param name="sums">The summed vector after the previous round.</param>
-    /// <param name="round">1 or 2.</param>
+    /// <param name="round">The round number, 1 or 2.</param>
     internal (double Centre, double Unit) FrameOf(ReadOnlySpan<float> sums, int field, int round)
     {
         double unit = Fields[field].Unit;

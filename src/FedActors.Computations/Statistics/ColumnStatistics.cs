@@ -2,7 +2,8 @@ namespace FedActors.Computations.Statistics;
 
 /// <summary>The statistics of one column over the rows of all sites.</summary>
 /// <param name="Missing">
-/// The number of rows without a value, plus those withheld to hide a small cell. If it is above 0, the counts are lower bounds.
+/// The number of rows without a value, plus the rows withheld to hide a small cell. If this number is above 0, the level counts
+/// are lower bounds.
 /// </param>
 internal sealed record ColumnStatistics(string Name, long Missing)
 {

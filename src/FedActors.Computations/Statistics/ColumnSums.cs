@@ -1,22 +1,23 @@
 namespace FedActors.Computations.Statistics;
 
 /// <summary>
-/// Computes one site's contribution to the column sums from its table profile, within its disclosure threshold.
+/// Computes one site's contribution to the column sums from its table profile, subject to its disclosure threshold.
 /// </summary>
 /// <param name="layout">The layout of the vector.</param>
 /// <param name="isMasked">
-/// Whether the contribution is sent masked. If so, counts are exact and the seed node applies the threshold to their totals.
+/// Whether the contribution is sent masked. If so, counts are exact and the seed node applies the disclosure threshold to their
+/// totals.
 /// </param>
 internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int cellMin, bool isMasked)
 {
     /// <summary>
-    /// The reported row count. It excludes rows without a usable label if there are only a few, because the difference from the
-    /// reported number of training rows would reveal them.
+    /// The reported row count. If only a few rows lack a usable label, those rows are excluded, because the difference from the
+    /// reported number of training rows would reveal their number.
     /// </summary>
     public long Rows { get; } = profile.Rows - (Unusable(layout.Fields[^1], profile) is var few && SmallCells.IsSmall(few, cellMin) ? few : 0);
 
     /// <summary>Writes this site's contribution to a round.</summary>
-    /// <param name="round">1 or 2.</param>
+    /// <param name="round">The round number, 1 or 2.</param>
     /// <param name="sums">The summed vector after the previous round.</param>
     /// <param name="part">Receives the contribution. It must have the length of the vector.</param>
     public void Fill(int round, ReadOnlySpan<float> sums, Span<float> part)
@@ -59,7 +60,7 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
         IReadOnlyList<string> words = wanted.Words!;
         if (column.Categories.Count == 0 && Wording.AreYesNo(words))
         {
-            // This site writes the column as 0 and 1, and other sites write it as text.
+            // This site stores the column as 0 and 1, whereas other sites store it as text.
             long ones = (long)Math.Round(column.Present * column.Mean), zeros = column.Present - ones;
             return Wording.YesOrNo(words[0]) == false ? [zeros, ones] : [ones, zeros];
         }

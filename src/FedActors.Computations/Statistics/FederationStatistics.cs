@@ -1,6 +1,6 @@
 namespace FedActors.Computations.Statistics;
 
-/// <summary>The publishable statistics of all sites' rows together.</summary>
+/// <summary>The publishable statistics of the pooled rows of all sites.</summary>
 /// <param name="Columns">The feature columns, followed by the label.</param>
 internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStatistics> Columns)
 {
@@ -69,8 +69,8 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
     }
 
     /// <summary>
-    /// Finds a count that differs only slightly from an earlier run's. If instead the remainders differ only slightly, returns
-    /// the smallest count.
+    /// Finds a count that differs from an earlier run's count by less than the disclosure threshold. If there is none, but the
+    /// numbers of rows in the remaining levels differ that little, returns the smallest count.
     /// </summary>
     private CategoryCount? Revealing(List<CategoryCount> shown, long rowsBefore, IReadOnlyList<CategoryCount> before)
     {

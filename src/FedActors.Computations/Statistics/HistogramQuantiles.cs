@@ -35,8 +35,8 @@ internal static class HistogramQuantiles
                 left -= bins[bin];
             }
 
-            // The range of the data within the outermost bins is unknown, so use their inner edges, which certainly lie within
-            // it.
+            // The range of the data within the outermost bins is unknown, so use those bins' inner edges, which are always
+            // within the data's range.
             double[] edges = ColumnLayout.Edges;
             double place = bin == first ? edges[first] : bin == last ? edges[last - 1]
                 : edges[bin - 1] + (left / bins[bin] * (edges[bin] - edges[bin - 1]));
@@ -51,8 +51,8 @@ internal static class HistogramQuantiles
     public static double[] OfZerosAndOnes(double mean) => [.. Shares.Select(share => share > 1 - mean ? 1.0 : 0.0)];
 
     /// <summary>
-    /// Whether a column holds only 0 and 1. Its mean square then equals its mean, and its rows lie in the bins of those two
-    /// values.
+    /// Whether a column holds only 0 and 1. The mean square of such a column equals its mean, and its rows lie in the bins of
+    /// those two values.
     /// </summary>
     public static bool AreZerosAndOnes(ReadOnlySpan<double> bins, (double Centre, double Unit) frame, double mean, double deviation)
     {

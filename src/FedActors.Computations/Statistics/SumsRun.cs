@@ -9,7 +9,7 @@ internal static class SumsRun
     private const string Infix = ".columns-";
 
     /// <summary>Creates a site's contribution to the rounds.</summary>
-    /// <param name="filled">Receives each contribution in readable form before it is sent.</param>
+    /// <param name="filled">A callback that receives each contribution in readable form before the contribution is sent.</param>
     public static AddingTrainer PartOf(
         ColumnLayout layout, ColumnSums sums, Action<System.Text.Json.Nodes.JsonObject>? filled = null) =>
         new(layout.Length, ColumnLayout.Rounds, sums.Rows, (round, totals, part) =>
@@ -20,7 +20,7 @@ internal static class SumsRun
 
     /// <summary>Returns the name of the statistics run for a main run in a given epoch.</summary>
     /// <param name="restarts">
-    /// The number of restarts in that epoch. Nodes of all releases expect only digits after the infix.
+    /// The number of restarts in the epoch. Nodes of all releases expect only digits after the infix in the run name.
     /// </param>
     public static string NameFor(string run, Epoch epoch, int restarts = 0) => $"{run}{Infix}{(restarts == 0 ? "" : $"0{restarts:D6}")}{epoch.Value}";
 

@@ -1,15 +1,16 @@
 namespace FedActors.Computations.Statistics;
 
 /// <summary>
-/// Finds columns in which some site may use a different unit, because values vary far more between sites than within this one.
-/// Only a site can detect this, because the seed node knows only the totals.
+/// Finds columns for which another site may use a different unit, which shows as far more variation between sites than within
+/// this site. Only a site can detect this, because the seed node knows only the totals.
 /// </summary>
 internal static class UnitDoubt
 {
-    // Among comparable sites, the means differ by less than the values within one site do.
+    // The ratio of the pooled standard deviation to the site's own above which a warning is issued. The means of comparable
+    // sites vary less than the values within one site.
     private const double FarApart = 6;
 
-    /// <summary>Returns a warning for each such column.</summary>
+    /// <summary>Returns a warning for each column whose unit may differ between sites.</summary>
     /// <param name="agreed">The agreed schema, with the means and standard deviations over all sites.</param>
     public static IEnumerable<string> Of(Schema agreed, TableProfile own)
     {

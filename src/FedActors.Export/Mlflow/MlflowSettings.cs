@@ -7,7 +7,7 @@ namespace FedActors.Export.Mlflow;
 /// <param name="Credentials">The Authorization header, or null for none.</param>
 internal sealed record MlflowSettings(Uri Server, AuthenticationHeaderValue? Credentials, SslClientAuthenticationOptions Tls)
 {
-    /// <summary>The name of the experiment that runs belong to.</summary>
+    /// <summary>The name of the MLflow experiment that exported runs are added to.</summary>
     public string? Experiment { get; init; }
 
     public string? ExperimentId { get; init; }

@@ -11,7 +11,9 @@ internal static class MlflowTls
 {
     public const string ServerVariable = "MLFLOW_TRACKING_SERVER_CERT_PATH", ClientVariable = "MLFLOW_TRACKING_CLIENT_CERT_PATH";
 
-    /// <exception cref="IOException">A variable refers to a file that is unreadable or has the wrong contents.</exception>
+    /// <exception cref="IOException">
+    /// An environment variable refers to a file that is unreadable or has invalid contents.
+    /// </exception>
     public static SslClientAuthenticationOptions Of(Func<string, string?> environment) => new()
     {
         CertificateChainPolicy = Read(environment, ServerVariable, "certificates", Trust),

@@ -24,8 +24,8 @@ internal sealed class OtlpExport : IDisposable
     {
         _trouble = log is null ? null : new CollectorFailureLog(log);
 
-        // Only UseOtlpExporter reads the per-signal variables. It exports all three signals, so a disabled signal gets no
-        // source.
+        // Only UseOtlpExporter reads the per-signal environment variables. It exports traces, metrics and logs together, so a
+        // signal is disabled by registering no source for it.
         _sdk = OpenTelemetrySdk.Create(builder =>
         {
             builder.Services.AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace));

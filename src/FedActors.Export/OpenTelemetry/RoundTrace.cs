@@ -3,9 +3,9 @@ using System.Diagnostics;
 namespace FedActors.Export.OpenTelemetry;
 
 /// <summary>
-/// Traces each attempt at a round: a span for the round, a child span for each site's task, and the node's spans below that.
-/// The cost is negligible if <see cref="Source"/> has no listener. Spans may be started, ended and looked up on three different
-/// threads.
+/// Traces each attempt at a round: a span for the round, a child span for each site's task, and the node's spans as children of
+/// the task's span. The cost is negligible if <see cref="Source"/> has no listener. Spans may be started, ended and looked up
+/// on three different threads.
 /// </summary>
 internal sealed class RoundTrace
 {
@@ -17,7 +17,7 @@ internal sealed class RoundTrace
     private Activity? _last;
 
     /// <summary>
-    /// Starts the spans for an event. Their contexts go to the nodes with the tasks, which are sent immediately afterwards.
+    /// Starts the spans for an event. The spans' trace contexts are sent to the nodes with the tasks immediately afterwards.
     /// </summary>
     public void Begin(ExportedRun run, RunEvent happened)
     {

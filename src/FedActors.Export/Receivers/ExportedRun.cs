@@ -9,21 +9,23 @@ internal sealed class ExportedRun
     public Func<ClientId, string> NameOf { get; init; } = client => $"{client}";
 
     /// <summary>
-    /// Reads committed rounds, given the first round and a maximum count. Receivers call it on their own threads to catch up on
-    /// rounds they missed.
+    /// Reads committed rounds, given the first round and a maximum count. Receivers call this function on their own threads to
+    /// catch up on missed rounds.
     /// </summary>
     public Func<int, int, IReadOnlyList<RoundRecord>> Read { get; set; } = (_, _) => [];
 
     /// <summary>
-    /// Whether <see cref="Read"/> also returns the rounds that this process commits. If not, they stay in memory until a slow
-    /// receiver accepts them.
+    /// Whether <see cref="Read"/> also returns the rounds that this process commits. If not, those rounds stay in memory until
+    /// a slow receiver accepts them.
     /// </summary>
     public bool ReadsEveryRound { get; init; }
 
     /// <summary>Whether the records' timestamps are in simulated time.</summary>
     public bool IsVirtualTime { get; init; }
 
-    /// <summary>False for boosted trees, whose series have one step per iteration instead of per round.</summary>
+    /// <summary>
+    /// Whether metrics are exported per round. False for boosted trees, whose series have one step per iteration.
+    /// </summary>
     internal bool ExportsRounds => Options.Study is not { TrainsTrees: true };
 
     /// <summary>The time at which this process started or resumed the run.</summary>
@@ -33,7 +35,7 @@ internal sealed class ExportedRun
     internal Sha256Digest? Best { get; set; }
 
     /// <summary>
-    /// Whether participation may be exported per site. Central differential privacy requires it to stay secret.
+    /// Whether participation may be exported per site. Central differential privacy requires that participation stays secret.
     /// </summary>
     internal bool TellsSites => Options.Run.Privacy?.Mechanism != PrivacyMechanism.Central;
 

@@ -6,7 +6,7 @@ namespace FedActors.Export.Receivers;
 /// </summary>
 internal sealed class ReceiverQueue : IDisposable
 {
-    // A delivery is limited to about one MLflow request, which distinguishes a slow receiver from a hung one.
+    // Each delivery is limited to about one MLflow request, so that a slow receiver can be distinguished from a hung one.
     private const int FiguresMax = 1000, ReadMax = 125;
     private const string Missing = "The run's last metrics were not exported";
 
@@ -142,7 +142,7 @@ internal sealed class ReceiverQueue : IDisposable
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // The receiver's failure has just been reported.
+            // Ignore the exception: the receiver's failure has just been reported.
         }
     }
 
@@ -184,8 +184,8 @@ internal sealed class ReceiverQueue : IDisposable
     }
 
     /// <summary>
-    /// Sends the rounds before the given one that the receiver lacks: those committed by an earlier process or another seed
-    /// node, and those dropped from a full backlog.
+    /// Sends the missing rounds that precede the given round: rounds committed by an earlier process or another seed node, and
+    /// rounds dropped from a full backlog.
     /// </summary>
     private void CatchUp(ExportedRun run, int before)
     {

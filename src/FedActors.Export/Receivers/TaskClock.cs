@@ -11,7 +11,7 @@ internal sealed class TaskClock
     public void Clear() => _asked.Clear();
 
     /// <summary>Processes an event.</summary>
-    /// <returns>The duration of the task whose slot this event ends, or null for other events.</returns>
+    /// <returns>The duration of the task that this event ends, or null if the event ends no task.</returns>
     public TimeSpan? Hear(Instant now, RunEvent happened)
     {
         switch (happened)

@@ -3,11 +3,11 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Export.SitePages;
 
 /// <summary>
-/// A site's own page, which shows its requests and its log from the node's files. It is served next to the dashboard, which
-/// comes from a seed node. The caller handles access control. Thread-safe.
+/// A site's own web page, which shows the site's requests and log from the node's files. The page is served alongside the
+/// dashboard, which comes from a seed node. The caller handles access control. Thread-safe.
 /// </summary>
 /// <param name="name">The site's name in its certificate.</param>
-/// <param name="mayDecide">Whether the page has buttons; it is read-only otherwise.</param>
+/// <param name="mayDecide">Whether the page has buttons for deciding on requests. If false, the page is read-only.</param>
 internal sealed class SitePage(SiteRecords site, string name, string federation, bool mayDecide)
 {
     public const string Path = "/site", CsvPath = "/site-log.csv", VersionPath = "/site-version";
@@ -21,16 +21,16 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
 
     /// <summary>
     /// Returns the content security policy for content from a seed node. Such content shares this page's origin, so it must not
-    /// open the page in a window, frame or worker, or submit a form. <see cref="IsFromScript"/> prevents it from fetching the
-    /// page.
+    /// be able to open the page in a window, frame or worker, or to submit a form. <see cref="IsFromScript"/> prevents such
+    /// content from fetching the page.
     /// </summary>
     public static string Confine(string? policy) =>
         "sandbox allow-scripts allow-same-origin; frame-src 'none'; worker-src 'none'; object-src 'none'"
         + (policy is null ? "" : $", {policy}");
 
     /// <summary>
-    /// Adds a link to this page to the dashboard, or to the notice that no seed node responds. The node adds it because seed
-    /// nodes do not know about site pages.
+    /// Inserts a link to the site's page into the dashboard, or into the notice that no seed node responds. The node inserts
+    /// the link because seed nodes have no information about site pages.
     /// </summary>
     public static byte[] WithLink(byte[] runPage)
     {
@@ -113,7 +113,7 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         }
     }
 
-    /// <returns>Why the decision was not recorded; null if it was.</returns>
+    /// <returns>The reason why the decision was not recorded, or null on success.</returns>
     private string? Decide(IFormCollection form)
     {
         RequestStatus? request = site.Requests().FirstOrDefault(request => request.Digest == form["digest"]);

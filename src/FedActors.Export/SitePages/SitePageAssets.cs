@@ -1,6 +1,8 @@
 namespace FedActors.Export.SitePages;
 
-/// <summary>The style sheet and script of the site's page, and the content security policy that allows only these.</summary>
+/// <summary>
+/// The style sheet and script of the site's page, and the content security policy that allows no other style or script.
+/// </summary>
 internal static class SitePageAssets
 {
     /// <summary>Uses the same colours and sizes as the dashboard.</summary>

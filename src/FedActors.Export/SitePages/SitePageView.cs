@@ -3,7 +3,7 @@ using static FedActors.Export.SitePages.Html;
 namespace FedActors.Export.SitePages;
 
 /// <summary>
-/// A snapshot of the site's page. It never updates itself, so a button always applies to the request shown next to it.
+/// A snapshot of the site's page. The page never updates itself, so a button always applies to the request shown next to it.
 /// </summary>
 /// <param name="Entries">The log entries that match <paramref name="Query"/>, oldest first.</param>
 internal sealed record SitePageView(
@@ -17,7 +17,7 @@ internal sealed record SitePageView(
 
     public IReadOnlyList<SiteResult> Results { get; init; } = [];
 
-    /// <summary>The secret that forms send back; null for a read-only page.</summary>
+    /// <summary>The anti-forgery token that forms send back; null for a read-only page.</summary>
     public string? Token { get; init; }
 
     /// <summary>A value that changes with the requests and decisions. The script polls it to detect a stale page.</summary>

@@ -6,7 +6,7 @@ namespace FedActors.Export.SitePages;
 /// <summary>The section of the site's page that shows results that never left the site.</summary>
 internal static class SiteResultsView
 {
-    /// <param name="results">The results, oldest first. Those of the newest run are expanded.</param>
+    /// <param name="results">The results, oldest first. The results of the newest run are shown expanded.</param>
     public static Html Section(IReadOnlyList<SiteResult> results) => If(results.Count > 0, $"""
         <section id="results"><h2>Results for this site only</h2>
           <p class="soft">They were computed here and have not left the site.</p>

@@ -37,7 +37,7 @@ internal sealed class EventFolder
         Directory.Exists(path) ? Directory.EnumerateFiles(path, "*tfevents*").Order(StringComparer.Ordinal) : [];
 
     /// <summary>
-    /// Appends the metrics that the folder does not have yet. If the disk is full, none of them counts as written.
+    /// Appends the metrics that the folder does not have yet. If the disk is full, none of the metrics is recorded as written.
     /// </summary>
     public void Write(IEnumerable<News.Measured> news)
     {
@@ -83,8 +83,8 @@ internal sealed class EventFolder
     }
 
     /// <summary>
-    /// Returns the name of a new file. TensorBoard orders files by the timestamp in their names, so it must exceed that of
-    /// every existing file, even after a restart within the same second.
+    /// Returns the name of a new file. TensorBoard orders files by the timestamp in their names, so the new timestamp must be
+    /// later than all existing ones, even after a restart within the same second.
     /// </summary>
     private string NameOfNext()
     {

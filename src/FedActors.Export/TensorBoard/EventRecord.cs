@@ -15,7 +15,7 @@ internal static class EventRecord
     // An upper bound for a scalar record. A larger length indicates corruption.
     private const int LengthMax = 1 << 20;
 
-    // An upper bound for the size of a message without its text.
+    // An upper bound for the size of a message in bytes, excluding its text.
     private const int FieldsBytesMax = 64;
 
     public static byte[] Version(double wallTime) => Frame(FileVersion, output =>
@@ -83,7 +83,7 @@ internal static class EventRecord
             {
                 case 2: step = input.ReadInt64(); break;
                 case 5:
-                    // A summary of one value, whose first field is the tag.
+                    // The Summary message holds one value, whose first field is the tag.
                     input.ReadLength();
                     input.ReadTag();
                     input.ReadLength();

@@ -28,17 +28,17 @@ internal sealed class TensorBoardFiles(string directory) : IRunReceiver
 
     public void End(News.Ended end)
     {
-        // Files are complete after each write.
+        // Nothing to do: the files are complete after each write.
     }
 
     public void Dispose()
     {
-        // No file stays open between writes.
+        // Nothing to release: no file stays open between writes.
     }
 
     /// <summary>
-    /// Returns the folder named after the run. If a different run already uses it, returns the first free one of name-2, name-3
-    /// and so on.
+    /// Returns the folder named after the run. If a different run already uses that folder, returns the first unused folder
+    /// among name-2, name-3 and so on.
     /// </summary>
     private string FolderOf(string name)
     {

@@ -1,6 +1,6 @@
 namespace FedActors.Hocon.Reading;
 
-/// <summary>Helpers for names in error messages: spelling suggestions and the file spelling of enum members.</summary>
+/// <summary>Helpers for names in error messages: spelling suggestions, and the kebab-case names of enum members.</summary>
 internal static class Names
 {
     /// <summary>Returns the allowed name that the user most likely meant, or null if none is close.</summary>

@@ -56,7 +56,8 @@ internal static class Concatenation
             }
         }
 
-        // A single value next to absent ones keeps its type, so ${?missing}5 is still a number.
+        // A single value that is concatenated only with undefined substitutions keeps its type, so ${?missing}5 is still a
+        // number.
         var joined = text.ToString();
         var only = (HoconScalar)present[0].Leaf!;
         return present.Count == 1 && only.Text == joined

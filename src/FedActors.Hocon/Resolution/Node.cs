@@ -18,7 +18,9 @@ internal sealed class ScalarNode(HoconScalar value) : Node(value.Origin)
     public HoconScalar Value { get; } = value;
 }
 
-/// <summary>A value that must be computed. It records that it is in progress, so that self-references can be detected.</summary>
+/// <summary>
+/// A value that must be computed. The node is flagged during its computation, so that self-references can be detected.
+/// </summary>
 internal abstract class ComputedNode(HoconOrigin origin) : Node(origin)
 {
     public bool InProgress { get; set; }
@@ -43,7 +45,7 @@ internal sealed class ReferenceNode(KeyPath target, HoconOrigin origin) : Comput
     /// <summary>The path at which the file was included. The target is first looked up under this prefix.</summary>
     public required KeyPath Prefix { get; init; }
 
-    /// <summary>The setting that the substitution is part of, for errors.</summary>
+    /// <summary>The path of the setting that contains the substitution, for error messages.</summary>
     public required KeyPath Place { get; init; }
 
     public required bool Optional { get; init; }
@@ -80,10 +82,10 @@ internal sealed class View
         Parts = parts;
     }
 
-    /// <summary>No value was set.</summary>
+    /// <summary>The view of a key that has no value.</summary>
     public static View Undefined { get; } = new(null, []);
 
-    /// <summary>No value was set, except values that are currently being computed.</summary>
+    /// <summary>The view of a key whose only values are still being computed, which indicates a cycle.</summary>
     public static View Cycle { get; } = new(null, []);
 
     /// <summary>A resolved string, number, boolean, null or list.</summary>

@@ -28,7 +28,7 @@ internal sealed class ObjectNode(HoconOrigin origin) : Node(origin)
         SlotOf(path[0], keyOrigin).Put(value);
     }
 
-    /// <summary>Merges a later object into this one. Its nodes are moved, so it must not be used again.</summary>
+    /// <summary>Merges a later object into this one. The later object's nodes are moved, so it must not be used again.</summary>
     public void MergeOver(ObjectNode later)
     {
         foreach (var (name, slot) in later._slots)

@@ -4,9 +4,9 @@ namespace FedActors.Hocon.Resolution;
 /// Resolves the parsed nodes into the final tree: merges objects, follows substitutions and joins concatenations.
 /// </summary>
 /// <remarks>
-/// Every key keeps all of its assignments (see <see cref="Slot"/>). A substitution that reaches a value which is being computed
-/// sees only the assignments before that value. This rule implements the specification's self-reference (<c>path =
-/// ${path}":/more"</c>), and detects a cycle if there is no earlier assignment.
+/// Every key keeps all of its assignments (see <see cref="Slot"/>). If a substitution reaches a value that is still being
+/// computed, only the assignments before that value are considered. This rule implements the specification's self-reference
+/// (<c>path = ${path}":/more"</c>), and detects a cycle if there is no earlier assignment.
 /// </remarks>
 internal sealed class Resolver(ObjectNode root, Func<string, string?>? environment, bool keepsUndefined = false)
 {
@@ -105,7 +105,10 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         return View.Of(parts);
     }
 
-    /// <summary>Counts the assignments before the oldest one that is being computed. A self-reference sees only those.</summary>
+    /// <summary>
+    /// Counts the assignments that precede the oldest assignment still being computed. A self-reference can refer only to
+    /// those.
+    /// </summary>
     private int UsableLayers(IReadOnlyList<Node> layers)
     {
         _steps += layers.Count;

@@ -3,18 +3,18 @@ using System.Text.RegularExpressions;
 namespace FedActors.Hocon.Syntax;
 
 /// <summary>
-/// Diagnoses common mistakes that come from other notations. Each check returns a message with the fix, or null if it does not
-/// apply.
+/// Diagnoses common mistakes caused by using the syntax of other formats. Each check returns a message with the fix, or null if
+/// the mistake is not present.
 /// </summary>
 internal static partial class LikelyCause
 {
     private const string SingleQuotes = "'\u2018\u2019\u201a\u201b", DoubleQuotes = "\u201c\u201d\u201e\u201f\u00ab\u00bb";
 
-    /// <summary>Detects a number such as 0,05, whose decimal comma has ended the setting.</summary>
+    /// <summary>Detects a number such as 0,05, whose decimal comma was parsed as the end of the setting.</summary>
     /// <param name="at">The position where the number starts.</param>
     /// <param name="isInList">
-    /// Whether the number is in a list. There, <c>[0,5]</c> is two numbers, and only a form such as <c>0,05</c> is clearly a
-    /// mistake.
+    /// Whether the number is in a list. In a list, <c>[0,5]</c> is two numbers, and only a form such as <c>0,05</c> is clearly
+    /// a mistake.
     /// </param>
     public static string? DecimalComma(string text, int at, bool isInList)
     {
@@ -41,8 +41,8 @@ internal static partial class LikelyCause
             return null;
         var others = text.Skip(1).Count((isSingle ? SingleQuotes : DoubleQuotes).Contains);
         var isClosed = others == 1 && (isSingle ? SingleQuotes : DoubleQuotes).Contains(text[^1]);
-        // An unclosed apostrophe may be a legitimate start of a text. An unclosed typographic quote was cut off by a comma or
-        // comment.
+        // A string may legitimately start with an apostrophe that is never closed. An unclosed typographic quote means that a
+        // comma or comment cut the string short.
         if (!isClosed && (isSingle || others > 0))
             return null;
         var inner = isClosed ? text[1..^1].Trim() : "...";
@@ -68,7 +68,10 @@ internal static partial class LikelyCause
         return $"Write a path as \"{path.Replace('\\', '/')}\" or \"{path.Replace(@"\", @"\\", StringComparison.Ordinal)}\".";
     }
 
-    /// <summary>Whether an include statement starts here, as opposed to text that merely starts with the word.</summary>
+    /// <summary>
+    /// Whether an include statement starts at the given position, as opposed to text that merely starts with the word
+    /// "include".
+    /// </summary>
     public static bool IsInclude(string text, int at) => Include().IsMatch(text, at);
 
     // The "name" group matches if the digits after the comma are a setting's name, as in a=1,05=2.

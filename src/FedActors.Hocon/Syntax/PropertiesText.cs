@@ -54,7 +54,7 @@ internal static class PropertiesText
         if (value < line.Length && line[value] is '=' or ':')
             value++;
         var written = line[value..].TrimStart();
-        // Java would silently drop the backslashes of C:\data.
+        // Java's parser would silently drop the backslashes in a path such as C:\data.
         if (written is [var drive, ':', '\\', not '\\', ..] && char.IsAsciiLetter(drive))
             throw new HoconException(origin, "", "found a path whose backslashes are read as escape sequences. Write it as "
                 + $"{written.Replace('\\', '/')}.");

@@ -11,7 +11,9 @@ internal abstract class HoconValue
 
     public HoconKind Kind { get; }
 
-    /// <summary>Where the value was written. For a substituted value, this is the location of the original.</summary>
+    /// <summary>
+    /// The location where the value was written. For a substituted value, this is the location of the original.
+    /// </summary>
     public HoconOrigin Origin { get; }
 
     /// <summary>
@@ -36,7 +38,7 @@ internal abstract class HoconValue
 /// <summary>The six kinds of resolved value, the same as those of JSON.</summary>
 internal enum HoconKind
 {
-    /// <summary>The value <c>null</c>: present in the text, and read as "not set".</summary>
+    /// <summary>The literal <c>null</c>, which is treated as "not set".</summary>
     Null,
 
     /// <summary>The literal <c>true</c> or <c>false</c>.</summary>
@@ -51,7 +53,7 @@ internal enum HoconKind
     /// <summary>A list of values.</summary>
     Array,
 
-    /// <summary>Named values.</summary>
+    /// <summary>An object: a set of named values.</summary>
     Object,
 }
 
@@ -68,7 +70,7 @@ internal readonly record struct HoconOrigin(string File, int Line, int Column)
 /// <summary>A string, number, boolean or null.</summary>
 internal sealed class HoconScalar : HoconValue
 {
-    /// <param name="text">The text. A number, boolean or null is given exactly as it was written.</param>
+    /// <param name="text">The value's text. A number, boolean or null is given exactly as it was written.</param>
     public HoconScalar(HoconKind kind, string text, HoconOrigin origin)
         : base(kind, origin)
     {
@@ -97,7 +99,7 @@ internal sealed class HoconArray : HoconValue
     internal override double Weight { get; }
 }
 
-/// <summary>Named resolved values, in the order in which the names were first set.</summary>
+/// <summary>An object of resolved values, in the order in which their names were first set.</summary>
 internal sealed class HoconObject : HoconValue
 {
     private readonly OrderedDictionary<string, HoconField> _fields;

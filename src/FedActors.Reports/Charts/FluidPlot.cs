@@ -23,7 +23,7 @@ internal sealed class FluidPlot
         _svg.Append($"<svg x=\"{(isLeft ? 0 : 100)}%\" y=\"{y:0.##}%\"><path class=\"{style}\" ")
             .Append($"d=\"M0 0l{(isLeft ? 7 : -7)} -4v8z\"/></svg>");
 
-    /// <param name="dx">An offset in pixels.</param>
+    /// <param name="dx">The horizontal offset in pixels.</param>
     public void Text(double x, double y, int dx, int dy, string style, string text) => _svg.Append(
         $"<text class=\"{style}\" x=\"{x:0.##}%\" y=\"{y:0.##}%\" dx=\"{dx}\" dy=\"{dy}\">{SvgCanvas.Escape(text)}</text>");
 
@@ -31,7 +31,7 @@ internal sealed class FluidPlot
         _svg.Append($"\n<svg viewBox=\"0 0 100 100\" preserveAspectRatio=\"none\"><polyline class=\"{style}\" points=\"")
             .AppendJoin(' ', points.Select(point => $"{point.X:0.##},{point.Y:0.##}")).Append("\"/></svg>");
 
-    /// <summary>Draws both axes with their ticks, and the name of the horizontal one.</summary>
+    /// <summary>Draws both axes with their ticks, and the title of the horizontal axis.</summary>
     public void Axes(IEnumerable<(double At, string Label)> along, IEnumerable<(double At, string Label)> across, string name)
     {
         foreach ((double y, string label) in across)

@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Charts;
 
-/// <summary>A forest plot as one strip for each row of a table, so that labels and figures remain text.</summary>
+/// <summary>A forest plot drawn as one SVG strip for each table row, so that labels and numbers remain HTML text.</summary>
 internal sealed class ForestPlot
 {
     // Limits on the axis range, so that one wide interval does not squeeze the others into points. Clipped intervals end in an
@@ -34,8 +34,10 @@ internal sealed class ForestPlot
         return new ForestPlot(value => 100 * Math.Log(value / ticks[0]) / Math.Log(ticks[^1] / ticks[0]), ticks, 1);
     }
 
-    /// <param name="interval">Null for a row without an estimate.</param>
-    /// <param name="isReference">Whether the row is a reference level, which gets an open mark on the line.</param>
+    /// <param name="interval">The estimate and its confidence interval, or null for a row without an estimate.</param>
+    /// <param name="isReference">
+    /// Whether the row is a reference level, which is drawn as a hollow marker on the reference line.
+    /// </param>
     public string Strip(Interval? interval, bool isReference = false)
     {
         var strip = new FluidPlot("strip", null);

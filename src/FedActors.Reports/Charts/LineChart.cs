@@ -36,7 +36,8 @@ internal sealed record LineChart
         (double low, double high) = (points.Min(p => p.Value), points.Max(p => p.Value));
         var along = new Axis(Left, Width - Right, points[0].Along, points[^1].Along, 6, IsAlongWhole, isTight: true);
 
-        // An axis fitted to the data would make one misclassified row look like a collapse.
+        // Use a wide range. On an axis fitted tightly to the data, one misclassified row would look like a large drop in
+        // quality.
         (double min, double max) = IsShare || IsScore ? (Math.Min(low, 0.5), 1) : (Math.Min(low, 0), Math.Max(high, 0));
         var across = new Axis(Height - Bottom, Top, min, max > min ? max : 1, 5);
         var svg = new SvgCanvas(Width, Height, Title,

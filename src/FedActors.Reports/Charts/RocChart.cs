@@ -1,8 +1,8 @@
 namespace FedActors.Reports.Charts;
 
 /// <summary>
-/// ROC curves on logarithmic axes. Identifying a few members with almost no false positives is a serious leak, and linear axes
-/// hide it.
+/// ROC curves of membership inference attacks, on logarithmic axes. Identifying a few training examples with almost no false
+/// positives is a serious leak, which linear axes would hide.
 /// </summary>
 /// <remarks>N. Carlini et al., "Membership inference attacks from first principles", IEEE S&amp;P 2022, section II-C.</remarks>
 internal static class RocChart

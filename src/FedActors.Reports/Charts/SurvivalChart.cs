@@ -3,10 +3,12 @@ namespace FedActors.Reports.Charts;
 /// <summary>Kaplan-Meier curves with confidence bands, and the numbers at risk under the time axis.</summary>
 internal static class SurvivalChart
 {
-    /// <summary>The number of colours in the palette, which readers with a colour vision deficiency can distinguish.</summary>
+    /// <summary>
+    /// The number of colours in the palette. Readers with a colour vision deficiency can distinguish all of them.
+    /// </summary>
     public const int CurvesMax = 6;
 
-    /// <summary>More bands than this hide the curves.</summary>
+    /// <summary>The maximum number of confidence bands to draw. More bands would obscure the curves.</summary>
     public const int BandsMax = 4;
 
     /// <param name="end">The last time on the axis, shared by all panels of an analysis. Must be positive.</param>

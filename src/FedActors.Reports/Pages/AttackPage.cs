@@ -11,7 +11,7 @@ internal sealed class AttackPage(string attack, string source)
 
     /// <summary>
     /// Adds the ROC curves of the likelihood-ratio attack on several models. The loss-threshold attack is omitted, because it
-    /// identifies no members at low false-positive rates.
+    /// identifies no training examples at low false-positive rates.
     /// </summary>
     public void AddCurves(string title, IReadOnlyList<MembershipRow> rows) =>
         Section(title, RocChart.Draw(title, [.. rows.Select(row => (row.Setting, row.ByLikelihoodRatio.Found))]));

@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>A headline number of a privacy plan's page.</summary>
+/// <summary>A headline number on a privacy plan's page.</summary>
 /// <param name="Value">The formatted value.</param>
-/// <param name="Detail">The unit, or what the value refers to.</param>
+/// <param name="Detail">The value's unit, or a phrase that explains the value.</param>
 internal sealed record PlanFigure(string Name, string Value, string Detail);

@@ -4,7 +4,7 @@ namespace FedActors.Reports.Pages;
 /// <param name="Noise">Lines that state the calibrated noise or its privacy cost.</param>
 /// <param name="Curve">Epsilon at selected rounds, including the last.</param>
 /// <param name="Figures">The headline numbers.</param>
-/// <param name="Costs">Lines on how the noise affects learning and what the accounting covers.</param>
+/// <param name="Costs">Lines that describe how the noise affects learning and what the privacy accounting covers.</param>
 /// <param name="Json">All numbers as one JSON object on one line.</param>
 internal sealed record PlanText(
     string Question, IReadOnlyList<string> Noise, string Accountant, IReadOnlyList<EpsilonPoint> Curve, IReadOnlyList<PlanFigure> Figures, IReadOnlyList<string> Costs, string Json)

@@ -29,7 +29,7 @@ internal sealed record ReportContents
     /// <summary>An SVG chart of how the data is divided among sites, or null if the run has no data.</summary>
     public string? PartitionSvg { get; init; }
 
-    /// <summary>Collects the contents from the log of a finished run.</summary>
+    /// <summary>Collects the report's contents from the log of a finished run.</summary>
     public static ReportContents Of(
         RunLog log, RunSummary summary, string description, string command, bool isVirtualTime, string? partitionSvg) => new()
         {

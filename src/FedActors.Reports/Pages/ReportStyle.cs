@@ -1,8 +1,8 @@
 namespace FedActors.Reports.Pages;
 
 /// <summary>
-/// The report's style sheet, in a light or dark theme. Outcomes have the dashboard's colours: blue is counted, amber is late,
-/// red is failed and grey is declined.
+/// The report's style sheet, with a light and a dark theme. Task outcomes use the dashboard's colours: blue for counted, amber
+/// for late, red for failed and grey for declined.
 /// </summary>
 internal static class ReportStyle
 {

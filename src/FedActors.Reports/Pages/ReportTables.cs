@@ -49,8 +49,8 @@ internal static class ReportTables
     }
 
     /// <summary>
-    /// Returns a metric's column name, with a prefix if it collides with another column or would be read as a spreadsheet
-    /// formula.
+    /// Returns a metric's column name. A prefix is added if the name collides with another column or would be read as a
+    /// spreadsheet formula.
     /// </summary>
     private static string ColumnOf(string label, string[] taken)
     {

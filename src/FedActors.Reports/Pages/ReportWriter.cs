@@ -6,7 +6,7 @@ namespace FedActors.Reports.Pages;
 /// </summary>
 internal static class ReportWriter
 {
-    /// <summary>The page, relative to the report's directory.</summary>
+    /// <summary>The file name of the page, relative to the report's directory.</summary>
     public const string PageName = "index.html";
 
     public const string SummaryName = "summary.json";
@@ -108,7 +108,8 @@ internal static class ReportWriter
         bool isPartial = name.EndsWith(PartialEnding, StringComparison.Ordinal);
         name = isPartial ? name[..^PartialEnding.Length] : name;
 
-        // A user's data file could also be named survival.csv. It counts as a report file only if a summary is next to it.
+        // A user's data file could also be named survival.csv, so such a file counts as part of a report only if the directory
+        // also contains a summary.
         bool isResult = ResultCsv.IsName(name) && (isPartial || File.Exists(Path.Combine(Path.GetDirectoryName(path)!, SummaryName)));
         return (Names.Contains(name) || isResult) && !Directory.Exists(path);
     }

@@ -6,8 +6,9 @@ internal static class SharedStyle
     private const int DigestShown = 12;
 
     /// <summary>
-    /// Shades each edge of a <c>scroll</c> element that hides content, because phones show no scroll bar. The shadows are fixed,
-    /// and covers that move with the content hide them at the ends. The page must define the CSS variables card and soft.
+    /// Shades each edge of a <c>scroll</c> element beyond which content is hidden, because phones show no scroll bar. The
+    /// shadows are fixed; overlays that scroll with the content cover them at either end. The page must define the CSS
+    /// variables <c>--card</c> and <c>--soft</c>.
     /// </summary>
     public const string Css = """
 

@@ -1,12 +1,12 @@
 namespace FedActors.Reports.PrivacyPlans;
 
 /// <summary>
-/// The example-level privacy cost for a site that takes part in every round, computed with the same accountant as its node
-/// uses.
+/// The example-level privacy cost for a site that takes part in every round, computed with the same privacy accountant that the
+/// site's node uses.
 /// </summary>
 internal sealed record ExamplePlan : NoisePlan
 {
-    /// <summary><c>dp-sgd</c> or <c>dp-ftrl</c>.</summary>
+    /// <summary>The privacy mechanism: <c>dp-sgd</c> or <c>dp-ftrl</c>.</summary>
     public required string Mechanism { get; init; }
 
     /// <summary>The number of examples at the site.</summary>
@@ -25,13 +25,13 @@ internal sealed record ExamplePlan : NoisePlan
 
     /// <summary>Returns the plan that meets a target epsilon.</summary>
     /// <param name="local">
-    /// Training settings with <see cref="LocalTraining.ExamplePrivacy"/>. Its noise multiplier is replaced by the calibrated
-    /// one.
+    /// Training settings with <see cref="LocalTraining.ExamplePrivacy"/>. The configured noise multiplier is replaced by the
+    /// calibrated one.
     /// </param>
     /// <param name="examples">The number of examples at the site, at least 1.</param>
     /// <param name="rounds">The number of rounds in which the site trains, at least 1.</param>
     /// <param name="dimension">The number of model parameters, or null if unknown.</param>
-    /// <param name="epsilon">The target; must be positive and finite.</param>
+    /// <param name="epsilon">The target epsilon; must be positive and finite.</param>
     public static ExamplePlan For(LocalTraining local, long examples, int rounds, int? dimension, double epsilon)
     {
         ExamplePrivacy privacy = Require(local, examples);
@@ -63,8 +63,8 @@ internal sealed record ExamplePlan : NoisePlan
     }
 
     /// <summary>
-    /// Returns the plan of the site that spends the most. This is not always the smallest site: one example beyond a full batch
-    /// adds a step to every epoch.
+    /// Returns the plan of the site that spends the most privacy budget. That is not always the smallest site: one example
+    /// beyond a full batch adds a step to every epoch.
     /// </summary>
     /// <param name="examples">The number of examples at each site.</param>
     public static ExamplePlan OfCostliest(LocalTraining local, IEnumerable<long> examples, int rounds, int? dimension)

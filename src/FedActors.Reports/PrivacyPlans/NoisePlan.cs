@@ -21,7 +21,8 @@ internal abstract record NoisePlan
     public double? WantedEpsilon { get; init; }
 
     /// <summary>
-    /// The standard deviation of the accounted noise on the sum of a cohort or batch, divided by the clip bound.
+    /// The standard deviation of the noise on the sum of a cohort or batch, as assumed by the accountant, divided by the clip
+    /// bound.
     /// </summary>
     public required double NoiseMultiplier { get; init; }
 
@@ -30,7 +31,10 @@ internal abstract record NoisePlan
 
     public double Epsilon => Curve[^1].Epsilon;
 
-    /// <summary>The clip bound divided by the noise on one coordinate of the mean.</summary>
+    /// <summary>
+    /// The signal-to-noise ratio per coordinate: the clip bound divided by the standard deviation of the noise on one
+    /// coordinate of the mean.
+    /// </summary>
     public abstract double CoordinateSignal { get; }
 
     /// <summary>The clip bound divided by the norm of the noise vector, or null if the dimension is unknown.</summary>

@@ -2,14 +2,16 @@ namespace FedActors.Reports.PrivacyPlans;
 
 /// <summary>The noise that each site of a full cohort adds to its update under distributed differential privacy.</summary>
 /// <param name="NoiseMultiplier">The standard deviation of one site's noise, divided by the clip bound.</param>
-/// <param name="Deviation">The standard deviation in ring units, as sent to the site.</param>
-/// <param name="RingExponent">One ring unit is 2^-RingExponent.</param>
+/// <param name="Deviation">The standard deviation of one site's noise in fixed-point units, as sent to the site.</param>
+/// <param name="RingExponent">One fixed-point unit is 2^-RingExponent.</param>
 /// <param name="SurvivorsMin">
-/// The fewest updates with which a round is unmasked. Fewer would carry less noise than is accounted for.
+/// The minimum number of updates required to unmask a round. A sum of fewer updates would carry less noise than the accountant
+/// assumes.
 /// </param>
 /// <param name="ColludersMax">The number of sites that may reveal their noise to the aggregator.</param>
 /// <param name="LeastMultiplier">
-/// The noise multiplier that remains with the fewest survivors and the most colluders. Never below the accounted one.
+/// The noise multiplier that remains in the worst case, with the fewest surviving sites and the most colluding sites. It is
+/// never below the multiplier that the accountant assumes.
 /// </param>
 /// <param name="WholeMultiplier">
 /// The noise multiplier of the sum without dropouts, which is the noise that the model receives.
@@ -17,7 +19,7 @@ namespace FedActors.Reports.PrivacyPlans;
 internal sealed record NoiseShares(
     double NoiseMultiplier, long Deviation, int RingExponent, int SurvivorsMin, int ColludersMax, double LeastMultiplier, double WholeMultiplier)
 {
-    /// <summary>Returns the shares of a run, or null if its sites add no noise.</summary>
+    /// <summary>Returns the per-site noise shares of a run, or null if its sites add no noise.</summary>
     /// <param name="run">The run's options, which must include the model's dimension if updates are masked.</param>
     internal static NoiseShares? Of(RunOptions run)
     {

@@ -23,12 +23,12 @@ internal sealed record PrivacyPlan : NoisePlan
     public required double SamplingRate { get; init; }
 
     /// <summary>
-    /// The noise multiplier that the PLD accountant requires. Null if the noise was given, or if that accountant does not
-    /// support its distribution.
+    /// The noise multiplier that the PLD accountant requires. Null if the noise multiplier was specified, or if that accountant
+    /// does not support the noise distribution.
     /// </summary>
     public double? NoiseMultiplierPld { get; init; }
 
-    /// <summary>The noise multiplier that the RDP accountant requires, or null if the noise was given.</summary>
+    /// <summary>The noise multiplier that the RDP accountant requires, or null if the noise multiplier was specified.</summary>
     public double? NoiseMultiplierRdp { get; init; }
 
     /// <summary>The noise that each site adds, or null if the aggregator adds all of it.</summary>
@@ -49,8 +49,8 @@ internal sealed record PrivacyPlan : NoisePlan
     public override double CoordinateSignal => Cohort / SumMultiplier;
 
     /// <summary>
-    /// The cohort size at which the noise norm equals the clip bound at the same sampling rate, or null if the dimension is
-    /// unknown.
+    /// The cohort size at which the norm of the noise equals the clip bound, assuming the same sampling rate; null if the
+    /// dimension is unknown.
     /// </summary>
     public double? CohortForEvenSignal => Dimension is { } d ? Math.Ceiling(SumMultiplier * Math.Sqrt(d)) : null;
 

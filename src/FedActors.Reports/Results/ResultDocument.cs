@@ -42,7 +42,7 @@ internal sealed class ResultDocument
     public void Figure(string caption, string html) =>
         Append($"<figure>\n{html}<figcaption><b>Figure {++_figureCount}.</b> {Text(caption)}</figcaption>\n</figure>\n");
 
-    /// <summary>Adds a table. One that is too wide to print is split into blocks that repeat the row names.</summary>
+    /// <summary>Adds a table. A table that is too wide to print is split into blocks that repeat the row names.</summary>
     public void Table(ResultTable table)
     {
         int columns = table.Rows.Append(table.Header).Max(row => row.Count) - 1;

@@ -1,8 +1,9 @@
 namespace FedActors.Reports.Results;
 
 /// <summary>
-/// The style of tables and figures inside an element with the class <c>results</c>. The page must define the CSS variables ink,
-/// soft, rule and card. Curves use the Okabe-Ito palette and also differ in their dash patterns.
+/// The style of tables and figures inside an element with the class <c>results</c>. The page must define the CSS variables
+/// <c>--ink</c>, <c>--soft</c>, <c>--rule</c> and <c>--card</c>. Curves use the Okabe-Ito palette and also differ in their dash
+/// patterns.
 /// </summary>
 internal static class ResultStyle
 {

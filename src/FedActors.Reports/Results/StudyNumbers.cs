@@ -43,8 +43,8 @@ internal static partial class StudyNumbers
     }
 
     /// <summary>
-    /// Formats an estimate as <c>0.412 (0.163)</c>. The error has three significant digits, and the estimate the same number of
-    /// decimals.
+    /// Formats an estimate as <c>0.412 (0.163)</c>. The standard error has three significant digits, and the estimate has the
+    /// same number of decimal places.
     /// </summary>
     public static string WithError(double estimate, double error) =>
         $"{Fixed(estimate, Decimals(error, 3))} ({Fixed(error, Decimals(error, 3))})";

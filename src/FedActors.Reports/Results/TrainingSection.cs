@@ -5,7 +5,7 @@ namespace FedActors.Reports.Results;
 /// <summary>The feature importance and the learning curve of boosted trees.</summary>
 internal static class TrainingSection
 {
-    // The CSV file has all features and iterations.
+    // Limits on the features and curve points shown on the page. The CSV file has all features and iterations.
     private const int FeaturesShownMax = 20, PointsMax = 500;
 
     /// <summary>Returns the table of the most important features, or null if the trees have no splits.</summary>

@@ -2,7 +2,7 @@ using static FedActors.Reports.Results.ResultDocument;
 
 namespace FedActors.Reports.Results;
 
-/// <summary>A model's performance on held-out rows, for the report of a study and that of a trained model.</summary>
+/// <summary>The report section on a model's performance on held-out rows. Used for both studies and trained models.</summary>
 internal static class ValidationSection
 {
     /// <summary>Each score's display name and CSV key.</summary>

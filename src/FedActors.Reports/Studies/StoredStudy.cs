@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace FedActors.Reports.Studies;
 
-/// <summary>A finished run of analyses, as a seed node returns it to operators.</summary>
+/// <summary>A finished run of analyses, in the form that a seed node returns to operators.</summary>
 internal sealed record StoredStudy(StudyResult Result, StudyFacts Facts);
 
 [JsonSourceGenerationOptions(

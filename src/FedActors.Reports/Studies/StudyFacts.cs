@@ -41,5 +41,5 @@ internal sealed record StudyFacts(string Run, StudyHost Host)
     public string? Command { get; init; }
 }
 
-/// <summary>Where a study ran. Only on a cluster do the rows stay at separate sites.</summary>
+/// <summary>The environment in which a study ran. The rows stay at separate sites only on a cluster.</summary>
 internal enum StudyHost { Process, Simulation, Cluster }

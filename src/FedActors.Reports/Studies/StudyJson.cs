@@ -29,7 +29,7 @@ internal static class StudyJson
         return json;
     }
 
-    /// <summary>Adds the properties that the summary of any trained model has.</summary>
+    /// <summary>Adds the summary properties that are common to all trained models.</summary>
     private static void AddTo(JsonObject json, TreeSummary trees)
     {
         ModelMetrics? metrics = trees.Metrics;

@@ -3,7 +3,8 @@ using static FedActors.Reports.Results.ResultDocument;
 namespace FedActors.Reports.Studies;
 
 /// <summary>
-/// The HTML page of a study's report, ordered like the results of a paper. It is self-contained and has no scripts.
+/// The HTML page of a study's report, ordered like the results section of a paper. The page is self-contained and has no
+/// scripts.
 /// </summary>
 internal static class StudyPage
 {

@@ -1,7 +1,8 @@
 namespace FedActors.Reports.Studies;
 
 /// <summary>
-/// The report's prose on methods, protections and the run. Every sentence is derived from a fact about the run.
+/// Generates the report's paragraphs on methods, privacy protections and the run. Every sentence is derived from a fact about
+/// the run.
 /// </summary>
 internal static class StudyProse
 {

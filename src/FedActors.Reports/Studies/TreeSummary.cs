@@ -3,8 +3,10 @@ using FedActors.Analyses.Trees;
 
 namespace FedActors.Reports.Studies;
 
-/// <summary>The figures of boosted trees that the summary of any trained model has.</summary>
-/// <param name="Validation">The cross-validation, without the scores on the test rows.</param>
+/// <summary>
+/// The results of training boosted trees, reduced to the values that the summaries of all trained models share.
+/// </summary>
+/// <param name="Validation">The cross-validation results, without the scores on the test rows.</param>
 internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, HeldOutScores? Test,
     ValidationResult[] Validation)
 {
@@ -24,7 +26,7 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
     /// <param name="json">The stored result.</param>
     public static TreeSummary? Of(byte[] json) => Of(JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!);
 
-    /// <summary>Returns the iteration that the model ends with.</summary>
+    /// <summary>Returns the report of the last iteration that the model retains.</summary>
     public IterationReport Final(int iterationsMax) =>
         new(Training.Kept, iterationsMax,
             Training.Curves?.ToDictionary(curve => curve.Key, curve => curve.Value[Training.Kept]) ?? []);

@@ -10,8 +10,8 @@ internal static class ChangedSettings
 
     private static readonly JsonSerializerOptions Legible = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    // The settings that a region must share with its parent but that tasks do not carry: how updates are computed, weighted and
-    // masked.
+    // The settings that must match between a region and its parent run but are not sent with tasks. They determine how updates
+    // are computed, weighted and masked.
     private static readonly string[] OfRegions = ["strategy.", "compression.", "aggregation.encryption", "privacy.mechanism", "run.examples-max", "run.receipts",
         "model.settings", "model.arguments"];
 
@@ -50,7 +50,9 @@ internal static class ChangedSettings
     /// <summary>
     /// Describes the settings in which a region differs from its parent run, or returns null if there are none.
     /// </summary>
-    /// <param name="above">The parent run's settings. It may use a different release with different settings.</param>
+    /// <param name="above">
+    /// The parent run's settings. The parent run may use a different release, which has a different set of settings.
+    /// </param>
     public static string? InRegion(IReadOnlyDictionary<string, string> above, FederationOptions here)
     {
         IReadOnlyDictionary<string, string> own = ForRegions(here);
@@ -87,7 +89,8 @@ internal static class ChangedSettings
                 read = Read(Text());
             }
 
-            // Remove lines whose values follow from other lines. They would pin the old value when a user edits those lines.
+            // Remove lines whose values follow from other lines. A redundant line would keep its old value when a user edits
+            // the lines that it depends on.
             foreach (string name in said.Reverse().ToArray())
             {
                 if (said.Remove(name) && !ReadsBack())
@@ -119,7 +122,7 @@ internal static class ChangedSettings
 
         static Dictionary<string, string> Read(string text) => Flat(Json(FederationReader.ReadText(text, "the changed settings")));
 
-        // The reader derives TableDefaults from the settings that are omitted.
+        // Exclude TableDefaults, which the configuration reader derives from the omitted settings.
         static string Json(FederationOptions run) => EffectiveConfiguration.Json(run with { TableDefaults = [] });
 
         // Omit the outer braces so that lines can be appended.

@@ -48,10 +48,10 @@ internal static class Figures
         _ => $"{Math.Floor(seconds / 86_400):0} d {Math.Floor(seconds % 86_400 / 3600):0} h",
     };
 
-    /// <summary>A count with a thin space between thousands.</summary>
+    /// <summary>Formats a count with a thin space as the thousands separator.</summary>
     public static string Count(long count) => count.ToString("#,0").Replace(',', '\u2009');
 
-    /// <summary>A count and its noun: <c>1 node</c>, <c>2 nodes</c>.</summary>
+    /// <summary>Formats a count with a singular or plural noun: <c>1 node</c>, <c>2 nodes</c>.</summary>
     public static string Count(long count, string one) => $"{count} {one}{(count == 1 ? "" : "s")}";
 
     /// <summary>

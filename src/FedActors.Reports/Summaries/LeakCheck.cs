@@ -17,14 +17,17 @@ internal static class LeakCheck
 
     private const int PerfectRowsMin = 50;
 
-    /// <summary>Returns a warning, or null if the score is ordinary or the model is not for a table.</summary>
+    /// <summary>
+    /// Returns a label leakage warning, or null if the score is not suspicious or the model was not trained on tabular data.
+    /// </summary>
     /// <param name="metrics">The scores. <see cref="ModelMetrics.Examples"/> is 0 if the number of rows is unknown.</param>
-    /// <param name="measuredOn"><c>test</c> or <c>train</c>.</param>
+    /// <param name="measuredOn">The data on which the scores were measured: <c>test</c> or <c>train</c>.</param>
     /// <param name="round">The round that produced the evaluated model.</param>
     /// <param name="model">Loads the model; called only for a nearly perfect score.</param>
     public static LeakWarning? Of(ModelMetrics metrics, string? measuredOn, int round, ModelCard card, Func<ModelVector?> model)
     {
-        // Accuracy and loss can look good because one class is rare, and any score on training rows because of memorisation.
+        // Accuracy and loss can look good merely because one class is rare. Any score on training rows can look good because of
+        // memorisation.
         double? score = metrics.Auc ?? metrics.R2;
         bool mayBeHigh = score is null ? metrics.Accuracy >= High || metrics.Loss <= LossShareMax * Math.Log(2) : score >= High;
         if (card.Schema is not { Columns.Count: > 0 } schema || metrics.Examples is > 0 and < RowsMin || !mayBeHigh)
@@ -101,7 +104,7 @@ internal static class LeakCheck
         }
         catch (MalformedInputException)
         {
-            // Only the model's training script can evaluate it.
+            // This model can be evaluated only by its training script.
             return null;
         }
     }

@@ -4,7 +4,7 @@ namespace FedActors.Reports.Summaries;
 internal static class MetricText
 {
     /// <summary>Describes the rows on which a metric was measured.</summary>
-    /// <param name="measuredOn"><c>test</c>, <c>train</c>, or null if unknown.</param>
+    /// <param name="measuredOn">The kind of rows: <c>test</c>, <c>train</c>, or null if unknown.</param>
     /// <param name="count">The number of rows, or null if unknown.</param>
     /// <returns>A phrase such as "60 test rows", or null if the kind of rows is unknown.</returns>
     public static string? Rows(string? measuredOn, long? count) => measuredOn switch
@@ -40,7 +40,7 @@ internal static class MetricText
         return $"AUC {(metrics.Auc is null ? "" : about)}{Score(metrics.Auc)}, {byClass}{few}";
     }
 
-    /// <summary>Named metrics as "dice 0.8123, train_f1 0.5"; empty if there are none.</summary>
+    /// <summary>Formats named metrics as "dice 0.8123, train_f1 0.5"; empty if there are none.</summary>
     public static string Named(IEnumerable<KeyValuePair<string, double>>? metrics, string between = ", ") =>
         string.Join(between, (metrics ?? []).Select(metric => $"{metric.Key} {Figures.Metric(metric.Value)}"));
 
@@ -56,11 +56,12 @@ internal static class MetricText
     public static IReadOnlyList<string> Labels(IEnumerable<ReportedRound> rows) =>
         [.. rows.SelectMany(row => row.Named ?? []).OrderBy(metric => metric.IsOfTraining).Select(metric => metric.Label).Distinct()];
 
-    /// <summary>The AUC for a table, with a tilde if it is approximate.</summary>
+    /// <summary>Formats the AUC for a table cell, with a tilde if it is approximate.</summary>
     public static string Auc(ModelMetrics? metrics) => $"{(metrics is { IsApproximate: true, Auc: not null } ? "~" : "")}{Score(metrics?.Auc)}";
 
     /// <summary>
-    /// Names the model that a cluster's pooled metrics refer to, and the model that <c>model export</c> writes if that differs.
+    /// Names the model that a cluster's pooled metrics refer to. If <c>model export</c> writes a different model, names that
+    /// model too.
     /// </summary>
     public static string Model(CentresSummary centres) => centres.MetricsRound is { } round ? Model(round, centres.ExportedRound) : "the last model";
 

@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Summaries;
 
-/// <summary>The names of slot outcomes in tables and charts.</summary>
+/// <summary>The display names of task outcomes in tables and charts.</summary>
 internal static class OutcomeText
 {
     /// <summary>The outcomes that a timeline bar can have, in legend order.</summary>

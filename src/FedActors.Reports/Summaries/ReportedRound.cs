@@ -19,10 +19,10 @@ internal sealed record ReportedRound
 
     public required int Asked { get; init; }
 
-    /// <summary>The number of counted updates that were computed for this round.</summary>
+    /// <summary>The number of updates that were computed for this round and included in its aggregate.</summary>
     public required int Counted { get; init; }
 
-    /// <summary>The number of late updates from earlier rounds that this round counted.</summary>
+    /// <summary>The number of late updates from earlier rounds that were included in this round's aggregate.</summary>
     public required int Carried { get; init; }
 
     /// <summary>The number of sites that were still working when the round closed.</summary>
@@ -43,9 +43,7 @@ internal sealed record ReportedRound
     /// <summary>The sites' mean accuracy for the round's starting model, or null if not measured.</summary>
     public double? LocalAccuracy { get; init; }
 
-    /// <summary>
-    /// The privacy budget that the population has spent after this round, or null without differential privacy.
-    /// </summary>
+    /// <summary>The cumulative privacy budget spent after this round, or null without differential privacy.</summary>
     public double? Epsilon { get; init; }
 
     /// <summary>The test loss of the new model, or null without test examples.</summary>

@@ -58,7 +58,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>The best committed model, or null if the run does not track one or none has been evaluated.</summary>
     public BestModel? Best { get; private set; }
 
-    /// <summary>The round of the final model.</summary>
+    /// <summary>The row of the round that produced the final model.</summary>
     private ReportedRound? Reported => _rows.FindLast(row => Best is null || row.Round == Best.Round.Value);
 
     public int Members { get; private set; }
@@ -72,7 +72,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>The run time at the last event in seconds, including the time of earlier processes.</summary>
     public double Seconds { get; private set; }
 
-    /// <summary>Sets the start time of this process. Its elapsed time is added to that of earlier processes.</summary>
+    /// <summary>
+    /// Sets the start time of this process. The time elapsed since then is added to the duration of earlier processes.
+    /// </summary>
     public void SetOrigin(Instant origin)
     {
         _origin = origin;
@@ -83,9 +85,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     public void SetMembers(int members) => Members = members;
 
     /// <summary>
-    /// Adds the rounds that earlier processes committed. Each process counts from the start of its first round to the close of
-    /// its last, so pauses between processes are excluded. Their failed attempts and late updates are not in the journal and
-    /// are not counted.
+    /// Adds the rounds that earlier processes committed. Each process's duration is measured from the start of its first round
+    /// to the end of its last, so pauses between processes are excluded. Failed attempts and late updates of earlier processes
+    /// are not in the journal and are not counted.
     /// </summary>
     public void Recall(IReadOnlyList<RoundRecord> committed)
     {
@@ -198,7 +200,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         Threads = threads,
     };
 
-    /// <summary>In asynchronous runs, a site's task starts when the site is invited and may outlast the model version.</summary>
+    /// <summary>
+    /// In asynchronous runs, a site's task starts when the site is invited, and may continue after the model has been updated.
+    /// </summary>
     private void OnInvited(RunEvent.ClientsInvited invited)
     {
         _plan = invited.Plan;

@@ -72,17 +72,15 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? EvaluationProblem { get; init; }
 
-    /// <summary>
-    /// The privacy budget that the population has spent at <see cref="Delta"/>, or null without differential privacy.
-    /// </summary>
+    /// <summary>The cumulative privacy budget spent, at <see cref="Delta"/>; null without differential privacy.</summary>
     public double? Epsilon { get; init; }
 
     public double? Delta { get; init; }
 
     /// <summary>
-    /// The duration of the run: virtual time in a simulation, otherwise wall-clock time. For a resumed run, it is the sum over
-    /// its processes without the pauses between them. An earlier process counts from the start of its first committed round to
-    /// the close of its last.
+    /// The duration of the run: virtual time in a simulation, otherwise wall-clock time. For a resumed run, this is the sum
+    /// over its processes without the pauses between them. An earlier process's duration is measured from the start of its
+    /// first committed round to the end of its last.
     /// </summary>
     public required double VirtualSeconds { get; init; }
 
@@ -128,8 +126,8 @@ internal sealed record RunSummary
     public required string ModelDigest { get; init; }
 
     /// <summary>
-    /// The best model, or null if the run does not track one. If set, it is the final model, and the accuracy, loss and metrics
-    /// refer to it.
+    /// The best model, or null if the run does not track one. If set, the best model is the final model, and the accuracy, loss
+    /// and metrics refer to it.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BestRound? Best { get; init; }
@@ -167,7 +165,7 @@ internal sealed record RunSummary
     /// <summary>Returns a copy with notes on whether the model is approximate or suspiciously accurate.</summary>
     public RunSummary WithNotesOn(ModelCard card, ModelVector? model)
     {
-        // With very few test rows, the sites' rows are the better evidence.
+        // If there are very few test rows, the metrics that the sites measured are more reliable.
         (ModelMetrics? metrics, string? on) = Metrics?.Examples >= LeakCheck.RowsMin ? (Metrics, MeasuredOn) : (Centres?.Metrics, Centres?.MeasuredOn);
         return this with
         {

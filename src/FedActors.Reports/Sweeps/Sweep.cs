@@ -1,6 +1,8 @@
 namespace FedActors.Reports.Sweeps;
 
-/// <param name="Rungs">The number of rounds at each rung. The best third of a rung's trials advance to the next.</param>
+/// <param name="Rungs">
+/// The number of rounds at each rung of successive halving. The best third of a rung's trials advance to the next rung.
+/// </param>
 internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Rungs)
 {
     /// <summary>The reduction factor: one in this many trials advances, and trains this many times longer.</summary>
@@ -79,7 +81,9 @@ internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Run
         }
     }
 
-    /// <summary>Ranks the trials, best first: by rungs reached, then by value. Trials without a value come last.</summary>
+    /// <summary>
+    /// Ranks the trials, best first: by the highest rung reached, then by metric value. Trials without a value come last.
+    /// </summary>
     public static IReadOnlyList<TrialResult> Ranked(IEnumerable<TrialResult> results) =>
     [
         .. results.GroupBy(result => result.Trial, (_, runs) => (Turns: runs.Count(), Last: runs.Last()))
