@@ -226,8 +226,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
                     groups.Add(key, group = new Group([]));
                 }
 
-                // A column type inferred from only a few rows is unreliable, so it is ignored if a larger site describes the
-                // column.
+                // A column type inferred from only a few rows is unreliable, so it is ignored if a larger site takes part in the
+                // run.
                 group.Found.Add((site, table.IsSmall && hasLarger ? new SiteColumn(column.Name, ColumnKind.Category) { Words = [] } : column));
             }
         }
