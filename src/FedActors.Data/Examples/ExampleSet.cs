@@ -31,7 +31,9 @@ public sealed class ExampleSet
     /// </summary>
     public double TargetMean { get; private init; }
 
-    /// <summary>The size of one scaled target unit in the original units. Losses are reported in the original units.</summary>
+    /// <summary>
+    /// The factor by which the targets were divided when they were scaled. Losses are reported in the original units.
+    /// </summary>
     public double TargetDeviation { get; private init; } = 1;
 
     /// <summary>The image shape of each example's features; null if the examples are not images.</summary>
@@ -43,7 +45,7 @@ public sealed class ExampleSet
     /// <summary>Row-major float32[Count x FeatureCount].</summary>
     public ReadOnlySpan<float> Features => _features;
 
-    /// <summary>Class of each example in [0, ClassCount); empty for regression.</summary>
+    /// <summary>The class of each example, in [0, ClassCount); empty for regression.</summary>
     public ReadOnlySpan<int> Labels => _labels;
 
     /// <summary>Row-major float32[Count x TargetCount]; empty for classification.</summary>
@@ -117,8 +119,8 @@ public sealed class ExampleSet
     }
 
     /// <summary>
-    /// Returns the examples with flipped labels: class y of C becomes C - 1 - y, and targets are negated. The features are
-    /// shared.
+    /// Returns the examples with flipped labels: with C classes, class y becomes C - 1 - y. Regression targets are negated. The
+    /// feature array is shared, not copied.
     /// </summary>
     public ExampleSet Mislabelled() => new(
         _features, FeatureCount, [.. _labels.Select(label => ClassCount - 1 - label)], ClassCount, [.. _targets.Select(target => -target)], TargetCount, Count)

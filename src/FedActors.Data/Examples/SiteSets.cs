@@ -87,7 +87,10 @@ internal sealed class FeatureStatistics(int columns)
 
     public double Mean(int column) => _means[column];
 
-    /// <summary>Returns the standard deviation, or 1 for a constant column so that standardising maps it to zero.</summary>
+    /// <summary>
+    /// Returns a column's standard deviation, or 1 if the column is constant, so that a constant column is standardised to
+    /// zero.
+    /// </summary>
     public double Deviation(int column)
     {
         double deviation = _rows == 0 ? 0 : Math.Sqrt(_squares[column] / _rows);

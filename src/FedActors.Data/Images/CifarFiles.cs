@@ -60,7 +60,7 @@ internal sealed class CifarFiles
         string[] names = Names();
         string test = Path.Combine(_directory, _test);
 
-        // Other sites may have classes that these files lack.
+        // Other sites may have classes that these files lack, so only one of the requested classes must be present.
         int[] wanted = [.. options.Classes.Select(name => Array.FindIndex(names, known => CategoryKey.Of(known) == CategoryKey.Of(name)))];
         if (wanted.Length > 0 && wanted.Max() < 0)
         {

@@ -7,7 +7,7 @@ namespace FedActors.Data.Images;
 /// <summary>Reads a PNG or JPEG image. The format is detected from the contents, not the file name.</summary>
 internal static class ImageFile
 {
-    // The limit of 100 megapixels is needed because a small file can declare any size.
+    // The maximum image size, 100 megapixels. A limit is needed because a small file can declare any size.
     private const long PixelsMax = 100_000_000;
 
     private const int Colours = 4;
@@ -26,7 +26,7 @@ internal static class ImageFile
     }
 
     /// <summary>
-    /// Returns the height and width as displayed. For rotated photographs, they are swapped relative to the file.
+    /// Returns the height and width as displayed. For a rotated photograph, they are the stored height and width swapped.
     /// </summary>
     public static (int Height, int Width) SizeOf(ReadOnlySpan<byte> file)
     {

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Images;
 
-/// <summary>The list of a site's image files and their classes, without decoding the images.</summary>
+/// <summary>Lists a site's image files and their classes without decoding the images.</summary>
 internal sealed class ImageFolder
 {
     private const int NamesMax = 5;

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Images;
 
-/// <summary>Options for images in one folder per class, or in the binary files of CIFAR.</summary>
+/// <summary>Options for reading images from one folder per class, or from CIFAR binary files.</summary>
 internal sealed record ImageOptions
 {
     public string? Directory { get; init; }

@@ -11,13 +11,13 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
 
     private const int BlockFiles = 64, BrokenNamed = 20;
 
-    /// <summary>The schema with which all sites read their images, in training and in prediction.</summary>
+    /// <summary>The schema that all sites use to read their images, for both training and prediction.</summary>
     public Schema Schema => SchemaOf(Train.Picture!, Classes);
 
     /// <summary>Creates the schema for an image shape and classes.</summary>
     public static Schema SchemaOf(PictureShape shape, IReadOnlyList<string> classes) => new() { Columns = [], Picture = shape, Label = new SchemaLabel(Label) { Classes = classes } };
 
-    /// <summary>Returns the schema of a site's images without decoding them all.</summary>
+    /// <summary>Returns the schema of a site's images without decoding all of them.</summary>
     public static Schema Look(string directory, ImageOptions options)
     {
         if (CifarFiles.Find(directory) is { } cifar)
@@ -30,8 +30,8 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
     }
 
     /// <summary>
-    /// Returns the number of images in each class of <see cref="Look"/>, or null if the classes come from settings or a public
-    /// data set.
+    /// Returns the number of images in each class that <see cref="Look"/> finds, or null if the classes come from settings or a
+    /// public data set.
     /// </summary>
     public static IReadOnlyList<long>? CountByClass(string directory, ImageOptions options)
     {

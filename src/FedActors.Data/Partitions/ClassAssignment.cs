@@ -1,6 +1,6 @@
 namespace FedActors.Learning.Partitions;
 
-/// <summary>How classes are assigned to sites when each site has only a few.</summary>
+/// <summary>How classes are assigned to sites when each site has only a few classes.</summary>
 public enum ClassAssignment
 {
     /// <summary>Each site's classes are chosen at random.</summary>

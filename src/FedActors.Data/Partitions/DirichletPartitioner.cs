@@ -3,15 +3,15 @@ namespace FedActors.Data.Partitions;
 /// <summary>Divides each class among the sites in proportions drawn from a symmetric Dirichlet distribution.</summary>
 /// <remarks>
 /// Q. Li et al., "Federated learning on non-IID data silos: an experimental study" (NIID-Bench), ICDE 2022, section IV. For
-/// each class, draw p ~ Dir(alpha), exclude sites that already hold N/n examples, renormalise and split. Repeat until every
-/// site has the minimum. Differences from the paper: the number of tries is limited, and if all proportions underflow (tiny
-/// alpha), one eligible site takes the whole class.
+/// each class, draw proportions p ~ Dir(alpha), exclude sites that already hold an equal share of all examples, renormalise p
+/// and split the class. Repeat until every site has the minimum number of examples. Differences from the paper: the number of
+/// attempts is limited, and if all proportions underflow (tiny alpha), one eligible site takes the whole class.
 /// </remarks>
 /// <param name="alpha">The concentration; positive and finite. 0.1 is very skewed, 0.5 is typical and 100 is nearly IID.</param>
 /// <param name="examplesMin">The minimum number of examples per site, at least 1. NIID-Bench uses 10.</param>
 internal sealed class DirichletPartitioner(double alpha, int examplesMin = 10) : IPartitioner
 {
-    /// <summary>The number of draws before the partition fails. NIID-Bench retries without limit.</summary>
+    /// <summary>The maximum number of draws before partitioning fails. NIID-Bench retries without limit.</summary>
     public const int TriesMax = 1000;
 
     public int[][] Partition(PartitionInput input, int centres, ulong seed)
@@ -63,7 +63,8 @@ internal sealed class DirichletPartitioner(double alpha, int examplesMin = 10) :
         double sum = share.Sum();
         if (!(sum > 0))
         {
-            // Gamma variates with a tiny shape underflow. In the limit, the whole class belongs to one site.
+            // Gamma variates with a tiny shape parameter underflow. In that case, give the whole class to one site, as the
+            // distribution does in the limit.
             int[] open = [.. Enumerable.Range(0, centres).Where(j => (long)held[j] * centres < total)];
             share[open.Length == 0 ? random.NextInt(centres) : open[random.NextInt(open.Length)]] = sum = 1;
         }

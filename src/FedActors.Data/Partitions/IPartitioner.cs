@@ -9,7 +9,7 @@ public interface IPartitioner
     /// <summary>Assigns the examples to sites. Every example goes to exactly one site, and no site is empty.</summary>
     /// <returns>The indices of each site's examples, in ascending order.</returns>
     /// <exception cref="Core.MalformedInputException">
-    /// The set cannot be partitioned this way. The message gives the numbers and the fix.
+    /// The set cannot be partitioned in this way. The message gives the relevant counts and the fix.
     /// </exception>
     int[][] Partition(PartitionInput input, int centres, ulong seed);
 }
@@ -45,10 +45,10 @@ public sealed record PartitionInput
         ? Labelled(examples.Labels.ToArray(), examples.ClassCount, keys)
         : Unlabelled(examples.Count, keys);
 
-    /// <summary>A set without labels, as for regression.</summary>
+    /// <summary>Creates the input for a data set without class labels, as in regression.</summary>
     public static PartitionInput Unlabelled(int examples, IReadOnlyList<string>? keys = null) => new(examples, null, 0, keys);
 
-    /// <summary>A set with class labels.</summary>
+    /// <summary>Creates the input for a data set with class labels.</summary>
     /// <param name="labels">One class per example, each in [0, <paramref name="classes"/>).</param>
     public static PartitionInput Labelled(IReadOnlyList<int> labels, int classes, IReadOnlyList<string>? keys = null)
     {

@@ -3,11 +3,11 @@ namespace FedActors.Data.Partitions;
 /// <summary>Holds out a fraction of every site's examples, so that models can be evaluated per site.</summary>
 internal static class LocalTests
 {
-    // A random stream that is separate from those of the partitioners.
+    // The first random stream used for the test split. It is separate from the partitioners' streams.
     private const int FirstStream = 1 << 21;
 
     /// <summary>
-    /// Selects the test examples at random. Their number is rounded down, but each site keeps at least one training example
+    /// Selects the test examples at random. The test count is rounded down, but each site keeps at least one training example
     /// and, if possible, one test example.
     /// </summary>
     /// <param name="partition">The indices of each site's examples, in ascending order.</param>

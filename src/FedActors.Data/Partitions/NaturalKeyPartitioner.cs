@@ -4,9 +4,9 @@ namespace FedActors.Data.Partitions;
 /// Keeps the examples of each natural key together, with one key per site or several keys packed into one site.
 /// </summary>
 /// <remarks>
-/// With as many sites as keys, site i holds the i-th key in ordinal order. With fewer sites, the largest remaining key goes to
-/// the smallest site (R. Graham, "Bounds on multiprocessing timing anomalies", SIAM J. Appl. Math. 1969). The random seed is
-/// not used.
+/// With as many sites as keys, site i holds the i-th key in ordinal order. With fewer sites, the remaining key with the most
+/// examples goes to the site with the fewest (R. Graham, "Bounds on multiprocessing timing anomalies", SIAM J. Appl. Math.
+/// 1969). The random seed is not used.
 /// </remarks>
 internal sealed class NaturalKeyPartitioner : IPartitioner
 {

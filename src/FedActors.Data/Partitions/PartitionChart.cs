@@ -68,7 +68,7 @@ internal sealed class PartitionChart
 
     private static string LabelBars(IReadOnlyList<int> counts)
     {
-        // If there are more classes than columns, neighbouring classes share a bar.
+        // If there are more classes than the histogram has bars, neighbouring classes share a bar.
         int perBar = (counts.Count + TextBarsMax - 1) / TextBarsMax;
         int[] bars = [.. counts.Chunk(perBar).Select(chunk => chunk.Sum())];
         int highest = bars.Max();

@@ -8,7 +8,7 @@ internal static class PartitionSteps
     /// </summary>
     public static SeededRandom Stream(ulong seed, int part = 0) => new(seed, 0, part, RandomPurpose.Partition);
 
-    /// <summary>0, ..., count - 1 in random order.</summary>
+    /// <summary>Returns the indices 0 to count - 1 in random order.</summary>
     public static int[] ShuffledIndices(int count, SeededRandom random)
     {
         int[] indices = [.. Enumerable.Range(0, count)];
@@ -34,7 +34,9 @@ internal static class PartitionSteps
         return hands;
     }
 
-    /// <summary>Sizes that differ by at most one and add up to <paramref name="total"/>, the larger ones first.</summary>
+    /// <summary>
+    /// Returns sizes that differ by at most one and add up to <paramref name="total"/>, with the larger sizes first.
+    /// </summary>
     public static int[] EvenSizes(int total, int parts)
     {
         var sizes = new int[parts];
@@ -46,7 +48,9 @@ internal static class PartitionSteps
         return sizes;
     }
 
-    /// <summary>Checks that there is at least one site, and enough examples to give each site its minimum.</summary>
+    /// <summary>
+    /// Checks that there is at least one site, and that there are enough examples for every site to get the minimum number.
+    /// </summary>
     public static void RequireEnough(PartitionInput input, int centres, int examplesMin)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(centres);

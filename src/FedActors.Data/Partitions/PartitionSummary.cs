@@ -1,6 +1,6 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>The size and label counts of each site in a partition, and its label skew.</summary>
+/// <summary>The size and label counts of each site in a partition, and the partition's label skew.</summary>
 internal sealed class PartitionSummary
 {
     private readonly int[] _sizesAscending;
@@ -41,7 +41,9 @@ internal sealed class PartitionSummary
 
     public int SizeMin => _sizesAscending[0];
 
-    /// <summary>The median size. For an even number of sites, it is the mean of the two middle sizes.</summary>
+    /// <summary>
+    /// The median number of examples per site. For an even number of sites, this is the mean of the two middle values.
+    /// </summary>
     public double SizeMedian => (_sizesAscending[(_sizesAscending.Length - 1) / 2] + (double)_sizesAscending[_sizesAscending.Length / 2]) / 2;
 
     public int SizeMax => _sizesAscending[^1];

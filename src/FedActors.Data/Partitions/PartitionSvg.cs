@@ -101,7 +101,8 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
         }
     }
 
-    // Beyond the palette, hues are a golden angle apart, so that neighbouring labels differ clearly.
+    // When the palette runs out, further hues are spaced by the golden angle, so that neighbouring labels are easy to
+    // distinguish.
     private static string Colour(int label) =>
         label < Palette.Length ? Palette[label] : Number($"hsl({label * 137.508 % 360:0},60%,{(label % 3 * 12) + 38}%)");
 

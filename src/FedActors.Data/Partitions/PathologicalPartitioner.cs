@@ -3,9 +3,9 @@ namespace FedActors.Data.Partitions;
 /// <summary>Gives every site a fixed number of classes, and divides each class evenly among the sites that have it.</summary>
 /// <remarks>
 /// Q. Li et al., "Federated learning on non-IID data silos: an experimental study", ICDE 2022, section IV (quantity-based label
-/// imbalance), with the three class assignments of Flower Datasets. Unlike those, this partitioner assigns every class to some
-/// site. A class that the draw misses replaces one that several sites have. If there are too few sites to cover all classes,
-/// the partition fails.
+/// imbalance), with the three class assignments of Flower Datasets. Unlike those implementations, this partitioner assigns
+/// every class to some site: an unassigned class replaces a class that several sites have. If there are too few sites to cover
+/// all classes, partitioning fails.
 /// </remarks>
 internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAssignment assignment = ClassAssignment.Random) : IPartitioner
 {
@@ -57,7 +57,8 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
         foreach (int c in held.SelectMany(own => own)) { times[c]++; }
         foreach (int orphan in Enumerable.Range(0, classes).Where(c => times[c] == 0).ToArray())
         {
-            // RequireClasses guarantees that some class is held twice, at least once in a randomly assigned position.
+            // RequireClasses guarantees that some class is assigned to two sites, and that at least one of those assignments
+            // was random and can be replaced.
             (int Centre, int Place)[] doubles = [.. Enumerable.Range(0, centres)
                 .SelectMany(centre => Enumerable.Range(fixedCount, classesPerCentre - fixedCount).Select(place => (centre, place)))
                 .Where(at => times[held[at.centre][at.place]] > 1)];

@@ -2,24 +2,30 @@ namespace FedActors.Data.Partitions;
 
 /// <summary>Creates sites of very different sizes, each a uniform sample of the set.</summary>
 /// <remarks>
-/// Every site first gets the minimum. The rest is divided in proportion to the drawn weights by the largest-remainder method,
-/// with ties going to the lowest site index.
+/// Every site first gets the minimum number of examples. The remaining examples are divided in proportion to the drawn weights
+/// by the largest-remainder method, with ties going to the lowest site index.
 /// </remarks>
 /// <param name="examplesMin">The minimum number of examples per site, at least 1.</param>
 internal sealed class QuantitySkewPartitioner(Func<int, SeededRandom, double[]> drawWeights, int examplesMin) : IPartitioner
 {
-    /// <summary>Sizes proportional to exp(sigma z), where z is standard normal. A sigma of 0 gives equal sizes.</summary>
+    /// <summary>
+    /// Creates a partitioner with site sizes proportional to exp(sigma z), where z is standard normal. A sigma of 0 gives equal
+    /// sizes.
+    /// </summary>
     public static QuantitySkewPartitioner LogNormal(double sigma, int examplesMin = 1) =>
         new((centres, random) => [.. Enumerable.Range(0, centres).Select(_ => random.NextLogNormal(0, sigma))], examplesMin);
 
     /// <summary>
-    /// Sizes proportional to rank^-exponent, with ranks assigned at random. An exponent of 0 gives equal sizes, and 1 is Zipf's
-    /// law.
+    /// Creates a partitioner with site sizes proportional to rank^-exponent, with ranks assigned at random. An exponent of 0
+    /// gives equal sizes, and 1 is Zipf's law.
     /// </summary>
     public static QuantitySkewPartitioner PowerLaw(double exponent, int examplesMin = 1) =>
         new((centres, random) => [.. PartitionSteps.ShuffledIndices(centres, random).Select(r => Math.Pow(r + 1, -exponent))], examplesMin);
 
-    /// <summary>Sizes proportional to (i + 1)^power for site i, so that the last site is the largest.</summary>
+    /// <summary>
+    /// Creates a partitioner in which the size of site i is proportional to (i + 1)^power, so that the last site is the
+    /// largest.
+    /// </summary>
     /// <remarks>
     /// Based on the linear and square partitioners of Flower Datasets, which have no minimum size and give the remainder to the
     /// last site.
@@ -27,7 +33,7 @@ internal sealed class QuantitySkewPartitioner(Func<int, SeededRandom, double[]> 
     public static QuantitySkewPartitioner Growing(double power, int examplesMin = 1) =>
         new((centres, _) => [.. Enumerable.Range(1, centres).Select(i => Math.Pow(i, power))], examplesMin);
 
-    /// <summary>Sizes proportional to e^i for site i, subject to the minimum size.</summary>
+    /// <summary>Creates a partitioner in which the size of site i is proportional to e^i, subject to the minimum size.</summary>
     /// <remarks>
     /// Based on the exponential partitioner of Flower Datasets, which has no minimum size and gives the remainder to the last
     /// site.

@@ -55,7 +55,7 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         long length = 0;
         try
         {
-            // Stop as soon as the contents are longer than expected.
+            // Stop reading as soon as the contents exceed the expected length.
             while (length <= expected.ContentLength && contents.Read(buffer) is var read and > 0)
             {
                 length += read;
@@ -94,7 +94,7 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         string? finding = await ReceiveAsync(part, file, address, Report, cancellation);
         if (finding is not null && isLeftover)
         {
-            // The partial file of an earlier call may belong to another version of the file, so retry once from the start.
+            // A partial file left by an earlier call may belong to another version of the file, so retry once from the start.
             finding = await ReceiveAsync(part, file, address, Report, cancellation);
         }
 
@@ -110,7 +110,9 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         return target;
     }
 
-    /// <summary>Downloads and verifies the whole file. If it is invalid, deletes it and returns the reason.</summary>
+    /// <summary>
+    /// Downloads and verifies the whole file. If the file is invalid, it is deleted and the reason is returned.
+    /// </summary>
     private async Task<string?> ReceiveAsync(
         PartialFile part, DatasetFile file, Uri address, Action<DownloadStage, long, long?> report, CancellationToken cancellation)
     {
@@ -161,7 +163,7 @@ internal enum DownloadStage
     Kept,
     Receiving,
 
-    /// <summary>The connection failed; waiting before the next try.</summary>
+    /// <summary>The connection failed, and the download is waiting to retry.</summary>
     Retrying,
 
     /// <summary>The file is complete and verified, and has its final name.</summary>
@@ -169,6 +171,6 @@ internal enum DownloadStage
 }
 
 /// <summary>The download progress of one file.</summary>
-/// <param name="Received">Compressed bytes on disk.</param>
+/// <param name="Received">The number of compressed bytes written to disk so far.</param>
 /// <param name="Total">The total number of compressed bytes, or null if the server does not report it.</param>
 internal sealed record DownloadProgress(string File, DownloadStage Stage, long Received, long? Total);

@@ -1,7 +1,7 @@
 namespace FedActors.Data.Published;
 
 /// <summary>The address and expected contents of a published data set.</summary>
-/// <param name="BaseAddress">The address the file names are appended to; ends with a slash.</param>
+/// <param name="BaseAddress">The base URL to which the file names are appended. It ends with a slash.</param>
 internal sealed record DatasetManifest(string Name, Uri BaseAddress, IReadOnlyList<DatasetFile> Files)
 {
     /// <summary>Fashion-MNIST (H. Xiao, K. Rasul, R. Vollgraf, 2017; MIT licence) at its official address.</summary>
@@ -15,7 +15,10 @@ internal sealed record DatasetManifest(string Name, Uri BaseAddress, IReadOnlyLi
             Idx("t10k-labels-idx1-ubyte.gz", 10_008, "0402a96d92fd2663957122ceb108a494c5af83dab82d92729df917d7dec38c34"),
         ]);
 
-    /// <summary>Returns the manifest with a mirror's address, or null if that is not an http or https address.</summary>
+    /// <summary>
+    /// Returns a copy of the manifest that downloads from a mirror, or null if the mirror's address is not an http or https
+    /// URL.
+    /// </summary>
     public DatasetManifest? At(string mirror) =>
         Uri.TryCreate(mirror.EndsWith('/') ? mirror : $"{mirror}/", UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" ? this with { BaseAddress = address } : null;
 
@@ -24,7 +27,7 @@ internal sealed record DatasetManifest(string Name, Uri BaseAddress, IReadOnlyLi
 
 /// <summary>One file of a published data set.</summary>
 /// <param name="Name">The file's name on the server and on disk. The file may be compressed with gzip.</param>
-/// <param name="ContentLength">Bytes of the uncompressed contents.</param>
+/// <param name="ContentLength">The length of the uncompressed contents, in bytes.</param>
 /// <param name="ContentDigest">
 /// The SHA-256 digest of the uncompressed contents, which does not change if a mirror recompresses the file.
 /// </param>
@@ -37,8 +40,9 @@ internal static class DatasetLocation
     public const string Variable = "FEDACTORS_DATA";
 
     /// <summary>
-    /// Returns the first existing directory among: NAME in the variable's directory; the variable's directory itself; and
-    /// <c>data/NAME</c> or <c>shared/data/NAME</c> in the current directory or a parent. Returns null if none exists.
+    /// Returns the first of these directories that exists: NAME under the directory that the environment variable names; that
+    /// directory itself; and <c>data/NAME</c> or <c>shared/data/NAME</c> in the current directory or a parent. Returns null if
+    /// none exists.
     /// </summary>
     /// <param name="name">A directory name such as <c>fashion-mnist</c>.</param>
     public static string? Find(string name) => Find(name, Environment.GetEnvironmentVariable(Variable), Environment.CurrentDirectory);

@@ -5,8 +5,8 @@ namespace FedActors.Data.Published;
 
 /// <summary>Reads IDX files, the format of the MNIST family, plain or compressed with gzip.</summary>
 /// <remarks>
-/// Two zero bytes, the type, the number of dimensions, each dimension as a big-endian int32, then the values in C order, big-endian
-/// (Y. LeCun, C. Cortes, C. Burges, "The MNIST database", file formats).
+/// A file consists of two zero bytes, the element type, the number of dimensions, each dimension as a big-endian int32, and
+/// then the big-endian values in row-major order (Y. LeCun, C. Cortes, C. Burges, "The MNIST database", file formats).
 /// </remarks>
 internal sealed class IdxReader
 {
@@ -15,8 +15,8 @@ internal sealed class IdxReader
 
     private const int DimensionsMax = 8;
 
-    // Deflate encodes at most 258 bytes in 2 bits, so no valid file expands by more than this. Larger declared sizes are
-    // rejected before allocation.
+    // The maximum compression ratio of Deflate, which encodes at most 258 bytes in 2 bits. A declared size that implies a
+    // higher ratio is rejected before memory is allocated.
     private const long InflationMax = 1032;
     private const string Fix =
         "Download the file again: \"fedactors data fashion-mnist --to DIR\" keeps valid files and replaces damaged ones.";
@@ -184,6 +184,6 @@ internal sealed class IdxReader
 }
 
 /// <summary>The contents of one IDX file.</summary>
-/// <param name="Dimensions">The sizes in C order, each at least 1. The first is the number of examples.</param>
-/// <param name="Values">float32[product of the dimensions], finite, as written in the file: pixels are 0 to 255.</param>
+/// <param name="Dimensions">The dimensions in row-major order, each at least 1. The first is the number of examples.</param>
+/// <param name="Values">The values in row-major order, all finite and unscaled: pixels range from 0 to 255.</param>
 internal sealed record IdxArray(IReadOnlyList<int> Dimensions, float[] Values);

@@ -25,7 +25,7 @@ internal sealed class ImageSet
 
     public int Columns { get; }
 
-    /// <summary>The ten classes of Fashion-MNIST by label.</summary>
+    /// <summary>The names of the ten Fashion-MNIST classes, indexed by label.</summary>
     public static IReadOnlyList<string> FashionNames { get; } =
         ["T-shirt/top", "Trouser", "Pullover", "Dress", "Coat", "Sandal", "Shirt", "Sneaker", "Bag", "Ankle boot"];
 
@@ -112,12 +112,14 @@ internal sealed class ImageSet
 /// <summary>How pixels are scaled when images are loaded. Statistics always come from the training images.</summary>
 internal enum PixelScale
 {
-    /// <summary>Divided by 255, giving values in [0, 1].</summary>
+    /// <summary>Pixels are divided by 255, giving values in [0, 1].</summary>
     UnitInterval,
 
-    /// <summary>Divided by 255, then standardised with the mean and standard deviation of all pixels.</summary>
+    /// <summary>Pixels are divided by 255, then standardised with the mean and standard deviation of all pixels.</summary>
     Standardised,
 
-    /// <summary>Divided by 255, then standardised per pixel position. A constant pixel uses a standard deviation of 1.</summary>
+    /// <summary>
+    /// Pixels are divided by 255, then standardised per pixel position. A constant pixel uses a standard deviation of 1.
+    /// </summary>
     StandardisedPerPixel,
 }

@@ -43,7 +43,7 @@ internal static class MnistFiles
         return $"neither {name} nor {name}{Compressed} is in the directory {directory}. {remedy}Fetch the set with \"fedactors data fashion-mnist --to {directory}\".";
     }
 
-    /// <summary>Normalises a file name to its original spelling.</summary>
+    /// <summary>Normalises a file name to the spelling used by the original data set.</summary>
     private static string Spelling(string path)
     {
         string name = Path.GetFileName(path).ToLowerInvariant();

@@ -3,7 +3,9 @@ using System.Net.Http.Headers;
 
 namespace FedActors.Data.Published;
 
-/// <summary>A download in progress. The received data is stored as <c>NAME.part</c>, and later requests resume from it.</summary>
+/// <summary>
+/// A download in progress. The received data is stored as <c>NAME.part</c>, and later requests resume at the end of that file.
+/// </summary>
 internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri address, string path, Action<DownloadStage, long, long?> report)
 {
     /// <summary>The maximum number of bytes to download, so that an endless response cannot fill the disk.</summary>
@@ -21,7 +23,7 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
     public void Delete() => File.Delete(Path);
 
     /// <summary>
-    /// Requests the missing bytes once. Transient failures throw <see cref="HttpRequestException"/> or
+    /// Makes one request for the missing bytes. Transient failures throw <see cref="HttpRequestException"/> or
     /// <see cref="IOException"/>.
     /// </summary>
     public async Task ReceiveAsync(CancellationToken cancellation)
@@ -111,7 +113,10 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
         report(DownloadStage.Receiving, have, total);
     }
 
-    /// <summary>Converts disk errors, so that they are not retried like network errors, which are also IOExceptions.</summary>
+    /// <summary>
+    /// Converts disk errors to another exception type. Otherwise they would be retried like network errors, which are also
+    /// IOExceptions.
+    /// </summary>
     private void OnDisk(Action action)
     {
         try

@@ -8,15 +8,15 @@ internal sealed record DataRequest
 {
     public static DataRequest None { get; } = new();
 
-    /// <summary>The name of a site's data set; null for its default one.</summary>
+    /// <summary>The name of one of the site's data sets; null for the default data set.</summary>
     public string? Set { get; init; }
 
     public string? Label { get; init; }
 
     public bool? Regression { get; init; }
 
-    /// <summary>The only columns to use as features; empty for all.</summary>
-    /// <remarks>Source-generated JSON assigns null to an init property whose field is absent.</remarks>
+    /// <summary>The columns to use as features; empty to use all columns.</summary>
+    /// <remarks>Source-generated JSON deserialisation assigns null to an init property that is absent from the JSON.</remarks>
     public IReadOnlyList<string> Columns { get; init => field = value ?? []; } = [];
 
     public IReadOnlyList<string> Ignored { get; init => field = value ?? []; } = [];
@@ -30,7 +30,8 @@ internal sealed record DataRequest
     public bool? Shuffled { get; init; }
 
     /// <summary>
-    /// Whether the request asks for nothing that nodes of earlier releases would ignore. Those nodes always shuffle.
+    /// Whether the request sets no option that nodes of earlier releases would ignore. Shuffling does not count, because those
+    /// nodes always shuffle.
     /// </summary>
     [JsonIgnore]
     public bool IsEmpty => Equals(None with { Shuffled = Shuffled });
@@ -40,7 +41,8 @@ internal sealed record DataRequest
         Columns.Count == 0 ? this : this with { Columns = [.. Columns.Concat(columns).DistinctBy(Wording.Key)] };
 
     /// <summary>
-    /// Returns an invalid setting and the reason, or null. Only checks that do not depend on the table are made.
+    /// Returns the first invalid setting and the reason, or null if all are valid. Checks that need the table are not made
+    /// here.
     /// </summary>
     public (string Setting, string Problem)? Validate()
     {

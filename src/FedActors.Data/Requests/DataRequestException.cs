@@ -1,7 +1,8 @@
 namespace FedActors.Data.Requests;
 
 /// <summary>
-/// A table cannot satisfy a <see cref="DataRequest"/>. The message is for the site only and may quote its data.
+/// Thrown when a table cannot satisfy a <see cref="DataRequest"/>. The message may quote the site's data, so it must not leave
+/// the site.
 /// </summary>
 /// <param name="forOperator">See <see cref="ForOperator"/>.</param>
 internal sealed class DataRequestException(string source, string message, string forOperator) : MalformedInputException(source, message)
@@ -13,14 +14,14 @@ internal sealed class DataRequestException(string source, string message, string
     public const string NoSuchColumn = "the site offers no such column";
 
     /// <summary>
-    /// A message that may be sent to the operator if the site discloses its columns. It contains no value, count or path. The
-    /// only column that it may reveal is an offered one that resembles a misspelled name.
+    /// A message that may be sent to the operator if the site discloses its column names. It contains no value, count or path.
+    /// At most, it reveals one offered column as a suggestion for a misspelled name.
     /// </summary>
     public string ForOperator { get; } = forOperator;
 
-    /// <summary>The column that a study names and the table does not offer; null for other problems.</summary>
+    /// <summary>The name of a column that a study requests but the table does not offer; null for other errors.</summary>
     public string? Column { get; init; }
 
-    /// <summary>Whether the request is valid and its filter selects no row.</summary>
+    /// <summary>Whether the request is valid but its filter matches no rows.</summary>
     public bool SelectsNoRow { get; init; }
 }

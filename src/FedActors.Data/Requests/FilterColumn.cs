@@ -1,7 +1,8 @@
 namespace FedActors.Data.Requests;
 
 /// <summary>
-/// Tests the cells of one column against a filter's values, parsing them as training does. A missing cell gives null.
+/// Tests the cells of one column against a filter's values, parsing the cells as training does. The test returns null for a
+/// missing cell.
 /// </summary>
 internal sealed class FilterColumn
 {
@@ -24,7 +25,7 @@ internal sealed class FilterColumn
         ? row => _encoder.Rank(row[_place]) == ColumnEncoder.Missing
         : row => _encoder.Read(row[_place], out _) == ColumnEncoder.Missing;
 
-    /// <summary>Compares cells with a number or date.</summary>
+    /// <summary>Returns a test that compares a row's cell with a number or date.</summary>
     /// <param name="holds">Maps the sign of (cell - value) to the result.</param>
     public Func<CellRows, bool?> Compare(string value, Func<int, bool> holds)
     {
@@ -59,7 +60,7 @@ internal sealed class FilterColumn
         {
             ColumnEncoder.Missing => null,
 
-            // A profile does not list the values of a column that has very many.
+            // The column profile does not list the levels of a column with too many distinct values.
             ColumnEncoder.Unknown => Note(byKey[KeyOf(row[_place].ToString())], matched),
             var rank => Note(byRank[rank], matched),
         };
@@ -89,7 +90,7 @@ internal sealed class FilterColumn
 
     private (ColumnKind Kind, double Number) Ordered(string value)
     {
-        // One site writes yes and no where another writes 1 and 0.
+        // Accept yes and no for a column of ones and zeros, because sites write Boolean values in different ways.
         bool isFlag = _profile.Kind == ColumnKind.Number && _profile.Quantiles.All(number => number is 0 or 1);
         (ColumnKind Kind, double)? read = isFlag && FilterValue.YesOrNo(value) is { } yes ? (ColumnKind.Number, yes ? 1 : 0) : FilterValue.Ordered(value);
         return read is { } found && (HasWords || found.Kind == _profile.Kind) ? found : throw Misfit(_profile.Kind == ColumnKind.Date
@@ -97,7 +98,10 @@ internal sealed class FilterColumn
             : "holds numbers. Compare it with a number such as 1.5.");
     }
 
-    /// <summary>A category's levels may be numbers, so comparing a category fails only at a cell that is not a number.</summary>
+    /// <summary>
+    /// Returns a function that reads a row's cell as a number. A category's levels may be numbers, so comparing a category
+    /// fails only when a cell is not numeric.
+    /// </summary>
     private Func<CellRows, double?> Numbers(ColumnKind kind)
     {
         if ((_profile.Doubt ?? (kind == ColumnKind.Date ? _profile.DateDoubt : _profile.NumberDoubt)) is { } doubt)

@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace FedActors.Data.Requests;
 
 /// <summary>
-/// Parses the values in a filter. Unlike cells, they have a single format, so that a filter means the same at every site.
+/// Parses the values in a filter. Unlike table cells, filter values have one fixed format, so that a filter has the same
+/// meaning at every site.
 /// </summary>
 internal static partial class FilterValue
 {
@@ -19,7 +20,9 @@ internal static partial class FilterValue
             : null;
     }
 
-    /// <summary>Converts days to whole milliseconds, so that two spellings of one instant are equal.</summary>
+    /// <summary>
+    /// Converts days to whole milliseconds, so that different representations of the same instant compare as equal.
+    /// </summary>
     public static double Instant(double days) => Math.Round(days * MillisecondsPerDay);
 
     /// <summary>Parses only unambiguous words for yes and no. For example, "f" is excluded because it may mean female.</summary>

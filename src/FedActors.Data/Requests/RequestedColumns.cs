@@ -1,7 +1,9 @@
 namespace FedActors.Data.Requests;
 
 /// <summary>Applies the label and the columns of a request to a table's options. A request can only narrow what the table offers.</summary>
-/// <param name="isOfRun">Whether the request goes to several sites, some of which may lack a column that it ignores.</param>
+/// <param name="isOfRun">
+/// Whether the request is sent to several sites, some of which may lack a column that the request lists as ignored.
+/// </param>
 internal sealed class RequestedColumns(Table table, DataRequest request, bool isOfRun)
 {
     private readonly TableOptions _own = table.Options;
@@ -72,13 +74,15 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         }
     }
 
-    /// <summary>A mistyped name in data.ignored would leave the column in the model, where it may leak the label.</summary>
+    /// <summary>
+    /// A mistyped name in data.ignored would leave the column among the features, where it could leak the label.
+    /// </summary>
     private bool IsMistyped(string ignored) => Wording.Nearest(ignored, table.Profile.Columns.Select(column => column.Name).Where(name =>
         !IsExcluded(name) && !DataRequest.Names([.. request.Ignored, request.Label ?? _own.Label ?? ""], name))) is not null;
 
     private bool IsExcluded(string name) => DataRequest.Names(_own.Ignored.Concat(_own.Owners()), name);
 
-    /// <summary>The operator's message does not reveal whether the column is absent or excluded.</summary>
+    /// <summary>The message for the operator does not reveal whether the column is absent or excluded.</summary>
     private DataRequestException NotOffered(string name, string setting)
     {
         string[] offered = [.. table.Profile.Columns.Select(column => column.Name).Where(column => !IsExcluded(column))];

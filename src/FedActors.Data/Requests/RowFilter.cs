@@ -27,7 +27,7 @@ internal abstract record RowFilter
         }
     }
 
-    /// <summary>The canonical text, which parses to the same filter.</summary>
+    /// <summary>Returns the canonical text of the filter, which parses back to the same filter.</summary>
     public sealed override string ToString() => this switch
     {
         Or any => string.Join(" or ", any.Parts),
@@ -69,7 +69,7 @@ internal abstract record RowFilter
 
     internal sealed record In(string Column, IReadOnlyList<string> Values) : Condition(Column);
 
-    /// <summary>Both ends are included.</summary>
+    /// <summary>A range condition that includes both bounds.</summary>
     internal sealed record Between(string Column, string Low, string High) : Condition(Column);
 
     internal sealed record Missing(string Column) : Condition(Column);

@@ -8,7 +8,7 @@ internal sealed class RowSelector
     private readonly List<(string Column, IReadOnlyList<string> Values, HashSet<string> Matched)> _lists = [];
 
     /// <param name="table">The table, which must have every column of the filter.</param>
-    /// <exception cref="DataRequestException">A comparison does not fit its column.</exception>
+    /// <exception cref="DataRequestException">A comparison is not valid for its column's kind.</exception>
     public RowSelector(Table table, RowFilter filter)
     {
         _table = table;
@@ -16,7 +16,8 @@ internal sealed class RowSelector
     }
 
     /// <summary>
-    /// Notes for the site's log about filter values that match no row and may be mistyped. Read them after <see cref="Lines"/>.
+    /// Notes for the site's log about filter values that match no row and may be mistyped. They are complete only after
+    /// <see cref="Lines"/> has been called.
     /// </summary>
     public IEnumerable<string> Notes => _lists.Where(list => list.Matched.Count < list.Values.Distinct().Count()).Select(list =>
         $"data.where names {Cells.List(list.Values.Except(list.Matched))}, which no row has in \"{list.Column}\"");
@@ -24,7 +25,8 @@ internal sealed class RowSelector
     /// <summary>Returns the line numbers of the selected rows, in ascending order.</summary>
     public long[] Lines() => [.. _table.EachRow().Where(row => _test(row) == true).Select(row => row.Line)];
 
-    // Do not short-circuit. If a type error depended on the other conditions, it would reveal whether any row satisfies them.
+    // Do not short-circuit. If a type error occurred only when the other conditions hold, the error would reveal whether any
+    // row satisfies those conditions.
     private Func<CellRows, bool?> Bind(RowFilter filter) => filter switch
     {
         RowFilter.Or any => any.Parts.Select(Bind).Aggregate((left, right) => row => left(row) | right(row)),

@@ -1,9 +1,9 @@
 namespace FedActors.Data.Schemas;
 
 /// <summary>
-/// Defines how the rows of every site's table become examples, regardless of column order, delimiters and spelling. It lists
-/// the columns, their kinds, levels and scaling, the classes, and the missing-value markers. It belongs to the run and is
-/// stored with the model.
+/// Defines how the rows of every site's table become examples, regardless of column order, delimiters and spelling. A schema
+/// lists the columns with their kinds, levels and scaling, the classes, and the missing-value markers. Each run has one schema,
+/// which is stored with the model.
 /// </summary>
 [JsonConverter(typeof(SchemaConverter))]
 internal sealed record Schema
@@ -25,7 +25,9 @@ internal sealed record Schema
     /// </summary>
     public IReadOnlyList<string> MissingWords { get; init; } = [];
 
-    /// <summary>Whether the schema gives only the label and leaves the columns to the sites.</summary>
+    /// <summary>
+    /// Whether the schema is partial: it specifies only the label, and the columns are determined from the sites' tables.
+    /// </summary>
     public bool IsPart => Columns.Count == 0 && Picture is null;
 
     /// <summary>Whether the schema has means and standard deviations. A hand-written schema may list only the columns.</summary>
@@ -67,7 +69,7 @@ internal sealed record Schema
         return Columns.Select(FlawOf).FirstOrDefault(flaw => flaw is not null) ?? FlawOf(Label);
     }
 
-    /// <summary>Returns this schema after validating it.</summary>
+    /// <summary>Validates this schema and returns it.</summary>
     /// <exception cref="MalformedInputException">The schema is inconsistent.</exception>
     public Schema Validated(string source) => Validate() is { } flaw ? throw new MalformedInputException(source,
         $"the schema is invalid: {flaw}") : this;

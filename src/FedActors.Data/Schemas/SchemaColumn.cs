@@ -2,7 +2,7 @@ namespace FedActors.Data.Schemas;
 
 /// <summary>A column that the model uses as a feature.</summary>
 /// <param name="Name">
-/// The run's name for the column. Files may differ in case, spaces or underscores (see <see cref="Wording.Key"/>).
+/// The column's name in the run. The name in a file may differ in case, spaces or underscores (see <see cref="Wording.Key"/>).
 /// </param>
 internal sealed record SchemaColumn(string Name, ColumnKind Kind)
 {
@@ -12,7 +12,7 @@ internal sealed record SchemaColumn(string Name, ColumnKind Kind)
     /// <summary>The <see cref="Unit"/> of a column that some sites write as 12 % and others as 12.</summary>
     public const string Percent = "%";
 
-    /// <summary>The unit that files write after the numbers; null if there is none.</summary>
+    /// <summary>The unit that follows each number in the files; null if there is none.</summary>
     public string? Unit { get; init; }
 
     /// <summary>The finite value that is subtracted from each number.</summary>
@@ -42,6 +42,6 @@ internal sealed record SchemaColumn(string Name, ColumnKind Kind)
     /// <summary>The number of features that encode the column.</summary>
     public int Width => HasCategories ? Categories.Count : 1;
 
-    /// <summary>Whether the column is a category, including yes/no.</summary>
+    /// <summary>Whether the column is categorical. Yes/no columns count as categorical.</summary>
     public bool HasCategories => Kind is ColumnKind.Category or ColumnKind.YesNo;
 }

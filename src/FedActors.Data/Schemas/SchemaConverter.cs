@@ -20,7 +20,7 @@ internal class SchemaConverter : JsonConverter<Schema>
     protected virtual Schema Parse(string json) => SchemaJson.Read(json, "schema");
 }
 
-/// <summary>Also reads a schema that leaves the columns to the sites.</summary>
+/// <summary>A schema converter that also accepts a partial schema, which lists no columns.</summary>
 internal sealed class PartialSchemaConverter : SchemaConverter
 {
     protected override Schema Parse(string json) => SchemaJson.ReadPart(json, "schema");

@@ -5,7 +5,7 @@ namespace FedActors.Data.Schemas;
 /// </summary>
 internal static class SchemaJson
 {
-    /// <summary>One line of JSON; the same schema gives the same bytes.</summary>
+    /// <summary>Serialises a schema as one line of JSON. The same schema always gives the same bytes.</summary>
     public static string Write(Schema schema) => JsonSerializer.Serialize(SchemaText.Of(schema), SchemaJsonContext.Default.SchemaText);
 
     /// <summary>Reads a complete schema, as written by <see cref="Write"/>.</summary>
@@ -13,7 +13,7 @@ internal static class SchemaJson
     public static Schema Read(string json, string source) => ReadPart(json, source) is { IsPart: false } schema ? schema
         : throw new MalformedInputException(source, "the schema is invalid: it has no feature column.");
 
-    /// <summary>Reads a hand-written schema, which may leave the columns to the sites.</summary>
+    /// <summary>Reads a hand-written schema, which may be partial and list no columns.</summary>
     /// <exception cref="MalformedInputException">The JSON is not a valid schema.</exception>
     public static Schema ReadPart(string json, string source)
     {

@@ -1,7 +1,7 @@
 namespace FedActors.Data.Schemas;
 
 /// <summary>The column that a model predicts.</summary>
-/// <param name="Name">The run's name for the column.</param>
+/// <param name="Name">The label column's name in the run.</param>
 internal sealed record SchemaLabel(string Name)
 {
     /// <summary>The class names, by class index; empty for regression.</summary>
@@ -17,8 +17,8 @@ internal sealed record SchemaLabel(string Name)
     public double Deviation { get; init; } = 1;
 
     /// <summary>
-    /// This site's classes that the run lacks because they are too rare to disclose. Their rows are skipped. The list never
-    /// leaves the site.
+    /// The classes at this site that are missing from the run's schema because they are too rare to disclose. Rows with these
+    /// classes are skipped. The list never leaves the site.
     /// </summary>
     public IReadOnlyList<string> RareClasses { get; init; } = [];
 

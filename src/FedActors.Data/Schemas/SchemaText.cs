@@ -1,6 +1,6 @@
 namespace FedActors.Data.Schemas;
 
-/// <summary>The form of a schema in JSON and in configurations.</summary>
+/// <summary>The serialised form of a schema, as used in JSON and in configuration files.</summary>
 internal sealed record SchemaText(string Label)
 {
     /// <summary>The columns; null if the run file gives only the label.</summary>
@@ -21,7 +21,7 @@ internal sealed record SchemaText(string Label)
 
     public IReadOnlyList<string>? Ignored { get; init; }
 
-    /// <summary>The missing-value markers; null for only the built-in ones.</summary>
+    /// <summary>The missing-value markers; null to use only the built-in markers.</summary>
     public IReadOnlyList<string>? MissingWords { get; init; }
 
     public static SchemaText Of(Schema schema) => new(schema.Label.Name)
@@ -57,7 +57,7 @@ internal sealed record SchemaColumnText(string Name, string Kind)
     /// <summary>The standard deviation; null means 1.</summary>
     public double? Deviation { get; init; }
 
-    /// <summary>The unit that files write after each number; null for none.</summary>
+    /// <summary>The unit that follows each number in the files; null for none.</summary>
     public string? Unit { get; init; }
 
     /// <summary>The maximum magnitude of a scaled number; null for no limit.</summary>

@@ -30,19 +30,24 @@ internal sealed record DataOptions
     /// </summary>
     public DataRequest RequestForSites => CompleteRequest();
 
-    /// <summary>The settings of <c>data.csv</c> that a seed node's file explicitly sets to their default.</summary>
+    /// <summary>The <c>data.csv</c> settings that a seed node's run file explicitly sets to their default values.</summary>
     public IReadOnlyList<string> SentDefaults { get; init; } = [];
 
     /// <summary>The rows that were already selected; null to read the source. This is not a setting.</summary>
     public SiteRows? Rows { get; init; }
 
-    /// <summary>Whether the label may be left for the run to choose, as in a site's data set. This is not a setting.</summary>
+    /// <summary>
+    /// Whether the label may be omitted so that each run can choose it, as is allowed for a site's data set. This is not a
+    /// setting.
+    /// </summary>
     public bool RunMayNameLabel { get; init; }
 
     /// <summary>Whether the examples are rows of a table, which <see cref="Csv"/> describes.</summary>
     public bool IsTable => Source is DataSource.Csv or DataSource.Sql;
 
-    /// <summary>The column to predict: the request's, or else the table's own.</summary>
+    /// <summary>
+    /// The column to predict: the label of the request if it has one, otherwise the label configured for the table.
+    /// </summary>
     public string? Label => Request.Label ?? Csv.Table.Label;
 
     public bool IsRegression => Request.Regression ?? (Csv.Table.IsRegression && (Csv.Table.Label is not { } own || DataRequest.Names([own], Label!)));
@@ -104,10 +109,12 @@ internal sealed record DeclaredOptions
     public int Classes { get; init; } = 2;
 }
 
-/// <summary>The example counts that sites without data report.</summary>
+/// <summary>Options for the example counts that are reported by sites that have no data.</summary>
 internal sealed record ExampleCountOptions
 {
-    /// <summary>The minimum count per site, at least 1. All sites have this count if <see cref="Spread"/> is 0.</summary>
+    /// <summary>
+    /// The minimum number of examples per site, at least 1. All sites have exactly this number if <see cref="Spread"/> is 0.
+    /// </summary>
     public long Examples { get; init; } = 100;
 
     /// <summary>

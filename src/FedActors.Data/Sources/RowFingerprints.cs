@@ -9,8 +9,8 @@ internal static class RowFingerprints
 
     /// <summary>Returns one fingerprint per row. Identical rows are distinguished by their occurrence number.</summary>
     /// <remarks>
-    /// Index columns, ignored columns and empty cells are excluded. No result depends on them, and a new export may change them
-    /// in every row.
+    /// Index columns, ignored columns and empty cells are excluded from the hash. No result depends on them, and exporting the
+    /// table again may change them in every row.
     /// </remarks>
     public static ulong[] Of(Table table) =>
         Of(table.Layout.Names.Index().Where(name => table.Profile.Find(name.Item) is not null), table.Options, table.EachRow());
@@ -51,7 +51,7 @@ internal static class RowFingerprints
         return [.. Enumerable.Range(0, examples.Count).Select(i => Numbered(Hash(MemoryMarshal.Cast<float, char>(examples.Features.Slice(i * width, width))), occurrences))];
     }
 
-    /// <summary>This function must not change: sites store its hashes, and the test split is derived from them.</summary>
+    /// <summary>This hash function must not change: sites store the hashes, and the test split is derived from them.</summary>
     public static ulong Hash(ReadOnlySpan<char> text, ulong hash = Golden)
     {
         ulong rest = (ulong)text.Length;

@@ -1,6 +1,9 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>The rows and columns of a table that one run uses. Nodes, <c>fedactors run</c> and <c>simulate</c> all select them here.</summary>
+/// <summary>
+/// The rows and columns of a table that one run uses. Nodes, <c>fedactors run</c> and <c>simulate</c> all use this class to
+/// select them.
+/// </summary>
 internal sealed class SiteRows : IDisposable
 {
     private readonly SourceRows _source;
@@ -12,21 +15,21 @@ internal sealed class SiteRows : IDisposable
         Data = data with { Request = DataRequest.None, Csv = data.Csv with { Table = table.Options }, Rows = this };
     }
 
-    /// <summary>The selected rows, with the request's label and columns in its options.</summary>
+    /// <summary>A table of the selected rows, whose options contain the requested label and columns.</summary>
     public Table Table { get; }
 
-    /// <summary>Options with which a task trains on exactly these rows, without reading the source again.</summary>
+    /// <summary>The data options that make a task train on exactly these rows, without reading the source again.</summary>
     public DataOptions Data { get; }
 
-    /// <summary>Notes for the site's own log. They describe its rows and must not leave the site.</summary>
+    /// <summary>Notes for the site's own log. They describe the site's rows and must not leave the site.</summary>
     public IReadOnlyList<string> Notes { get; }
 
     /// <summary>A hash of each selected row's content, in the order of the source; see <see cref="RowFingerprints"/>.</summary>
     public ulong[] Fingerprints => field ??= _source.FingerprintsOf(Table.Lines);
 
     /// <summary>
-    /// Reads the current contents of the source. The source's own <see cref="DataOptions.Request"/> applies first, and the run
-    /// can only narrow it.
+    /// Reads the current contents of the source. The source's own <see cref="DataOptions.Request"/> applies first, and the
+    /// run's request can only narrow the result.
     /// </summary>
     /// <exception cref="DataRequestException">The table cannot satisfy the request.</exception>
     /// <exception cref="MalformedInputException">The source is missing or damaged.</exception>
@@ -81,11 +84,11 @@ internal sealed class SiteRows : IDisposable
     }
 
     /// <summary>
-    /// Returns whether each line is a test row. This depends only on the source, not on the filter or the label.
+    /// Returns whether each line is a test row. The split depends only on the source, not on the filter or the label.
     /// </summary>
     public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed) => _source.AreTestRows(lines, share, seed);
 
-    /// <summary>Rejects a schema that uses a column which the site or the request excludes.</summary>
+    /// <summary>Rejects a schema that uses a column excluded by the site or the request.</summary>
     /// <param name="isOfRun">
     /// Whether the schema comes from a seed node. A schema in the site's own file overrides <c>data.csv.ignored</c>.
     /// </param>
@@ -124,7 +127,10 @@ internal sealed class SiteRows : IDisposable
         }
     }
 
-    /// <summary>A column named <c>site</c> need not exist, so it is used only if the request lists it.</summary>
+    /// <summary>
+    /// Adds a study's columns to the request and removes the label. The table need not have a column named <c>site</c>, so that
+    /// column is used only if the request already lists it.
+    /// </summary>
     private static DataRequest ForStudy(DataRequest request, IReadOnlyList<string> columns) =>
         request.With(columns.Where(column => Wording.Key(column) != "site")) with { Label = null, Regression = null };
 

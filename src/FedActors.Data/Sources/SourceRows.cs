@@ -17,8 +17,8 @@ internal sealed class SourceRows : IDisposable
         _snapshot = isSql ? new(_ => SqlSource.Read(source.Sql)) : isCopied ? new(SnapshotFile.CopyOf) : null;
         try
         {
-            // Query results always need fingerprints and their format is known, so compute them on another thread during the
-            // scan.
+            // Query results always need fingerprints and have a known format, so compute the fingerprints on another thread
+            // during the scan.
             options = (isSql ? SqlSource.AsWritten(options) : options) with { OpenFile = _snapshot is null ? null : _snapshot.Open };
 #pragma warning disable RS0030 // Fingerprints depend on the rows alone, not on the thread or on timing.
             Table = Table.Open(path, options, isReadNext, (layout, rows) => _early = isSql && layout.Unnamed.Count == 0
@@ -45,7 +45,7 @@ internal sealed class SourceRows : IDisposable
     /// <summary>Opens the source for immediate training. If no request narrows the table, the file is parsed only once.</summary>
     public static SourceRows ForTraining(DataOptions source, string? directory, bool isReadNext)
     {
-        // With a filter, read without the schema, because a site filters before it knows the schema.
+        // If there is a row filter, read without the schema, because a site applies the filter before it receives the schema.
         TableOptions options = source is { SchemaInForce: { } schema, Request.Where: null } ? OptionsOf(source).By(schema) : OptionsOf(source);
         return new(source, directory, options, isCopied: false, isReadNext);
     }
@@ -82,7 +82,7 @@ internal sealed class SourceRows : IDisposable
         : throw new MalformedInputException(Table.Profile.Source,
             "the file changed while it was being read. Try again when the file is completely written.");
 
-    /// <summary>A group takes the position of its first row.</summary>
+    /// <summary>Splits the rows by position. The position of a group is that of its first row.</summary>
     private bool[] ByPosition(double share, ulong seed)
     {
         if (GroupOfRows() is not { } groups)

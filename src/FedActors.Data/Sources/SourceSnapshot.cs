@@ -1,6 +1,6 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>Keeps each file of a source as it was when it was first opened.</summary>
+/// <summary>Preserves the contents that each file of a source had when it was first opened.</summary>
 /// <param name="take">Creates the snapshot of a path.</param>
 internal sealed class SourceSnapshot(Func<string, SnapshotFile> take) : IDisposable
 {

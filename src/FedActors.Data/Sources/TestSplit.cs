@@ -3,7 +3,7 @@ namespace FedActors.Data.Sources;
 /// <summary>How examples are split into training and test sets.</summary>
 internal enum SplitKind
 {
-    /// <summary>An example stays in its set when other examples are added.</summary>
+    /// <summary>An example stays in the training or test set when other examples are added.</summary>
     Stable,
 
     /// <summary>All examples are shuffled once, as in runs of earlier releases.</summary>
@@ -15,20 +15,24 @@ internal enum SplitKind
 /// </summary>
 internal static class TestSplit
 {
-    // A random stream that is separate from those of the partitioners.
+    // The random stream of the test split. It is separate from the partitioners' streams.
     private const int Stream = (1 << 20) + 1;
 
     // A tolerance for floating-point error: 3 / 0.1 can evaluate to slightly more than 30.
     private const double Rounding = 1e-6;
 
-    /// <summary>Draws one test example from each stratum of 1 / share positions, so that the share is met to within one example.</summary>
+    /// <summary>
+    /// Draws one test example from each block of 1 / share consecutive positions, so that the test share is accurate to within
+    /// one example.
+    /// </summary>
     public static bool[] ByPosition(int count, double share, ulong seed)
     {
         var isTest = new bool[count];
         double StartOf(int stratum) => Math.Ceiling((stratum / share) - Rounding);
         for (int stratum = 0; share > 0 && StartOf(stratum) < count; stratum++)
         {
-            // The first stratum uses its last position, so that a site with very few rows trains on all of them.
+            // In the first block, the last position is the test example, so that a site with very few rows trains on all of
+            // them.
             double start = StartOf(stratum), end = Math.Max(2, StartOf(stratum + 1));
             double drawn = stratum == 0 ? end - 1 : start + Math.Floor(SeededRandom.FirstDouble(seed, Stream, stratum, RandomPurpose.Partition) * (end - start));
             if (drawn < count)
@@ -40,7 +44,10 @@ internal static class TestSplit
         return isTest;
     }
 
-    /// <summary>Splits examples that have no stable order by their fingerprints. The share is met on average.</summary>
+    /// <summary>
+    /// Returns whether an example is a test example, based on its fingerprint. This is for examples without a stable order, and
+    /// gives the requested test share on average.
+    /// </summary>
     public static bool ByContent(ulong fingerprint, double share, ulong seed) =>
         SeededRandom.FirstDouble(RowFingerprints.Mix(seed) ^ fingerprint, Stream, 0, RandomPurpose.Partition) < share;
 

@@ -7,7 +7,7 @@ internal sealed class ValueReader
     private readonly Cells _cells;
     private readonly ColumnEncoder[] _encoders;
 
-    /// <param name="columns">Each column, with its levels if they are declared.</param>
+    /// <param name="columns">The columns to read, each with its declared levels, if any.</param>
     /// <exception cref="DataRequestException">A column is ambiguous, or has too many distinct levels.</exception>
     public ValueReader(Table table, IReadOnlyList<(ColumnProfile Column, IReadOnlyList<string>? Levels)> columns)
     {

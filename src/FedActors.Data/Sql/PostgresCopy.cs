@@ -19,7 +19,7 @@ internal static class PostgresCopy
             + $"set local extra_float_digits = 3; set local statement_timeout = {(long)timeout.TotalMilliseconds}";
         command.ExecuteNonQuery();
 
-        // The line break terminates any comment at the end of the query.
+        // The line break ends any SQL comment at the end of the query.
         command.CommandText = $"select * from ({query}\n) as q limit 0";
         string[] types;
         using (NpgsqlDataReader described = command.ExecuteReader())
@@ -36,7 +36,9 @@ internal static class PostgresCopy
         return file.Position > header;
     }
 
-    /// <summary>Converts the types that PostgreSQL formats differently from other sources.</summary>
+    /// <summary>
+    /// Returns the SQL expression for a column, converting the types that PostgreSQL formats differently from other sources.
+    /// </summary>
     private static string AsText(string column, string type) => type switch
     {
         "boolean" => $"case when {column} then 'yes' when not {column} then 'no' end",

@@ -33,7 +33,7 @@ internal static class SqlConnections
         }
         catch (Exception error) when (error is ArgumentException or FormatException or KeyNotFoundException or OverflowException)
         {
-            // The driver's message may quote the password.
+            // Do not include the driver's error message, because it may quote the password.
             string example = sql.Driver switch
             {
                 SqlDriver.Postgresql => "Host=db;Database=ward;Username=reader;Password=...",

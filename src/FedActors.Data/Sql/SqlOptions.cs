@@ -14,7 +14,10 @@ internal sealed record SqlOptions
 
     public string? ConnectionFile { get; init; }
 
-    /// <summary>With <see cref="SqlDriver.Host"/>, the service key of the data source; null for the one without a key.</summary>
+    /// <summary>
+    /// With <see cref="SqlDriver.Host"/>, the service key under which the data source is registered; null for the data source
+    /// that has no key.
+    /// </summary>
     public string? Service { get; init; }
 
     public string? Query { get; init; }
@@ -24,12 +27,14 @@ internal sealed record SqlOptions
     /// <summary>The base directory for the connection file and the SQLite database.</summary>
     public string BaseDirectory { get; init; } = "";
 
-    /// <summary>How the result is read. With <c>source = sql</c> it is also <see cref="DataOptions.Csv"/>.</summary>
+    /// <summary>
+    /// The options for reading the query result. With <c>source = sql</c>, <see cref="DataOptions.Csv"/> has the same value.
+    /// </summary>
     public CsvOptions Table { get; init; } = new();
 
     /// <summary>
-    /// Resolves a data source of the hosting program by <see cref="Service"/>; null outside such a program. This is not a
-    /// setting.
+    /// Resolves a data source that the host application registered, by <see cref="Service"/>; null if there is no host
+    /// application. This is not a setting.
     /// </summary>
     public Func<string?, DbDataSource?>? Hosted { get; init; }
 

@@ -11,7 +11,7 @@ internal static class SqlSource
 
     private static readonly SearchValues<char> NeedQuotes = SearchValues.Create(",\"\r\n");
 
-    /// <summary>Returns the options with the CSV format in which the result is written.</summary>
+    /// <summary>Returns the options adjusted to the CSV format in which the query result is stored.</summary>
     public static TableOptions AsWritten(TableOptions options) =>
         options with { Delimiter = ',', Decimal = options.Decimal ?? '.', HasHeader = true, Encoding = "utf-8", Sheet = null };
 
@@ -36,8 +36,8 @@ internal static class SqlSource
         }
         catch (Exception error) when (error is not (MalformedInputException or OutOfMemoryException))
         {
-            // Drivers throw many exception types. Do not keep the original as an inner exception, because logs would print its
-            // secrets.
+            // Drivers throw many exception types. Do not keep the original as an inner exception, because its message may
+            // contain credentials that would then be logged.
             string cause = SqlConnections.WithoutSecrets(error.Message, secrets).ReplaceLineEndings(" ").TrimEnd('.', ' ');
             throw !isOpen ? new MalformedInputException("data.sql.connection", $"the database cannot be opened: {cause}. Check the server, the driver and the connection string.")
                 : error is IOException or UnauthorizedAccessException
@@ -49,7 +49,7 @@ internal static class SqlSource
     }
 
     /// <summary>
-    /// Names are always quoted, so that the first bytes cannot be mistaken for the signature of another format.
+    /// Column names are always quoted, so that the file's first bytes cannot be mistaken for the signature of another format.
     /// </summary>
     public static void WriteHeader(DbDataReader result, Stream file) =>
         file.Write(Encoding.UTF8.GetBytes(string.Join(',', Enumerable.Range(0, result.FieldCount).Select(i => Quoted(result.GetName(i)))) + "\n"));
@@ -62,7 +62,7 @@ internal static class SqlSource
         using DbCommand command = connection.CreateCommand();
         (command.Transaction, command.CommandText, command.CommandTimeout) = (transaction, query, (int)timeout.TotalSeconds);
 
-        // SQLite applies a command's timeout to locks only.
+        // SQLite applies a command's timeout only to waiting for locks, so enforce the timeout with cancellation.
         using var deadline = new CancellationTokenSource(timeout);
         using CancellationTokenRegistration interrupt = deadline.Token.Register(() =>
         {
@@ -90,7 +90,10 @@ internal static class SqlSource
         return hasRow;
     }
 
-    /// <summary>Returns null if the driver does not support transactions, like some drivers for warehouses and files.</summary>
+    /// <summary>
+    /// Begins a transaction. Returns null if the driver does not support transactions, as with some drivers for data warehouses
+    /// and files.
+    /// </summary>
     private static DbTransaction? Begin(DbConnection connection)
     {
         try
@@ -103,7 +106,7 @@ internal static class SqlSource
         }
     }
 
-    /// <param name="isFlag">Whether the column is declared boolean; SQLite returns 0 and 1 for it.</param>
+    /// <param name="isFlag">Whether the column is declared as Boolean. SQLite returns 0 and 1 for such columns.</param>
     private static string TextOf(object value, bool isFlag) => value switch
     {
         DBNull => "",

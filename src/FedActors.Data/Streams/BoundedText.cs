@@ -73,7 +73,10 @@ internal sealed class BoundedText(TextReader text, string source, char? delimite
         return _end > 0;
     }
 
-    /// <summary>A block is shorter than both limits, so only a line that continues past the block can exceed one.</summary>
+    /// <summary>
+    /// Reads a block and enforces the limits on line length and field count. A block is shorter than both limits, so only a
+    /// line that continues past the block can exceed them.
+    /// </summary>
     private int ReadChecked(Span<char> block)
     {
         int count = text.Read(block), lastEnd = block[..count].LastIndexOfAny('\r', '\n');

@@ -4,9 +4,9 @@ namespace FedActors.Data.Streams;
 
 /// <summary>Decompresses a gzip file, and rejects it if it is truncated, damaged or exceeds <see cref="TableLimits"/>.</summary>
 /// <remarks>
-/// <see cref="GZipStream"/> treats the end of a truncated file as the end of its contents, unless a process-wide switch is set.
-/// To detect truncation, this class appends one byte: a complete file stops before it, whereas a truncated file consumes it and
-/// reads again.
+/// <see cref="GZipStream"/> does not report a truncated file unless a process-wide switch is set. To detect truncation, this
+/// class appends one byte to the input. Decompression of a complete file stops before that byte, whereas decompression of a
+/// truncated file consumes it and requests more input.
 /// </remarks>
 internal sealed class CheckedGzip : ForwardStream
 {
@@ -19,7 +19,9 @@ internal sealed class CheckedGzip : ForwardStream
     private CheckedGzip(Padded packed, GZipStream contents, string source)
         : base(contents) => (_packed, _contents, _source) = (packed, contents, source);
 
-    /// <summary>Opens the contents of a file, or the file itself if it is not compressed with gzip.</summary>
+    /// <summary>
+    /// Returns a stream of the decompressed contents, or the file stream itself if the file is not compressed with gzip.
+    /// </summary>
     public static Stream Open(Stream file, string source)
     {
         bool isGzip = file.ReadByte() == 0x1F && file.ReadByte() == 0x8B;

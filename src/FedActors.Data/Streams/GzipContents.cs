@@ -3,13 +3,15 @@ using System.IO.Compression;
 
 namespace FedActors.Data.Streams;
 
-/// <summary>Opens files that may be compressed with gzip, which is detected by the magic number, not the file name.</summary>
+/// <summary>
+/// Opens files that may be compressed with gzip. Compression is detected from the magic number, not the file name.
+/// </summary>
 internal static class GzipContents
 {
-    /// <summary>Opens the uncompressed contents of the file at their start.</summary>
+    /// <summary>Returns a stream of the file's uncompressed contents, positioned at the start.</summary>
     /// <param name="statedLength">
     /// The uncompressed length in the gzip trailer, modulo 2^32; null for a plain file. Decompression ignores trailing bytes,
-    /// so comparing this length is the way to detect them.
+    /// so the caller detects them by comparing this value with the actual length.
     /// </param>
     public static Stream Open(FileStream file, out uint? statedLength)
     {

@@ -57,13 +57,13 @@ internal sealed class SnapshotFile : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // If there is no space for a copy, keep the file open. That still preserves its rows if it is appended to or
-            // replaced.
+            // If there is no space for a copy, keep the original file open instead. The open handle still gives the same rows
+            // if the file is appended to or replaced.
             return new SnapshotFile(source);
         }
     }
 
-    /// <summary>Opens a reader with its own position.</summary>
+    /// <summary>Opens a read stream with an independent position.</summary>
     public Stream OpenRead() => new BufferedStream(new Reader(_handle, _length), BufferBytes);
 
     public void Dispose() => _file.Dispose();

@@ -5,12 +5,15 @@ namespace FedActors.Data.Streams;
 /// </summary>
 internal static class TableLimits
 {
-    /// <summary>The Sep parser's buffer can hold only slightly more than this.</summary>
+    /// <summary>The maximum line length, in characters. The Sep parser's buffer is only slightly larger.</summary>
     public const int LineCharactersMax = 16_000_000;
 
     public const int ColumnsMax = 1_000_000;
 
-    /// <summary>Real tables compress 3 to 50 times, very sparse ones 300 times, and one repeated byte 1,000 times.</summary>
+    /// <summary>
+    /// The maximum compression ratio. Real tables have a ratio of 3 to 50, very sparse tables about 300, and a single repeated
+    /// byte about 1,000.
+    /// </summary>
     public const int ExpansionMax = 500;
 
     /// <summary>Contents up to this size are exempt from the limit on the compression ratio.</summary>

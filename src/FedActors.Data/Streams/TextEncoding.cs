@@ -41,8 +41,8 @@ internal static class TextEncoding
     }
 
     /// <summary>
-    /// Chooses the encoding of text that is not valid UTF-8. If most non-ASCII characters are valid, the text is treated as
-    /// damaged UTF-8.
+    /// Chooses the encoding of text that is not valid UTF-8. If most non-ASCII characters are valid UTF-8 sequences, the text
+    /// is treated as damaged UTF-8.
     /// </summary>
     public static Encoding Fallback(Stream text, string source)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Data.Tables;
 
 /// <summary>
-/// Encodes rows from the values that the scan cached. On any unusual value it gives up, so that the file is read again and the
-/// error can name the cell.
+/// Encodes rows from the values that the scan cached. It stops at any unusual value, so that the file is read again and the
+/// error message can identify the cell.
 /// </summary>
 /// <param name="kept">The cached values, which are freed as they are read.</param>
 /// <param name="columns">The scanned columns in the order of the file.</param>
@@ -18,13 +18,15 @@ internal sealed class CachedRowReader(CachedRows kept, IReadOnlyList<ColumnScan?
 
     public long Unlabelled { get; private set; }
 
-    /// <summary>Whether all columns were cached in the form that the schema needs.</summary>
+    /// <summary>Whether all columns were cached in the form that the schema requires.</summary>
     public static bool Fits(IReadOnlyList<ColumnScan?> columns, IEnumerable<ColumnEncoder> encoders) => encoders.All(encoder =>
         columns[encoder.Place] is { } column && column.Words is not { Count: > ColumnScan.WordsMax * 2 } && column.Uncounted.All(count => count == 0)
         && column.Reading.AreTicks == encoder.IsTicked
         && (encoder.Column.HasCategories ? column.Words is not null : column.Words is null && encoder.Column.Kind == ColumnKind.Number && !(encoder.Column.Unit == SchemaColumn.Percent && (column.NumberSigns & NumberSigns.Percent) != 0)));
 
-    /// <summary>Fills the arrays. Returns the number of examples, or -1 if a cell must be read from the file.</summary>
+    /// <summary>
+    /// Fills the output arrays from the cache. Returns the number of examples, or -1 if a cell must be read from the file.
+    /// </summary>
     public int Run(long rows, int width, float[] features, int[] labels, float[] targets, long[] lines)
     {
         int count = 0;

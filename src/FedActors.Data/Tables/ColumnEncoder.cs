@@ -7,24 +7,25 @@ namespace FedActors.Data.Tables;
 /// <param name="options">The user's settings for the file.</param>
 internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReading reading, Cells cells, TableOptions options)
 {
-    /// <summary>The result for a missing number or level.</summary>
+    /// <summary>The return value for a missing number or level.</summary>
     public const int Missing = -1;
 
-    /// <summary>The result for a value that the schema does not allow.</summary>
+    /// <summary>The return value for a cell that the schema does not allow.</summary>
     public const int Unknown = -2;
 
     private readonly Dictionary<string, int> _ranks = new(StringComparer.Ordinal);
     private readonly double _mean = column.Mean, _deviation = column.Deviation, _limit = column.Limit ?? double.PositiveInfinity;
     private readonly char _openDecimal = reading.OpenDecimal;
 
-    // Prefer the run's unit, because a few rows are not enough to detect one. A value with a different unit is not read as a
-    // number.
+    // Prefer the unit in the run's schema, because a file with few rows may be too small to detect the unit. A value with a
+    // different unit is not read as a number.
     private readonly string? _unit = column.Unit ?? reading.Unit;
 
     public int Place => place;
 
     /// <summary>
-    /// Whether an empty cell means no. If the run fills missing values with yes, an empty cell is missing instead.
+    /// Whether an empty cell means "no". If the run fills missing values with "yes", an empty cell is treated as missing
+    /// instead.
     /// </summary>
     public bool IsTicked { get; } = reading.AreTicks && (column.FillCategory is not { } usual || Wording.YesOrNo(usual) == false);
 
@@ -82,7 +83,7 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         if (!isRead && Serials is { } serials && (column.Kind == ColumnKind.Date
             ? NumberText.TryRead(cell, _openDecimal, out number, ref signs) : DateText.TryRead(cell, reading.OpenDates, out number, ref dates)))
         {
-            // Excel computes the serial 0 from an empty cell.
+            // An Excel formula that refers to an empty cell gives the serial number 0, so treat that date as missing.
             bool isNone = column.Kind == ColumnKind.Date && (cells.IsMissing(number, _openDecimal) || (number == 0 && serials.Offset != 0));
             number += serials.Offset;
             return isNone ? Missing : 0;
@@ -92,7 +93,9 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         return isRead && !isMissing ? 0 : isMissing || cells.IsMissingNumber(cell) ? Missing : Unknown;
     }
 
-    /// <summary>Scales a number for the model. It is first rounded to float32, as it is for the run's statistics.</summary>
+    /// <summary>
+    /// Scales a number for the model. The number is first rounded to float32, as it is when the run's statistics are computed.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public float Scale(double number) => (float)Math.Clamp(((float)number - _mean) / _deviation, -_limit, _limit);
 
@@ -113,7 +116,10 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         return rank;
     }
 
-    /// <summary>pandas writes "3 days" if all durations are whole days, which makes a number with a unit, and "3 days 00:00:00" otherwise.</summary>
+    /// <summary>
+    /// Parses a duration. pandas writes "3 days" if all durations are whole days, which parses as a number with a unit, and "3
+    /// days 00:00:00" otherwise.
+    /// </summary>
     private bool TryReadDuration(ReadOnlySpan<char> cell, out double days)
     {
         DateSigns signs = DateSigns.None;

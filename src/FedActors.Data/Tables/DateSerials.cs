@@ -1,8 +1,9 @@
 namespace FedActors.Data.Tables;
 
 /// <summary>
-/// Converts between dates and Excel serial numbers, such as 45323 for 2024-02-01, if a file has one form and the schema the
-/// other. R, SAS and Stata use other epochs, so a column is converted only if Excel's epoch best matches the schema's mean.
+/// Converts between dates and Excel serial numbers, such as 45323 for 2024-02-01, if the file uses one form and the schema uses
+/// the other. R, SAS and Stata use other epochs, so a column is converted only if Excel's epoch gives the closest match to the
+/// schema's mean.
 /// </summary>
 /// <param name="Offset">The value added to a cell to convert it.</param>
 /// <param name="Note">The note for the user.</param>
@@ -10,7 +11,10 @@ internal sealed record DateSerials(double Offset, string Note)
 {
     private const double SerialOfEpoch = 25_569, DaysFrom1960 = 3653, NearDays = 3653, NearDeviations = 3;
 
-    /// <summary>Returns null if the file already uses the schema's form, or its values are not serial numbers.</summary>
+    /// <summary>
+    /// Returns the conversion for a column, or null if the file already uses the schema's form or the values are not serial
+    /// numbers.
+    /// </summary>
     public static DateSerials? Of(SchemaColumn column, ColumnProfile? found)
     {
         double Distance(double value) => Math.Abs(value - column.Mean);

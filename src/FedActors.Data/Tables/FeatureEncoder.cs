@@ -54,7 +54,7 @@ internal sealed class FeatureEncoder
     /// <summary>Notes about the columns that are converted between dates and Excel serial numbers.</summary>
     public IEnumerable<string> Notes => Columns.Select(encoder => encoder.Serials?.Note).OfType<string>();
 
-    /// <summary>Notes about how many values so far were mapped to their column's catch-all level.</summary>
+    /// <summary>Notes that report how many values have been mapped to each column's catch-all level so far.</summary>
     public IEnumerable<string> OtherNotes => Columns.Zip(_others).Where(each => each.Second > 0).Select(each =>
         $"column \"{each.First.Column.Name}\": {each.Second} "
         + $"{(each.Second == 1 ? "value is not one of its levels and counts" : "values are not among its levels and count")} as "
@@ -97,7 +97,8 @@ internal sealed class FeatureEncoder
     }
 
     /// <summary>
-    /// Reads one value per column: a number, the index of a level, or NaN if it is missing. Returns false if the rule rejects the row.
+    /// Reads one value per column: a number, the index of a level, or NaN for a missing value. Returns false if the handler for
+    /// invalid cells rejects the row.
     /// </summary>
     public bool ReadValues(CellRows row, Span<double> values)
     {

@@ -8,7 +8,8 @@ internal static class OwnScale
 
     private static SchemaColumn Of(SchemaColumn column, ColumnProfile? own)
     {
-        // The site must still be able to train if the column is empty here, or the run lacks its most frequent level.
+        // The site must still be able to train if the column is empty at this site, or if the run's schema lacks the site's
+        // most frequent level.
         if (column.HasCategories)
         {
             int usual = own?.UsualCategory is { } value ? new CategoryIndex(column.Categories).Of(value) : -1;

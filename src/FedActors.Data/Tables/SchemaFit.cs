@@ -3,7 +3,7 @@ namespace FedActors.Data.Tables;
 /// <summary>Derives a schema from the profile of one file, or of all files of a run.</summary>
 internal static class SchemaFit
 {
-    // A label with fewer distinct numbers is probably a rating, grade or year.
+    // A numeric label with fewer distinct values than this is probably a rating, grade or year, not a measurement.
     private const int MeasurementsMin = 30;
 
     /// <summary>Derives the schema from a profile, with numbers scaled to mean 0 and standard deviation 1.</summary>
@@ -42,7 +42,7 @@ internal static class SchemaFit
             columns.Add(ColumnOf(column, profile.Source, ValuesOf(options, column.Name)));
         }
 
-        // Consecutive numbers are normally a row index, but use them if there is no other feature.
+        // A column of consecutive numbers is normally a row index, but use it if there is no other feature.
         if (columns.Count == 0 && profile.Columns.FirstOrDefault(column => column != label && column.Kind == ColumnKind.Number && column.PassedOver is not null) is { } only)
         {
             passedOver.RemoveAll(column => column.Name == only.Name);
@@ -62,8 +62,8 @@ internal static class SchemaFit
     }
 
     /// <summary>
-    /// Chooses the scaling of a regression label. Values of moderate size are left unscaled, because ordinary learning rates
-    /// can fit them. Others, such as prices of 200,000, are standardised.
+    /// Chooses the scaling of a regression label. Values of moderate magnitude are left unscaled, because ordinary learning
+    /// rates work for them. Other values, such as prices around 200,000, are standardised.
     /// </summary>
     /// <param name="deviation">The label's standard deviation; 0 if all values are equal.</param>
     public static SchemaLabel Scaled(SchemaLabel label, double mean, double deviation) =>
@@ -128,7 +128,8 @@ internal static class SchemaFit
     }
 
     /// <summary>
-    /// Rejects a measurement as a class label. A price, for example, would have a separate class for nearly every row.
+    /// Rejects a continuous measurement as a class label. A price, for example, would give a separate class for nearly every
+    /// row.
     /// </summary>
     /// <param name="options">The user's settings for the file.</param>
     /// <exception cref="MalformedInputException">

@@ -70,7 +70,9 @@ internal sealed class Table
     /// <param name="isReadNext">
     /// Whether the rows will be read immediately. If so, their values are cached, so that the file is parsed only once.
     /// </param>
-    /// <param name="laidOut">Called before the scan, to start work that runs in parallel with it.</param>
+    /// <param name="laidOut">
+    /// Called once the layout is known and before the scan, to start work that runs in parallel with the scan.
+    /// </param>
     /// <exception cref="MalformedInputException">The file is missing, damaged or not a table.</exception>
     public static Table Open(string path, TableOptions options, bool isReadNext = false, LayoutObserver? laidOut = null) =>
         new(path, TableFile.Open(path, options), options, isReadNext, selection: null, laidOut);
@@ -97,8 +99,8 @@ internal sealed class Table
     public IEnumerable<CellRows> EachRow() => RowsOf(_layout);
 
     /// <summary>
-    /// Returns the profile under the schema's missing-value markers and treatment of percentages. The rows are scanned again
-    /// only if the markers change.
+    /// Returns the table's profile after applying the schema's missing-value markers and treatment of percentages. The rows are
+    /// scanned again only if the markers change.
     /// </summary>
     public TableProfile ProfileBy(Schema schema)
     {

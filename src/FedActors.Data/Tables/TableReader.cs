@@ -205,7 +205,7 @@ internal sealed class TableReader
                 throw Unknown(rows, encoder, text);
             }
 
-            // Treat the unknown level as missing, because a site that joins later may have a level that no other site has.
+            // Treat an unknown level as missing, because a site that joins later may have a level that is not in the schema.
             _strange.Add($"{schema.Name} \"{Cells.Shorten(text)}\"");
         }
 
@@ -224,8 +224,8 @@ internal sealed class TableReader
     }
 
     /// <summary>
-    /// Whether a text is probably a misspelled level. In short words and codes, such as W3 and W7, a one-letter difference is
-    /// intended.
+    /// Whether a value is probably a misspelled level. In short words and codes, such as W3 and W7, a one-letter difference is
+    /// assumed to be intentional.
     /// </summary>
     private static bool IsMistyped(string text, IReadOnlyList<string> categories) =>
         text.Length >= 5 && !text.Any(char.IsDigit) && Wording.Nearest(text, categories) is not null;

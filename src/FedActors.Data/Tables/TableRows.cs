@@ -25,7 +25,9 @@ internal sealed record TableRows(ExampleSet Examples, IReadOnlyList<long> Lines)
     /// <summary>Notes for the user about how the rows were read.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The feature array of <see cref="Examples"/>, exposed for scaling in place.</summary>
+    /// <summary>
+    /// The array that backs the features of <see cref="Examples"/>. It is exposed so that they can be scaled in place.
+    /// </summary>
     internal float[] Features { get; init; } = [];
 
     internal float[] Targets { get; init; } = [];

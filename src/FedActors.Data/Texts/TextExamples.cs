@@ -74,7 +74,7 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
         return new TextExamples(ExampleSet.Classification([.. features], options.Length, [.. labels], alphabet.Count), keys, alphabet, notes);
     }
 
-    /// <summary>Assigns the text after each name to that speaker. Text before the first name is dropped.</summary>
+    /// <summary>Assigns the text after each speaker's name to that speaker. Text before the first name is dropped.</summary>
     private static void Share(string text, Func<string, StringBuilder> of)
     {
         StringBuilder? speaking = null;
@@ -114,7 +114,10 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
         }
     }
 
-    /// <summary>Matches "First Citizen:" or "HAMLET." alone on a line, or "Anna: I am here".</summary>
+    /// <summary>
+    /// Matches a speaker's name, either alone on a line ("First Citizen:" or "HAMLET.") or before the speech ("Anna: I am
+    /// here").
+    /// </summary>
     [GeneratedRegex(@"^\s*(?<name>\p{Lu}[\p{L}\p{M}'’-]*( [\p{L}\p{M}'’-]+){0,3})(:(\s+(?<said>.*))?|\.\s*)$", RegexOptions.CultureInvariant)]
     private static partial Regex Speaker();
 }
@@ -153,7 +156,7 @@ internal sealed class Alphabet
 
     private readonly Dictionary<char, int> _numbers = [];
 
-    /// <param name="more">Characters to add to those of ASCII.</param>
+    /// <param name="more">The characters to include in addition to the ASCII characters.</param>
     public Alphabet(string more)
     {
         foreach (char character in Enumerable.Range(First, Last - First + 1).Select(code => (char)code).Prepend('\n').Concat(more))

@@ -1,8 +1,9 @@
 namespace FedActors.Data.Values;
 
 /// <summary>
-/// Composes letters with their combining accents (Unicode NFD to NFC). macOS writes ö as o plus two dots, whereas other systems
-/// use one character. .NET cannot normalise text without the system's culture data, which this program does not load.
+/// Composes letters with their combining accents (Unicode NFD to NFC). macOS writes ö as o followed by a combining diaeresis,
+/// whereas other systems use one character. .NET cannot normalise text without the system's culture data, which this program
+/// does not load.
 /// </summary>
 internal static class Accents
 {
@@ -74,7 +75,9 @@ internal static class Accents
     private static readonly SearchValues<char> Joining = SearchValues.Create(
         [.. Pairs.Select(pair => pair.Accent), .. Enumerable.Range(FirstVowel, Vowels).Concat(Enumerable.Range(FirstTail + 1, Tails - 1)).Select(code => (char)code)]);
 
-    /// <summary>Composes accents and converts full-width characters. Returns the same string if there are neither.</summary>
+    /// <summary>
+    /// Composes accents and converts full-width characters to ASCII. Returns the same string if it contains neither.
+    /// </summary>
     public static string Join(string text)
     {
         text = FullWidth.IsIn(text) ? FullWidth.Plain(text) : text;

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Values;
 
-/// <summary>Looks up a site's levels or classes among those of a run, in any spelling.</summary>
+/// <summary>Maps a site's levels or classes to their indices in the run's schema, ignoring differences in spelling.</summary>
 internal sealed class CategoryIndex(IReadOnlyList<string> words)
 {
     private readonly Dictionary<string, int> _places = words.Index().DistinctBy(word => CategoryKey.Of(word.Item))

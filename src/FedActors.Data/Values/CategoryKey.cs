@@ -9,7 +9,9 @@ internal static class CategoryKey
     /// <summary>Returns a key that is equal for all spellings of a value.</summary>
     public static string Of(string value) => Wording.Key(Plain(value));
 
-    /// <summary>Removes zero decimals from a whole number, and composes accents in any other text.</summary>
+    /// <summary>
+    /// Removes the zero decimal places from a whole number, as in 1.0. For any other text, composes its accents.
+    /// </summary>
     public static string Plain(string value)
     {
         int point = value.IndexOf('.', StringComparison.Ordinal);

@@ -11,7 +11,8 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     private static readonly string[] Everywhere =
         ["?", "na", "n/a", "n/d", "n.a.", "#n/a", "#n/a n/a", "#nv", "#n/d", "#n/b", "nan", "-nan", "-1.#ind", "1.#qnan", "null", "<na>", "<null>", "[null]", "nat", "\\n"];
 
-    // These mean missing only in numeric columns. In a text column they may be real values, such as "none" for a job.
+    // These markers denote a missing value only in numeric columns. In a text column they may be real values, such as "none"
+    // for an occupation.
     private static readonly string[] AmongNumbers =
     [
         "none", "nil", "x", "nd", "n.d.", "nr", "n.r.", "tbd", "unk", "unknown", "missing", "not available", "not known", "not applicable", "not done", "not measured", "not recorded", "no data", "pending", "refused", "bad input", "i/o timeout",
@@ -19,7 +20,8 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
         "s/o", "s/d", "s.d.", "inconnu", "manquant", "non disponible", "desconocido", "no disponible", "sin datos", "sconosciuto", "onbekend", "brak", "brak danych", "(null)", "(none)", "(blank)", "(leer)", "(vide)",
     ];
 
-    // Runs of dashes and similar marks, and the all-zero date that SAP and MySQL write.
+    // The characters of two kinds of missing-value marker: runs of dashes or similar punctuation, and the all-zero date that
+    // SAP and MySQL write.
     private static readonly SearchValues<char> Strokes = SearchValues.Create("?*.-_/ \u2013\u2014"), Zeros = SearchValues.Create("0.-/: ");
 
     // Listing the empty string disables the built-in markers.
@@ -55,14 +57,16 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     /// <summary>Whether any numbers are configured as missing-value markers.</summary>
     public bool HaveNumbers => _withPoint.Length > 0;
 
-    /// <summary>The numeric markers, parsed with a decimal point.</summary>
+    /// <summary>The numeric missing-value markers, parsed with a decimal point.</summary>
     public double[] Numbers => _withPoint;
 
-    /// <summary>Whether a number is one of the numeric markers, in any spelling.</summary>
+    /// <summary>Whether a number equals one of the numeric missing-value markers.</summary>
     /// <param name="openDecimal">The column's decimal separator for ambiguous numbers such as 9,999.</param>
     public bool IsMissing(double number, char openDecimal) => _withPoint.Length > 0 && (openDecimal == '.' ? _withPoint : _withComma).Contains(number);
 
-    /// <summary>Replaces numbers that may be markers with NaN, so that their cells take the slow path.</summary>
+    /// <summary>
+    /// Replaces numbers that may be missing-value markers with NaN, so that their cells are parsed on the slow path.
+    /// </summary>
     public void Mark(Span<double> numbers)
     {
         foreach (ref double number in numbers)
@@ -71,7 +75,7 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
         }
     }
 
-    /// <summary>Whether a cell has only dashes, dots and similar marks.</summary>
+    /// <summary>Whether a cell contains only dashes, dots and similar punctuation.</summary>
     public static bool IsStrokes(ReadOnlySpan<char> cell) => !cell.ContainsAnyExcept(Strokes);
 
     /// <summary>SAS has special missing values, .A to .Z.</summary>

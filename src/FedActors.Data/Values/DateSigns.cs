@@ -1,17 +1,17 @@
 namespace FedActors.Data.Values;
 
-/// <summary>The evidence about date order that parsed dates have provided.</summary>
+/// <summary>The evidence about day and month order that has been collected from parsed dates.</summary>
 [Flags]
 internal enum DateSigns
 {
     None = 0,
 
-    /// <summary>A first number above 12, or points between the parts: the day comes first.</summary>
+    /// <summary>The day comes first, because the first number is above 12 or the parts are separated by dots.</summary>
     DayFirst = 1,
 
-    /// <summary>A second number above 12: the month comes first.</summary>
+    /// <summary>The month comes first, because the second number is above 12.</summary>
     MonthFirst = 2,
 
-    /// <summary>Two different numbers up to 12: the order is ambiguous.</summary>
+    /// <summary>The order is ambiguous, because the two numbers differ and neither is above 12.</summary>
     Open = 4,
 }

@@ -108,7 +108,7 @@ internal static class DateText
             && int.TryParse(text[..gap], NumberStyles.AllowLeadingSign, NumberFormatInfo.InvariantInfo, out days);
     }
 
-    /// <summary>Removes a leading weekday and a trailing clock word, as in "Thu, 1.2.2024 13:45 Uhr".</summary>
+    /// <summary>Removes a leading weekday and a trailing word for "o'clock", as in "Thu, 1.2.2024 13:45 Uhr".</summary>
     private static ReadOnlySpan<char> WithoutWords(ReadOnlySpan<char> text)
     {
         int letters = 0;
@@ -123,7 +123,7 @@ internal static class DateText
     }
 
     /// <summary>
-    /// Converts Oracle's time format, as in 01-FEB-24 01.45.00.000000 PM, to colons. Returns null for other text.
+    /// Replaces the dots in Oracle's time format, as in 01-FEB-24 01.45.00.000000 PM, with colons. Returns null for other text.
     /// </summary>
     private static string? WithColons(ReadOnlySpan<char> text)
     {
@@ -221,7 +221,7 @@ internal static class DateText
                 i++;
             }
 
-            // SAS writes 01FEB2024.
+            // Letters and digits need no separator between them, because SAS writes dates such as 01FEB2024.
             if (i - gap > 2 || (i < text.Length && i == gap && char.IsAsciiDigit(text[i]) == isNumber))
             {
                 return false;

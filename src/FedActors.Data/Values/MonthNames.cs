@@ -1,8 +1,8 @@
 namespace FedActors.Data.Values;
 
 /// <summary>
-/// Recognises month names in several languages, in full or abbreviated to three or more letters. .NET would know only English,
-/// because the program does not load the system's culture data.
+/// Recognises month names in several languages, in full or abbreviated to three or more letters. The .NET parser would
+/// recognise only English names, because the program does not load the system's culture data.
 /// </summary>
 internal static class MonthNames
 {

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Values;
 
-/// <summary>The evidence about number format that parsed numbers have provided.</summary>
+/// <summary>The evidence about the number format that has been collected from parsed numbers.</summary>
 [Flags]
 internal enum NumberSigns
 {

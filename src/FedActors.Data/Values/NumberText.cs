@@ -2,8 +2,8 @@ namespace FedActors.Data.Values;
 
 /// <summary>
 /// Parses numbers in the formats of many countries: 1234.56, 1,234.56, 1.234,56, 1 234,56, 1'234.56, 12 %, &lt;0.5, −3, 2e-5,
-/// and the negative forms (3) and 300-. Only a single separator before three digits is ambiguous, and the caller decides how to
-/// read it.
+/// and the negative forms (3) and 300-. The only ambiguous case is a single separator before three digits, for which the caller
+/// chooses the interpretation.
 /// </summary>
 internal static class NumberText
 {
@@ -68,8 +68,8 @@ internal static class NumberText
             return true;
         }
 
-        // The residual of both roundings is known to 50 bits, which is nearly always enough to decide between two neighbouring
-        // float64 values.
+        // The combined error of converting the digits and dividing is known to 50 bits, which is nearly always enough to choose
+        // between two neighbouring float64 values.
         double rest = (Math.FusedMultiplyAdd(-quotient, power, size) + (long)(digits - (ulong)size)) / power, doubt = rest * 1e-15;
         double nearest = quotient + (rest - doubt);
         bool isSure = nearest == quotient + (rest + doubt);
@@ -111,7 +111,7 @@ internal static class NumberText
             text = text[..^1].Trim();
         }
 
-        // Accounting programs write a trailing minus, as in 1.250,00-. A short text such as the grade 2- is not a number.
+        // Accounting programs write a trailing minus, as in 1.250,00-. A short string such as the grade 2- is not a number.
         bool isMinusBehind = text.Length > 3 && text[^1] == '-' && char.IsAsciiDigit(text[^2]);
         text = isMinusBehind ? text[..^1] : text;
         Span<char> plain = stackalloc char[LengthMax];

@@ -12,7 +12,7 @@ internal static class PlainNumber
     /// <summary>The number of characters that are loaded, regardless of the cell's length.</summary>
     public const int Room = 16;
 
-    // Up to 15 digits and their power of ten are exact in float64, so a single division rounds correctly.
+    // Integers of up to 15 digits, and the matching powers of ten, are exact in float64, so a single division rounds correctly.
     private const int LengthMax = 15;
 
     /// <summary>The powers of ten, all exact in float64.</summary>

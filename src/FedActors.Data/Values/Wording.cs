@@ -16,7 +16,7 @@ internal static class Wording
 
     /// <summary>
     /// Normalises a name: trims it, converts it to lower case and composes accents. Each run of spaces, underscores or hyphens
-    /// between letters or digits becomes one space, as do the points that R puts between words. "Blood.Pressure " and
+    /// between letters or digits becomes one space, as do the dots that R puts between words. "Blood.Pressure " and
     /// "blood_pressure" both become "blood pressure", but "A-" stays distinct from "A".
     /// </summary>
     public static string Key(string text)
@@ -48,7 +48,7 @@ internal static class Wording
         return key.ToString();
     }
 
-    /// <summary>Returns true if a value means yes, false if it means no, and null otherwise.</summary>
+    /// <summary>Returns true if a value means "yes", false if it means "no", and null otherwise.</summary>
     public static bool? YesOrNo(string text) => Key(text) is var key && YesWords.Contains(key) ? true : NoWords.Contains(key) ? false : null;
 
     /// <summary>Whether there are exactly two values, one meaning yes and the other no.</summary>

@@ -7,10 +7,14 @@ namespace FedActors.Data.Tables.Columns;
 /// </summary>
 internal sealed unsafe class CachedRows(int columns) : IDisposable
 {
-    /// <summary>Marks a level that the column no longer tracks. A reader that needs it must read the file again.</summary>
+    /// <summary>
+    /// The cached value for a level that the column scan no longer tracks. A reader that needs the level must read the file
+    /// again.
+    /// </summary>
     public const float Lost = float.NegativeInfinity;
 
-    // The C library returns blocks above 32 MiB to the system immediately, and untouched pages use no memory.
+    // The block size is above 32 MiB, because the C library returns such blocks to the system as soon as they are freed.
+    // Untouched pages use no memory.
     private const int BlockBytes = 33 << 20, Steps = 8;
 
     private readonly int _stride = columns + 1, _rowsOfStep = Math.Max(1, BlockBytes / Steps / sizeof(float) / (columns + 1));
@@ -38,7 +42,7 @@ internal sealed unsafe class CachedRows(int columns) : IDisposable
         }
     }
 
-    /// <summary>Frees the memory before a row, an eighth of a block at a time.</summary>
+    /// <summary>Frees the memory of the rows before the given row, an eighth of a block at a time.</summary>
     public void FreeBefore(long row)
     {
         if (row == 0 || row % _rowsOfStep != 0)

@@ -8,7 +8,10 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
 {
     private const NumberSigns BothMarks = NumberSigns.PointIsDecimal | NumberSigns.CommaIsDecimal, BothOpen = NumberSigns.PointIsOpen | NumberSigns.CommaIsOpen;
 
-    /// <summary>Returns the column's format. If it differs from the current one, the column must be scanned again.</summary>
+    /// <summary>
+    /// Returns the column's detected format. If it differs from the format used in the last scan, the column must be scanned
+    /// again.
+    /// </summary>
     public ColumnReading Read(ColumnScan column) => column.Reading with
     {
         OpenDecimal = DecimalOf(column) ?? column.Reading.OpenDecimal,

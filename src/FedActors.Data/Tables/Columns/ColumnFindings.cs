@@ -3,7 +3,7 @@ namespace FedActors.Data.Tables.Columns;
 /// <summary>Builds the profile of a column from the results of a scan.</summary>
 internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judge, ColumnScan column)
 {
-    // A column with at most CodesMax frequent values holds codes, not measurements, so text among them is just another code.
+    // A column with at most CodesMax frequent values holds codes, not measurements, so a text value in it is just another code.
     private const int CodesMax = 20, QuantileCount = 101, DifferentMin = 4, WordsShown = 10;
 
     // Above this value, distinct integers may be equal in the float32 sample.
@@ -153,7 +153,9 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         };
     }
 
-    /// <summary>Whether there are too many distinct values for codes, and at least one row in twenty repeats a value.</summary>
+    /// <summary>
+    /// Whether a column has too many distinct values to hold codes, and at least one row in twenty repeats a value.
+    /// </summary>
     private static bool Repeat(long values, long rows) => values > CodesMax && (rows - values) * 20 >= rows;
 
     private static SpellingCount Usual(IEnumerable<SpellingCount> spellings) =>

@@ -21,18 +21,21 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// <summary>The sum of squared deviations from the mean.</summary>
     public double Squares { get; init; }
 
-    /// <summary>Evenly spaced quantiles from the minimum to the maximum: 101 values, or fewer if the column has fewer.</summary>
+    /// <summary>
+    /// Evenly spaced quantiles from the minimum to the maximum. There are 101 quantiles, or fewer if the column has fewer
+    /// values.
+    /// </summary>
     public IReadOnlyList<double> Quantiles { get; init; } = [];
 
     /// <summary>The column's numbers in ascending order. For a long column, this is a uniform sample.</summary>
     internal IReadOnlyList<float> Sample { get; init; } = [];
 
     /// <summary>
-    /// The levels of a category with their counts, in ordinal order. Each level has its most frequent spelling.
+    /// The levels of a category with their counts, in ordinal order. Each level is given in its most frequent spelling.
     /// </summary>
     public IReadOnlyList<CategoryCount> Categories { get; init; } = [];
 
-    /// <summary>Whether an empty cell means no, as in a column of tick marks.</summary>
+    /// <summary>Whether an empty cell means "no", as in a column of tick marks.</summary>
     public bool IsTicked { get; init; }
 
     /// <summary>
@@ -41,15 +44,18 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// </summary>
     public string? UsualCategory => IsTicked ? Categories.First(category => Wording.YesOrNo(category.Value) == false).Value : Categories.MaxBy(category => category.Count)?.Value;
 
-    /// <summary>Why the column is not a feature, as a clause such as "every value is different"; null if it can be one.</summary>
+    /// <summary>
+    /// The reason why the column is not used as a feature, as a clause such as "every value is different"; null if the column
+    /// is usable.
+    /// </summary>
     public string? PassedOver { get; init; }
 
-    /// <summary>Whether the column identifies persons, many of whom have several rows.</summary>
+    /// <summary>Whether the column holds personal identifiers, many of which occur in several rows.</summary>
     public bool RepeatsPersons { get; init; }
 
     /// <summary>
-    /// The ambiguity that prevents reading the column, with the cell and the setting that resolves it ("line 3: ..."); null if
-    /// there is none. It becomes the error message if the column is used.
+    /// A description of the ambiguity that prevents reading the column, with the affected cell and the setting that resolves it
+    /// ("line 3: ..."); null if there is none. It becomes the error message if the column is used.
     /// </summary>
     public string? Doubt { get; init; }
 
@@ -60,7 +66,7 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
         Quantiles = [.. Quantiles.Select(value => 100 * value)], Sample = [.. Sample.Select(value => 100 * value)],
     };
 
-    /// <summary>The ambiguity that arises if the column is read as numbers; null for none.</summary>
+    /// <summary>A description of the ambiguity that arises if the column is read as numbers; null if there is none.</summary>
     internal string? NumberDoubt { get; init; }
 
     internal string? DateDoubt { get; init; }

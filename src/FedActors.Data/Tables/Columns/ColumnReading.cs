@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>The format of one column's cells, determined from all of them.</summary>
+/// <summary>The format of a column, determined from all of its cells.</summary>
 internal sealed record ColumnReading
 {
     /// <summary>The decimal separator to assume for ambiguous numbers such as 1.234.</summary>
@@ -18,7 +18,7 @@ internal sealed record ColumnReading
     /// <summary>Whether the numbers are compact dates, such as 20240201.</summary>
     public bool AreDates { get; init; }
 
-    /// <summary>Whether a tick means yes and an empty cell no; see <see cref="Ticks"/>.</summary>
+    /// <summary>Whether a tick mark means "yes" and an empty cell means "no"; see <see cref="Ticks"/>.</summary>
     public bool AreTicks { get; init; }
 
     /// <summary>The unit written next to each number, such as °C; null for none.</summary>

@@ -1,8 +1,8 @@
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>
-/// Collects the statistics of one column, cell by cell. It assumes that the column is numeric until it finds a cell that is
-/// not, and then requests another pass to count the distinct texts.
+/// Collects the statistics of one column, cell by cell. It assumes that the column is numeric until it finds a non-numeric
+/// cell, and then requests another pass to count the distinct strings.
 /// </summary>
 internal sealed class ColumnScan(string name, bool isCategory, Cells cells, TableOptions options)
 {
@@ -40,17 +40,20 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
 
     public DateSigns DateSigns => _dateSigns;
 
-    /// <summary>The distinct cell texts with their counts; null while all cells are numbers.</summary>
+    /// <summary>The distinct cell strings with their counts; null as long as all cells are numbers.</summary>
     public IReadOnlyDictionary<string, SpellingCount>? Words => _words;
 
     /// <summary>
-    /// The number of cells of each kind whose text was not tracked because the column has too many distinct texts.
+    /// For each kind of cell, the number of cells that were not tracked individually because the column has too many distinct
+    /// strings.
     /// </summary>
     public long[] Uncounted { get; } = new long[5];
 
     public long Missing { get; private set; }
 
-    /// <summary>The number of missing cells that are a dash, which accountants also use for 0.</summary>
+    /// <summary>
+    /// The number of cells that hold a dash and were counted as missing. In accounting, a dash may also mean 0.
+    /// </summary>
     public long Dashes { get; private set; }
 
     /// <summary>The first cell whose number format is ambiguous.</summary>
@@ -61,10 +64,10 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
     /// <summary>The first cell with a detection limit, such as &lt;0.5.</summary>
     public FoundCell Limit { get; private set; }
 
-    /// <summary>The first number above 1 without a percent sign.</summary>
+    /// <summary>The first cell that holds a number above 1 without a percent sign.</summary>
     public FoundCell AboveOne { get; private set; }
 
-    /// <summary>The first number that float32 cannot hold.</summary>
+    /// <summary>The first cell that holds a number too large for float32.</summary>
     public FoundCell TooLarge { get; private set; }
 
     /// <summary>Whether each value is the previous value plus one.</summary>
@@ -73,15 +76,15 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
     /// <summary>The numbers of uniformly sampled rows, with NaN for cells that are not numbers.</summary>
     public List<float> Sample => _sample;
 
-    /// <summary>Whether the column must be scanned again to count its distinct texts.</summary>
+    /// <summary>Whether the column must be scanned again to count its distinct strings.</summary>
     public bool WantsWords { get; private set; }
 
     /// <summary>Whether the scan of this column is complete, so that later passes skip it.</summary>
     public bool IsDone { get; set; }
 
     /// <summary>
-    /// The fast path for a plain number that adds no new evidence about the format. Returns false, without adding it, for any
-    /// other number.
+    /// The fast path for adding a plain number that gives no new evidence about the format. For any other number, returns false
+    /// and adds nothing.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAddPlain(double number, NumberSigns signs) => number <= _plainMax && (signs & ~_plainSigns) == 0 && _numbers.AddWithin(number);
@@ -140,7 +143,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
             return Add(meant, line, isSampled);
         }
 
-        // An "x" means missing among numbers, but it is a tick mark if the column has no numbers.
+        // An "x" is a missing value in a numeric column, but a tick mark if the column has no numbers.
         if (cells.IsMissingNumber(cell) && !(_numbers.Count == 0 && Ticks.Is(cell)))
         {
             Dashes += cell is "-" ? 1 : 0;
@@ -229,7 +232,8 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
         {
             word = Classify(cell, line);
 
-            // Always track the first text of each kind, even beyond the limit, because an error message may need to quote it.
+            // Always track the first string of each kind, even beyond the limit on distinct strings, because an error message
+            // may need to quote it.
             if (_kinds.Add(word.Kind) || _words.Count < WordsMax * 2)
             {
                 _spelled[cell] = word;

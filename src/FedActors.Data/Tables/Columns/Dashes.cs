@@ -1,13 +1,13 @@
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>
-/// Decides whether a dash in a text column is a missing value. Next to "+" it is a result, and next to only "yes" it may mean
-/// no.
+/// Decides whether a dash in a text column is a missing value. In a column that also contains "+", a dash is a negative result.
+/// If the only other value is "yes", a dash may mean "no".
 /// </summary>
 internal static class Dashes
 {
     /// <summary>
-    /// Returns the dashes and dots of a column whose other values all mean yes or no, including at least one no.
+    /// Returns the dash and dot values of a column in which all other values mean "yes" or "no", and at least one means "no".
     /// </summary>
     public static IReadOnlyList<SpellingCount> BesideYesNo(ColumnScan column, TableOptions options)
     {
@@ -25,8 +25,8 @@ internal static class Dashes
     }
 
     /// <summary>
-    /// Returns a warning about classes that often mean a missing value, or null if there are none or the user has declared
-    /// them.
+    /// Returns a warning about class names that often denote a missing value, or null if there are none or the user has
+    /// declared them as classes.
     /// </summary>
     public static string? AmongClasses(ColumnScan label, TableOptions options)
     {

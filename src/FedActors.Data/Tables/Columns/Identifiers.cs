@@ -2,9 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>
-/// Recognises identifier columns by their names, and by values that look like the numbers of persons or things.
-/// </summary>
+/// <summary>Recognises identifier columns by their names, and by values that look like ID numbers.</summary>
 internal static partial class Identifiers
 {
     private const int RowsOfEachMax = 10, RowsOfOneMax = 20, ValuesMax = 20, WordMax = 4;
@@ -36,14 +34,16 @@ internal static partial class Identifiers
         return Personal().IsMatch(letters) || (Whose().IsMatch(letters) && letters is not ("mitarbeiter" or "kunder") && !letters.EndsWith("en", StringComparison.Ordinal));
     }
 
-    /// <summary>Whether a column's levels identify persons. Such levels must not be disclosed, however few there are.</summary>
+    /// <summary>
+    /// Whether a column's levels identify individuals. Such levels must not be disclosed, even if there are only a few.
+    /// </summary>
     public static bool TellWhose(string column, IReadOnlyCollection<CategoryCount> values)
     {
         string letters = LettersOf(column);
         if (Personal().Match(letters) is { Success: true } personal)
         {
-            // In a contact column, short values or just two levels only record whether there is one. In a name column, even two
-            // levels are names.
+            // In a contact column, short values or just two levels usually record only whether contact details exist. In a name
+            // column, the values are names even if there are only two levels.
             return personal.Groups["contact"].Success
                 ? values.Any(value => value.Value.Length > WordMax) && (values.Count != 2 || values.Any(value => value.Value.Any(letter => letter == '@' || char.IsAsciiDigit(letter))))
                 : values.Any(value => Wording.YesOrNo(value.Value) is null);
@@ -64,7 +64,8 @@ internal static partial class Identifiers
 
     private static string[] WordsOf(string column) => Wording.Key(column).Split(' ', '.', '#');
 
-    // Names such as "visit" or "stay" need a suffix such as "id", because on their own they may be durations.
+    // Column names such as "visit" or "stay" count as identifiers only with a suffix such as "id", because otherwise they may
+    // be durations.
     [GeneratedRegex("^(((?<patient>patient|pat|paciente|paziente|pacjent)|subject|proband|participant|person|customer|kunde|client|klient|employee|mitarbeiter|student|user|cliente)(en|in|innen|n|r)?(id|identifier|nr|no|num|number|nummer|code|key|uuid)?"
         + "|(member|mitglied|mitglieds|insured|versicherten|personal|dossier|case|fall|encounter|visit|stay|hadm)(id|identifier|nr|no|num|number|nummer|code|key|uuid))$")]
     private static partial Regex Whose();

@@ -11,7 +11,9 @@ internal static unsafe partial class LargePages
     /// <summary>Advises Linux to back the memory with huge pages. The kernel may ignore the advice.</summary>
     public static void Wish(void* start, nuint bytes) => Advise(start, bytes, PageBytes, Huge);
 
-    /// <summary>Discards the memory's contents without freeing its address range, so that its huge pages can be reused.</summary>
+    /// <summary>
+    /// Discards the contents of a memory range without unmapping it, so that the kernel can reuse its huge pages.
+    /// </summary>
     public static void Forget(void* start, nuint bytes) => Advise(start, bytes, LargeBytes, DontNeed);
 
     private static void Advise(void* start, nuint bytes, nuint page, int advice)

@@ -21,13 +21,13 @@ internal static class OddNumbers
             + $"data.csv.missing = [{string.Join(", ", numbers.Select(number => $"\"{number}\""))}]";
     }
 
-    /// <summary>Formats the number, or returns a date as the file writes it, such as 9999-12-31.</summary>
+    /// <summary>Formats a number for a message. A date is formatted as it appears in the file, such as 9999-12-31.</summary>
     private static string TextOf(float number, ColumnScan column) =>
         column.Words?.Values.FirstOrDefault(word => word.Kind == WordKind.Date && (float)word.Value == number)?.First.Text ?? number.ToString(NumberFormatInfo.InvariantInfo);
 
     private static IReadOnlyList<float> Of(List<float> sample)
     {
-        // Nearly all columns are ruled out by this pass, which avoids sorting.
+        // This linear pass rules out nearly all columns, so most columns never need sorting.
         (float Number, int Times) least = (float.PositiveInfinity, 0), greatest = (float.NegativeInfinity, 0);
         (float afterLeast, float beforeGreatest) = (float.PositiveInfinity, float.NegativeInfinity);
         foreach (float number in sample)
@@ -63,8 +63,8 @@ internal static class OddNumbers
     }
 
     /// <summary>
-    /// Whether an extreme value is suspicious: its gap to the next value exceeds the range of all others, or it looks like a
-    /// typical code and the gap is still large.
+    /// Whether an extreme value is suspicious: either its distance to the next value exceeds the range of all other values, or
+    /// it looks like a typical missing-value code and the distance is still large.
     /// </summary>
     private static bool IsOdd((float Number, int Times) outermost, float neighbour, float other)
     {

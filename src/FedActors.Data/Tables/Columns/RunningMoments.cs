@@ -29,8 +29,8 @@ internal struct RunningMoments
     }
 
     /// <summary>
-    /// The fast path for a number within the current range. Returns false, without adding it, if it is outside the range or at
-    /// a block boundary.
+    /// The fast path for adding a number between the current minimum and maximum. Returns false and adds nothing if the number
+    /// is outside that range or falls at a block boundary.
     /// </summary>
     public bool AddWithin(double value)
     {

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>A distinct cell text of a column, and how often it occurs.</summary>
+/// <summary>A distinct cell string in a column, and how often it occurs.</summary>
 internal sealed class SpellingCount(FoundCell first, WordKind kind, double value)
 {
     public FoundCell First { get; } = first;
@@ -12,7 +12,7 @@ internal sealed class SpellingCount(FoundCell first, WordKind kind, double value
 
     public long Count { get; set; }
 
-    /// <summary>The index that represents this text in cached rows.</summary>
+    /// <summary>The index that represents this string in cached rows.</summary>
     public float Code { get; init; } = CachedRows.Lost;
 }
 
@@ -22,7 +22,7 @@ internal enum WordKind
     Number,
     Date,
 
-    /// <summary>A text that means missing in a numeric column, but may be a real value in a text column.</summary>
+    /// <summary>A string that denotes a missing value in a numeric column, but may be a real value in a text column.</summary>
     Dash,
     Missing,
 }

@@ -1,7 +1,8 @@
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>
-/// Reads columns in which a cross, a tick or the word yes means yes and an empty cell means no, as in forms and SAP exports.
+/// Reads columns in which a cross, a tick mark or the word "yes" means yes and an empty cell means no, as in forms and SAP
+/// exports.
 /// </summary>
 internal static class Ticks
 {
@@ -9,14 +10,15 @@ internal static class Ticks
 
     public static bool Is(ReadOnlySpan<char> cell) => cell.Length == 1 && Marks.Contains(cell[0]);
 
-    /// <summary>Whether every cell of a column is either a yes or empty, and both occur.</summary>
-    /// <param name="words">The column's distinct texts.</param>
+    /// <summary>Whether every cell of a column either means "yes" or is empty, and both cases occur.</summary>
+    /// <param name="words">The column's distinct strings.</param>
     /// <param name="needsMarks">
-    /// Whether only marks count and the word yes does not, because an empty cell may be an outcome that is not known yet.
+    /// Whether only tick marks are accepted, and not the word "yes". An empty cell among "yes" values may be an outcome that is
+    /// not known yet.
     /// </param>
     public static bool AreAll(IReadOnlyCollection<SpellingCount> words, bool needsMarks) => words.Count > 1 && words.Any(word => word.First.Text.Length == 0)
         && words.All(word => word.First.Text.Length == 0 || (word.Kind != WordKind.Missing && (needsMarks ? Is(word.First.Text) : Wording.YesOrNo(word.First.Text) == true)));
 
-    /// <summary>Converts a cell of such a column to "yes" or "no".</summary>
+    /// <summary>Converts a cell of a tick-mark column to "yes" or "no".</summary>
     public static ReadOnlySpan<char> Word(ReadOnlySpan<char> cell) => cell.IsEmpty ? "no" : Is(cell) ? "yes" : cell;
 }

@@ -7,7 +7,7 @@ internal static class UnitText
 
     private static readonly SearchValues<char> OfNumbers = SearchValues.Create("0123456789.,'+-<> \u00A0\u2009\u202F\u2019\u2212");
 
-    // Only currencies are accepted before a number, because a text such as "Ward 3" is a name.
+    // Only currencies are accepted before a number, because a value such as "Ward 3" is a name, not a quantity.
     private static readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> Currencies = new HashSet<string>(StringComparer.OrdinalIgnoreCase)
     {
         "EUR", "USD", "GBP", "CHF", "JPY", "CNY", "RMB", "INR", "BRL", "SEK", "NOK", "DKK", "ISK", "PLN", "CZK", "HUF", "RON", "BGN", "TRY", "RUB", "UAH", "AUD", "CAD", "NZD", "SGD", "HKD", "TWD", "KRW",
@@ -15,11 +15,12 @@ internal static class UnitText
     }.GetAlternateLookup<ReadOnlySpan<char>>();
 
     /// <summary>Returns the unit that nearly all values share, or null. A column that mixes kg and g is not numeric.</summary>
-    /// <param name="words">The column's distinct texts.</param>
+    /// <param name="words">The column's distinct strings.</param>
     /// <param name="openDecimal">As for <see cref="NumberText.TryRead"/>.</param>
     public static string? Of(IEnumerable<SpellingCount> words, char openDecimal)
     {
-        // Ignore suffixes of dates: the days of one month all end in /02/2024, and full hours in :00.
+        // Do not mistake the common suffix of dates for a unit: the days of one month all end in /02/2024, and whole hours end
+        // in :00.
         KeyValuePair<string, int>[] units = [.. words.Where(word => word.Kind is WordKind.Word or WordKind.Date)
             .CountBy(word => UnitOf(word.First.Text, openDecimal) is var found && word.Kind == WordKind.Date && found.Any(char.IsAsciiDigit) ? "" : found)];
         (string unit, int count) = units.Where(unit => unit.Key.Length > 0).OrderByDescending(unit => unit.Value).FirstOrDefault(KeyValuePair.Create("", 0));

@@ -24,7 +24,7 @@ internal abstract class CellRows : IDisposable
     /// <summary>Advances to the next row. Returns false at the end.</summary>
     public abstract bool Read();
 
-    /// <summary>Whether a text could be the start of a separator line.</summary>
+    /// <summary>Whether a string could be the start of a separator line, such as a row of dashes.</summary>
     public static bool BeginsWithStroke(ReadOnlySpan<char> text) => text.Length > 0 && Strokes.Contains(text[0]);
 
     public virtual void Dispose()

@@ -82,7 +82,7 @@ internal sealed class DelimitedRows : CellRows
         }
         catch (NotSupportedException)
         {
-            // Sep's buffer holds a row of 16 million characters.
+            // Sep's buffer cannot hold a row of more than 16 million characters.
             throw Refuse(
                 "no line ending was found in the next 16 million characters. Close the open quote, or correct "
                 + "data.csv.delimiter.");
@@ -90,8 +90,8 @@ internal sealed class DelimitedRows : CellRows
     }
 
     /// <summary>
-    /// Removes quoting that Sep leaves: quotes after a space, as in <c>1, "a, b"</c>, and the forms <c>="02139"</c> and
-    /// <c>'02139</c> that stop Excel from reading a number.
+    /// Removes quoting that the Sep parser does not handle: quotes after a space, as in <c>1, "a, b"</c>, and the forms
+    /// <c>="02139"</c> and <c>'02139</c>, which stop Excel from converting a value to a number.
     /// </summary>
     private static ReadOnlySpan<char> Unquoted(ReadOnlySpan<char> text) =>
         text is ['=', '"', .. var protectedText, '"'] ? protectedText.Trim()

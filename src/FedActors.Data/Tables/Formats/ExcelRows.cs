@@ -9,7 +9,8 @@ internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : Ce
     // ExcelDataReader returns a time of day as a time on day 0 of the workbook's date system.
     private static readonly DateTime DayZero = new(1899, 12, 31), MacDayZero = new(1904, 1, 1);
 
-    // A cell merged across rows has its value only in the first row, but the value applies to all of them.
+    // Excel stores the value of a vertically merged cell only in its first row, but the value applies to all of the merged
+    // rows.
     private readonly ILookup<long, CellRange> _merged = (reader.MergeCells ?? []).Where(range => range.ToRow > range.FromRow).ToLookup(range => range.FromRow + 1L);
     private readonly Dictionary<int, (long LastLine, string Text)> _open = [];
     private string[] _cells = [];

@@ -36,7 +36,8 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
     private static bool IsVisible(IExcelDataReader sheet) => sheet.VisibleState is null or "visible";
 
     /// <summary>
-    /// Counts the columns up to the last one with a value. The sheet's own width also includes cells that only have a format.
+    /// Counts the columns up to the last one that has a value. The width that the sheet reports also includes formatted empty
+    /// cells.
     /// </summary>
     private static int WidthOf(IExcelDataReader sheet)
     {
@@ -98,7 +99,9 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
         return best.Name ?? first;
     }
 
-    /// <summary>Returns the texts in the first rows of a sheet, and the number of those rows that have several values.</summary>
+    /// <summary>
+    /// Returns the strings in the first rows of a sheet, and the number of those rows that have several values.
+    /// </summary>
     private (HashSet<string> Words, int TableRows) Top(IExcelDataReader sheet)
     {
         (HashSet<string> words, int tableRows) = ([], 0);

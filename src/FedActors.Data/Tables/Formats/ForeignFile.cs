@@ -38,7 +38,10 @@ internal static class ForeignFile
             : Array.Find(Known, known => text.StartsWith(known.Mark, StringComparison.OrdinalIgnoreCase)).Kind ?? (IsBinary(start) ? "binary data" : null);
     }
 
-    /// <summary>Zero bytes may pad the end of a text, but they never precede it.</summary>
+    /// <summary>
+    /// Whether the bytes are binary data. A text file may be padded with zero bytes at the end, but they never come before
+    /// text.
+    /// </summary>
     private static bool IsBinary(ReadOnlySpan<byte> start) =>
         start.IndexOf(new byte[ZerosMin]) is >= 0 and var zeros && (zeros == 0 || start[zeros..].ContainsAnyExcept((byte)0));
 }

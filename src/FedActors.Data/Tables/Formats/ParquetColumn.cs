@@ -28,7 +28,7 @@ internal sealed class ParquetColumn<T>(ColumnReader<T> reader, short presentLeve
 
         while (!cells.IsEmpty)
         {
-            // A batch ends at a page boundary, and its byte arrays are valid only until the next batch.
+            // A batch ends at a page boundary, and its byte arrays are valid only until the next batch is read.
             int count = (int)reader.ReadBatch(cells.Length, _levels, default, _values, out _);
             if (count == 0)
             {

@@ -11,7 +11,7 @@ namespace FedActors.Data.Tables.Formats;
 internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, ParquetColumn>? Open, bool IsIndex)
 {
     /// <summary>
-    /// Lists the file's columns. A struct member is named by its own name, or by its full path if that name is not unique.
+    /// Lists the file's columns. A struct member uses its field name, or its full path if the field name is not unique.
     /// </summary>
     public static IReadOnlyList<ParquetField> AllOf(FileMetaData file)
     {
@@ -44,7 +44,7 @@ internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, Pa
     {
         try
         {
-            // The metadata describes a range index as an object, and it has no column.
+            // In the pandas metadata, a range index is described by a JSON object and has no stored column.
             using JsonDocument pandas = JsonDocument.Parse(notes.GetValueOrDefault("pandas", "{}"));
             return !pandas.RootElement.TryGetProperty("index_columns", out JsonElement columns) ? []
                 : [.. columns.EnumerateArray().Where(name => name.ValueKind == JsonValueKind.String).Select(name => name.GetString()!)];
@@ -78,7 +78,8 @@ internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, Pa
         }
         catch (Exception error) when (error is FormatException or InvalidDataException or ArgumentException or NotSupportedException)
         {
-            // The columns can be read without Arrow's schema, which may use a type that is newer than the library.
+            // Arrow's schema may use a type that the library does not support yet. The columns can still be read without that
+            // schema.
         }
 
         return ticks;

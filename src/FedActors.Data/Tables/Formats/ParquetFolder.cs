@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>Finds the parts of a table that Spark, pyarrow, DuckDB or R's arrow wrote into a folder.</summary>
+/// <summary>Finds the part files of a Parquet table that Spark, pyarrow, DuckDB or R's arrow package wrote to a folder.</summary>
 internal static partial class ParquetFolder
 {
     private const string NullPartition = "__HIVE_DEFAULT_PARTITION__";
@@ -22,7 +22,9 @@ internal static partial class ParquetFolder
     }
 
     /// <summary>Lists the parts in natural order (part-2 before part-10), and the other files, which are skipped.</summary>
-    /// <exception cref="MalformedInputException">There is no part, or the files alone do not define the table.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The folder has no part files, or the files alone do not define the table.
+    /// </exception>
     public static (IReadOnlyList<ParquetPart> Parts, IReadOnlyList<string> Others) List(string folder, TableOptions options)
     {
         if (ManagedBy(folder) is { } format)
@@ -60,8 +62,8 @@ internal static partial class ParquetFolder
         .Where(file => !file.Split('/').Any(name => name[0] == '.' || (name[0] == '_' && !name.Contains('=', StringComparison.Ordinal))));
 
     /// <summary>
-    /// Hive writes parts without an extension. A damaged file with the extension still counts as a part, so that it is
-    /// reported.
+    /// Hive writes part files without an extension. A damaged file with a Parquet extension still counts as a part, so that the
+    /// damage is reported.
     /// </summary>
     private static bool IsPart(string path)
     {

@@ -24,7 +24,9 @@ internal sealed record ParquetPart(string Name, Func<Stream> OpenBytes, IReadOnl
         }
     }
 
-    /// <summary>Runs a read of this part, and converts the library's exceptions to user-facing errors.</summary>
+    /// <summary>
+    /// Runs a read operation on this file, and converts the Parquet library's exceptions to user-facing errors.
+    /// </summary>
     public T Guard<T>(string source, Func<T> read)
     {
         string file = Name.Length == 0 ? "the file" : $"the part {Name}";

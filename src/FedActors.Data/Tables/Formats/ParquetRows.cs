@@ -52,7 +52,7 @@ internal sealed class ParquetRows(ParquetTable table) : CellRows
         _file = null;
     }
 
-    /// <summary>Reads the next batch of rows of the current part. Returns false at the end of the part.</summary>
+    /// <summary>Reads the next batch of rows from the current part file. Returns false at the end of that file.</summary>
     private bool ReadBatch()
     {
         ParquetFileReader file = _file ?? OpenPart(table.Parts[_part]);
@@ -81,7 +81,7 @@ internal sealed class ParquetRows(ParquetTable table) : CellRows
         _file = part.Open();
         ILookup<string, ParquetField> fields = ParquetField.AllOf(_file.FileMetaData).ToLookup(field => field.Name, StringComparer.Ordinal);
 
-        // Columns of the same name keep their order, so that the header check can compare them.
+        // Columns with the same name keep their order, so that the header check can compare them.
         var seen = new Dictionary<string, int>(StringComparer.Ordinal);
         _fields = [.. table.Names.Select(name => fields[name].ElementAtOrDefault(CollectionsMarshal.GetValueRefOrAddDefault(seen, name, out _)++))];
         _batch = [.. table.Names.Select(name => Enumerable.Repeat(part.Partition.GetValueOrDefault(name, ""), _batchRowsMax).ToArray())];

@@ -5,7 +5,9 @@ namespace FedActors.Data.Tables.Formats;
 /// <summary>The columns of one Parquet file, or of several parts that have the same columns in any order.</summary>
 internal sealed class ParquetTable
 {
-    /// <exception cref="MalformedInputException">A part is damaged, or its columns differ from those of the first.</exception>
+    /// <exception cref="MalformedInputException">
+    /// A part file is damaged, or its columns differ from those of the first part file.
+    /// </exception>
     public ParquetTable(string source, IReadOnlyList<ParquetPart> parts)
     {
         Parts = parts;
@@ -15,7 +17,7 @@ internal sealed class ParquetTable
         Unread = [.. first.Where(field => field.Open is null).Select(field => field.Name)];
         foreach (ParquetPart part in parts.Skip(1))
         {
-            // pandas stores an unnamed index only in the parts whose rows are not numbered in order.
+            // pandas stores an unnamed index only in the part files whose rows are not numbered consecutively.
             string[] names = NamesOf(part, FieldsOf(source, part));
             string[] lacks = [.. Names.Except(names).Where(name => !GeneratedIndex.IsName(name))];
             string[] adds = [.. names.Except(Names).Where(name => !GeneratedIndex.IsName(name))];
@@ -38,7 +40,7 @@ internal sealed class ParquetTable
     /// <summary>The columns that pandas stored as the row index.</summary>
     public IReadOnlySet<string> Index { get; }
 
-    /// <summary>The columns whose values a cell cannot hold. They are read as empty.</summary>
+    /// <summary>The columns with values that do not fit in a cell, such as lists. They are read as empty.</summary>
     public IReadOnlyList<string> Unread { get; }
 
     private static string[] NamesOf(ParquetPart part, IReadOnlyList<ParquetField> fields)

@@ -5,14 +5,21 @@ using Encoding = System.Text.Encoding;
 
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>Maps Parquet's physical and logical types to the text that a CSV file has for the same value.</summary>
+/// <summary>
+/// Converts values of Parquet's physical and logical types to the text that would represent them in a CSV file.
+/// </summary>
 internal static unsafe class ParquetTypes
 {
     private const int JulianDayOfEpoch = 2_440_588, BinaryBytesShown = 32;
     private const double TicksPerNanosecond = 0.01;
 
-    /// <summary>Returns the function that opens a column, or null if a cell cannot hold its type, such as a geometry.</summary>
-    /// <param name="durationTicks">The ticks per unit if Arrow's metadata declares the column a duration.</param>
+    /// <summary>
+    /// Returns the function that opens a column, or null if the column's type, such as a geometry, cannot be represented as a
+    /// cell.
+    /// </summary>
+    /// <param name="durationTicks">
+    /// The number of ticks per unit if Arrow's metadata declares the column as a duration; otherwise null.
+    /// </param>
     public static Func<ColumnReader, ParquetColumn>? Find(ColumnDescriptor column, double? durationTicks)
     {
         using LogicalType type = column.LogicalType;
@@ -69,7 +76,9 @@ internal static unsafe class ParquetTypes
         return ticks < 0 || ticks > DateTime.MaxValue.Ticks ? "" : TypedText.Of(new DateTime((long)ticks));
     }
 
-    /// <summary>Spark and Impala write the nanoseconds of the day, then the Julian day.</summary>
+    /// <summary>
+    /// Converts an INT96 timestamp, which Spark and Impala write as the nanoseconds since midnight followed by the Julian day.
+    /// </summary>
     private static string LegacyMoment(Int96 value)
     {
         long microseconds = (((long)value.B << 32) | (uint)value.A) / 1000;
@@ -88,7 +97,10 @@ internal static unsafe class ParquetTypes
         ? Encoding.UTF8.GetString(bytes).Trim()
         : throw new InvalidDataException($"a cell is longer than {TableLimits.LineCharactersMax:#,0} bytes.");
 
-    /// <summary>Older writers store strings as plain binary. Other bytes only need to compare as equal or different.</summary>
+    /// <summary>
+    /// Older writers store strings as plain binary, so decode valid UTF-8 as text. For other binary values, the text only needs
+    /// to preserve equality.
+    /// </summary>
     private static string Binary(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) ? Text(bytes)
         : $"0x{Convert.ToHexStringLower(bytes.Length <= BinaryBytesShown ? bytes : SHA256.HashData(bytes))}";
 }

@@ -8,7 +8,7 @@ namespace FedActors.Data.Tables.Formats;
 /// </summary>
 internal sealed class TableBytes
 {
-    // Every .xlsx workbook is a ZIP archive that contains WorkbookPart.
+    // Every .xlsx workbook is a ZIP archive that contains the entry named by WorkbookPart.
     private const string WorkbookPart = "[Content_Types].xml", OpenDocumentPart = "mimetype";
     private const int TarMarkOffset = 257;
 
@@ -53,7 +53,7 @@ internal sealed class TableBytes
     public static Stream OpenFile(string path, TableOptions options) =>
         options.OpenFile?.Invoke(path) ?? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16, FileOptions.SequentialScan);
 
-    /// <summary>Whether the bytes, which start with the ZIP signature, are an Excel workbook.</summary>
+    /// <summary>Whether this ZIP archive is an Excel workbook.</summary>
     public bool IsWorkbook()
     {
         using Stream bytes = OpenForJumps();

@@ -44,7 +44,7 @@ internal sealed class TableFile
     /// <summary>The parts and columns of a Parquet table; null for other formats.</summary>
     public ParquetTable? Parquet { get; }
 
-    /// <summary>The files in a folder of Parquet parts that are neither parts nor markers.</summary>
+    /// <summary>The files in a Parquet folder that are neither part files nor marker files such as _SUCCESS.</summary>
     public IReadOnlyList<string> SkippedFiles { get; } = [];
 
     /// <summary>The name of the table within the archive; null if the file is not an archive.</summary>
@@ -70,7 +70,7 @@ internal sealed class TableFile
         {
             T found = read();
 
-            // Later reads cannot retry, so they use a decoder that does not throw.
+            // Later reads cannot be retried with another encoding, so they use a decoder that does not throw.
             _encoding = _encoding is UTF8Encoding ? new UTF8Encoding(false) : _encoding;
             return found;
         }
@@ -90,7 +90,7 @@ internal sealed class TableFile
     public TextReader OpenText(char? delimiter = null) =>
         new BoundedText(new StreamReader(_bytes!.Open(), _encoding!, detectEncodingFromByteOrderMarks: true, bufferSize: 1 << 16), _path, delimiter);
 
-    /// <param name="delimiter">The field delimiter of a text file. A space means one or more spaces.</param>
+    /// <param name="delimiter">The field delimiter of a text file. A space character matches any run of spaces.</param>
     public CellRows OpenRows(char delimiter) => Guard<CellRows>(() => Kind switch
     {
         TableFileKind.Excel => _sheets!.OpenRows(),

@@ -9,7 +9,7 @@ internal static partial class DelimiterFinder
 {
     private const int LinesMax = 200, CharactersMax = 1 << 20, LinesMin = 3;
 
-    // In order of preference for ties: the characters that are least likely to occur within a field come first.
+    // The candidate delimiters in tie-breaking order: the characters that are least likely to occur within a field come first.
     private static readonly char[] Known = ['\t', ';', '|', ','];
 
     public static (char Delimiter, IReadOnlyList<SampledRow> Rows) Find(TableFile file, string source, char? stated)
@@ -67,7 +67,8 @@ internal static partial class DelimiterFinder
         }
         catch (MalformedInputException) when (taken.Count > 0)
         {
-            // The sample may end inside a quoted field. A real error is reported when all rows are read.
+            // The sample may end inside a quoted field, so ignore the error here. A real error is reported when all rows are
+            // read.
         }
 
         return taken;
@@ -109,7 +110,7 @@ internal static partial class DelimiterFinder
         return cell.AsSpan().IndexOfAny(Known) < 0 || cell.Contains(' ', StringComparison.Ordinal) || NumberText.TryRead(cell, '.', out _, ref signs);
     }
 
-    /// <summary>Returns the first lines, and the delimiter that an Excel <c>sep=;</c> line declares.</summary>
+    /// <summary>Returns the file's first lines, and the delimiter that an Excel <c>sep=;</c> line declares, if any.</summary>
     private static (string Text, char? Said) Sample(TableFile file)
     {
         using TextReader reader = file.OpenText();

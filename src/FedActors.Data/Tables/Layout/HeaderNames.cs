@@ -11,8 +11,8 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
     /// <param name="hasRowNames">Whether the rows start with a row name that has no header field.</param>
     public TableLayout Of(int place, bool hasRowNames)
     {
-        // A two-line header, such as "Vitals" above "pulse" and "temperature": the second line has the names, and the first
-        // fills its gaps.
+        // In a two-line header, such as "Vitals" above "pulse" and "temperature", the second line has the names, and the first
+        // line supplies any that are empty.
         bool isBelow = !hasRowNames && place + 1 < rows.Count && FillsGaps(rows[place], rows[place + 1]) && HoldsUnits(rows[place + 1]);
         SampledRow header = rows[isBelow ? place + 1 : place];
         SampledRow? above = isBelow ? rows[place] : place > 0 && rows[place - 1].Filled > 1 ? rows[place - 1] : null;
@@ -50,7 +50,9 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
     private static bool FillsGaps(SampledRow groups, SampledRow names) =>
         groups.Cells.Zip(names.Cells).Skip(1).Any(pair => pair.First.Length == 0 && pair.Second.Length > 0);
 
-    /// <summary>Prefixes a duplicate name with its group's name. An empty name is replaced by the cell above it.</summary>
+    /// <summary>
+    /// Prefixes a duplicate column name with the name of its column group. An empty name is replaced by the cell above it.
+    /// </summary>
     private static string Grouped(SampledRow header, SampledRow above, string name, int place) =>
         name.Length == 0 ? above.Cells.ElementAtOrDefault(place) ?? ""
         : header.Cells.Count(name.Equals) > 1 && above.Cells.Take(place + 1).LastOrDefault(group => group.Length > 0) is { } group && group != name ? $"{group} {name}"
@@ -61,8 +63,8 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
         rows.Where(row => row.Line > header.Line && row.Cells.Length > other).All(row => row.Cells[one] == row.Cells[other]);
 
     /// <summary>
-    /// Makes names unique that differ only in case, spaces or hyphens, which are normally ignored. Of "Max.x" and "max.x", the
-    /// second in ordinal order becomes "max.x (2)", so that all files with both columns agree.
+    /// Disambiguates column names that differ only in case, spaces or hyphens, which are normally ignored. Given "Max.x" and
+    /// "max.x", the second in ordinal order becomes "max.x (2)", so that all files with both columns get the same names.
     /// </summary>
     private static void TellApart(string[] names)
     {
@@ -76,8 +78,8 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
     }
 
     /// <summary>
-    /// Whether a row holds units, as instrument software writes below the header: text above the numbers of at least two
-    /// columns, with no value that also occurs further down.
+    /// Whether a row holds units, which instrument software writes below the header. Such a row has text above at least two
+    /// numeric columns, and none of its values occurs in a later row.
     /// </summary>
     private bool HoldsUnits(SampledRow row)
     {

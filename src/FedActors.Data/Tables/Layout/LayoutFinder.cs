@@ -7,7 +7,7 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
 
     private readonly int _width = DelimiterFinder.WidthOf(rows);
 
-    // Spreadsheets add empty columns for cells that only have a format.
+    // Spreadsheet exports contain empty columns for cells that are formatted but have no value.
     private readonly int[] _filled = [.. rows.SelectMany(row => Enumerable.Range(0, row.Length).Where(cell => row.Cells[cell].Length > 0)).Distinct()];
 
     public static TableLayout Find(TableFile file, string source, TableOptions options)
@@ -54,7 +54,8 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
     }
 
     /// <summary>
-    /// A title line fills its first field and few others. With space delimiters, it is any line of the wrong width.
+    /// A title line has text in its first field and in few others. In a space-delimited file, any line with the wrong number of
+    /// fields is a title line.
     /// </summary>
     private bool IsTitle(SampledRow row) =>
         row.Cells[0].Length > 0 && !(row.Cells.Length == _width - 1 && HaveRowNames())
@@ -89,7 +90,10 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
     private bool NamesColumnsBelow(SampledRow[] below) => below.Length > 1 && Enumerable.Range(0, _width).Any(cell =>
         Number(below[0].Cells[cell]) is null && !Cells.Usual.IsMissingNumber(below[0].Cells[cell]) && below.Skip(1).All(row => Number(row.Cells[cell]) is not null));
 
-    /// <summary>Whether a row is a header. Each column votes by comparing the row's cell with the cells below it.</summary>
+    /// <summary>
+    /// Whether a row is a header. The decision is a vote over all columns, each comparing the row's cell with the cells below
+    /// it.
+    /// </summary>
     private bool NamesColumns(SampledRow row, IReadOnlyList<SampledRow> below)
     {
         string[] wanted = [.. new[] { options.Label, options.Key, options.Group }.OfType<string>().Concat(options.Ignored).Concat(options.Categorical).Concat(options.Categories.Keys)
@@ -118,7 +122,7 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
         return names >= values;
     }
 
-    /// <summary>Whether the columns are named 0, 1, 2 and so on, as pandas names those of a matrix.</summary>
+    /// <summary>Whether the columns are named 0, 1, 2 and so on, which are the default column names in pandas.</summary>
     private static bool CountsUp(SampledRow row) =>
         row.Cells.Length > 2 && Number(row.Cells[0]) is 0 or 1 && row.Cells.Index().All(cell => Number(cell.Item) == Number(row.Cells[0]) + cell.Index);
 

@@ -2,7 +2,7 @@ namespace FedActors.Data.Tables.Layout;
 
 internal sealed record TableLayout
 {
-    /// <summary>The field delimiter. A space means one or more spaces.</summary>
+    /// <summary>The field delimiter. A space character matches any run of spaces.</summary>
     public required char Delimiter { get; init; }
 
     /// <summary>The line number of the header; 0 if there is none.</summary>
@@ -14,10 +14,10 @@ internal sealed record TableLayout
     /// <summary>Whether the last line before the data holds the columns' units.</summary>
     public bool HasUnits { get; init; }
 
-    /// <summary>The first line of the totals or footer. It and all later lines are not data.</summary>
+    /// <summary>The line number at which the totals or footer begin. That line and all later lines are not data.</summary>
     public long TotalsLine { get; init; } = long.MaxValue;
 
-    /// <summary>Whether the row at a line is selected; null if all are.</summary>
+    /// <summary>Tests whether the row with a given line number is selected; null if all rows are selected.</summary>
     public Predicate<long>? IsSelected { get; init; }
 
     /// <summary>The name of each column, in file order.</summary>

@@ -7,7 +7,7 @@ internal sealed record CsvOptions
 
     public string File { get; init; } = "";
 
-    /// <summary>For analyses in one process: one file per site, instead of <see cref="File"/>.</summary>
+    /// <summary>One file per site, for analyses that run in a single process. It is used instead of <see cref="File"/>.</summary>
     public IReadOnlyList<string> Files { get; init; } = [];
 
     /// <summary>The folder that <see cref="File"/> is relative to.</summary>

@@ -12,7 +12,9 @@ internal sealed record TableOptions
     /// <summary>The column that assigns each row to a site. It is not a feature.</summary>
     public string? Key { get; init; }
 
-    /// <summary>The column whose equal values keep rows together in the test split. It is not a feature.</summary>
+    /// <summary>
+    /// The grouping column: rows with the same value stay on the same side of the test split. It is not a feature.
+    /// </summary>
     public string? Group { get; init; }
 
     /// <summary>Returns <see cref="Key"/> and <see cref="Group"/>, if they are set.</summary>
@@ -25,8 +27,8 @@ internal sealed record TableOptions
     public IReadOnlyList<string> Numeric { get; init; } = [];
 
     /// <summary>
-    /// The columns that a study names. They identify the sheet and the header line, and their numbers stay numbers even if they
-    /// look like codes. This is not a setting.
+    /// The columns that a study uses. They identify the worksheet and the header line, and their values are read as numbers
+    /// even if they look like codes. This is not a setting.
     /// </summary>
     public IReadOnlyList<string> Analysed { get; init; } = [];
 
@@ -72,7 +74,7 @@ internal sealed record TableOptions
     /// <summary>Opens a seekable snapshot of the file at a path; null to open the file itself. This is not a setting.</summary>
     public Func<string, Stream>? OpenFile { get; init; }
 
-    /// <summary>Adopts the schema's missing-value markers, unless this table has its own.</summary>
+    /// <summary>Returns the options with the schema's missing-value markers, unless the table has its own markers.</summary>
     public TableOptions By(Schema schema) => MissingWords is null && schema.MissingWords.Count > 0 ? this with { MissingWords = schema.MissingWords } : this;
 
     /// <summary>Returns the run's name for a column of this table.</summary>
@@ -84,7 +86,8 @@ internal sealed record TableOptions
         Spelled(value, spelling => spelling.Column is null || Wording.Key(spelling.Column) == Wording.Key(column));
 
     /// <summary>
-    /// Returns the number that a spelling maps a cell to, such as 0 for a dash, or null if there is no such spelling.
+    /// Returns the number that replaces a cell according to the configured spellings, such as 0 for a dash, or null if no
+    /// spelling applies.
     /// </summary>
     public string? SpelledNumber(ReadOnlySpan<char> cell, string column)
     {

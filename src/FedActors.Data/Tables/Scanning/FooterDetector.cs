@@ -2,9 +2,9 @@ namespace FedActors.Data.Tables.Scanning;
 
 /// <summary>
 /// Distinguishes a footer line from a data row. A footer such as "60 rows selected." or "© Acme Bank, Inc." may split into any
-/// number of fields, but none of them fits its column.
+/// number of fields, but none of those fields is a plausible value for its column.
 /// </summary>
-/// <param name="columns">The scanned columns, with their distinct texts already counted.</param>
+/// <param name="columns">The scanned columns, with their distinct strings already counted.</param>
 /// <param name="rowsAbove">The number of data rows, which database clients often print in the footer.</param>
 internal sealed class FooterDetector(IReadOnlyList<ColumnScan?> columns, Cells cells, long rowsAbove)
 {
@@ -45,13 +45,14 @@ internal sealed class FooterDetector(IReadOnlyList<ColumnScan?> columns, Cells c
             hasSpace |= isOfNumbers && text.Contains(' ', StringComparison.Ordinal);
         }
 
-        // Any text fits a free-text column, so a line with such a field and an invalid value elsewhere is still a data row.
+        // Any text is valid in a free-text column, so a line with a value in such a column is still a data row, even if another
+        // field is invalid.
         return isMarked ? strange + wrong > 0 : open == 0 && (wrong > 1 || (wrong == 1 && hasSpace));
     }
 
     private static bool HoldsNumbers(ColumnScan column) => column.Words is not { } words
         || 2 * words.Values.Where(word => word.Kind is WordKind.Number or WordKind.Date).Sum(word => word.Count) > words.Values.Where(word => word.Kind != WordKind.Missing).Sum(word => word.Count);
 
-    /// <summary>Whether the column's texts mostly repeat, so that an unseen text is evidence of a footer.</summary>
+    /// <summary>Whether most of the column's strings repeat, so that a string not seen before is evidence of a footer.</summary>
     private static bool Repeats(ColumnScan column) => 2 * column.Words!.Count <= column.Words.Values.Sum(word => word.Count);
 }

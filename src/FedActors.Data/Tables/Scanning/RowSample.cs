@@ -11,7 +11,7 @@ internal sealed class RowSample(int rowsMax)
     private ulong _mask;
 
     /// <summary>
-    /// Returns whether the row is sampled. When the sample is thinned, <paramref name="keep"/> receives the indices of the
+    /// Returns whether the row is sampled. When the sample is halved, <paramref name="keep"/> receives the indices of the
     /// sampled rows that remain.
     /// </summary>
     public bool Takes(long row, Action<int[]> keep)

@@ -3,7 +3,7 @@ namespace FedActors.Data.Tables.Scanning;
 /// <summary>
 /// Passes the cells of each row to their column scans. The plain numbers of a row are parsed first, in one batch.
 /// </summary>
-/// <param name="columns">The file's columns. Those that are null or complete are skipped.</param>
+/// <param name="columns">The scan of each column in the file. Null entries and completed scans are skipped.</param>
 /// <param name="cells">Recognises missing values.</param>
 internal sealed class RowScan(ColumnScan?[] columns, Cells cells)
 {

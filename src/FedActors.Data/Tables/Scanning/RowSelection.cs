@@ -3,8 +3,8 @@ using System.Collections;
 namespace FedActors.Data.Tables.Scanning;
 
 /// <summary>
-/// A subset of a table's rows, with the findings that need all rows: the format of each column, and which columns are
-/// identifiers.
+/// A subset of a table's rows, together with the results of scanning the whole table: the format of each column, and which
+/// columns are identifiers.
 /// </summary>
 internal sealed class RowSelection
 {
@@ -39,12 +39,13 @@ internal sealed class RowSelection
     }
 
     /// <summary>
-    /// Starts a column scan with the format found in all rows, because the selected rows may have no tick mark or no code with
-    /// a leading 0.
+    /// Starts a column scan with the format detected from all rows, because the selected rows alone may contain no tick mark or
+    /// no code with a leading 0.
     /// </summary>
     public ColumnScan NewColumn(int place, bool isCategory, Cells cells, TableOptions options)
     {
-        // Labels are read by different rules, so a column that changes role is classified again.
+        // Labels are parsed by different rules than features, so a column is classified again if it becomes or stops being the
+        // label.
         string name = Whole.Layout.Names[place];
         bool changesRole = IsLabel(name, options) != IsLabel(name, Whole.Options) || (IsLabel(name, options) && options.IsRegression != Whole.Options.IsRegression);
         ColumnReading reading = changesRole ? new() : Whole.Readings[place];

@@ -69,7 +69,7 @@ internal static class TableNotes
     public static string OfIndex(ColumnProfile index) =>
         $"the first column has no name and is skipped as a row index: {index.PassedOver}";
 
-    /// <summary>Returns the notes that matter for every use of the rows, including prediction.</summary>
+    /// <summary>Returns the notes that apply to every use of the table, including prediction.</summary>
     public static IReadOnlyList<string> Surprises(TableScan scan)
     {
         return [.. new[] { scan.End is { } end ? Of(end) : null, OddNumbers.Note(scan.Columns.OfType<ColumnScan>()) }.OfType<string>()];

@@ -14,7 +14,7 @@ internal sealed record TableProfile
     /// <summary>Notes for the user about how the file was read, such as an unusual delimiter or skipped rows.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The subset of the notes about skipped rows and suspicious values, which also matter for prediction.</summary>
+    /// <summary>The notes that concern skipped rows and suspicious values. These notes also apply to prediction.</summary>
     public IReadOnlyList<string> Surprises { get; init; } = [];
 
     /// <summary>

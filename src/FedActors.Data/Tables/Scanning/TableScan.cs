@@ -93,7 +93,9 @@ internal sealed class TableScan
 
     /// <summary>Advances to the next data row, skipping empty rows. Returns false at the end of the table.</summary>
     /// <param name="emptyRows">Incremented for each empty row.</param>
-    /// <param name="totals">Receives rows of a different width; null if the end of the table is already known.</param>
+    /// <param name="totals">
+    /// Receives rows that have the wrong number of fields; null if the end of the table is already known.
+    /// </param>
     public static bool ReadRow(CellRows rows, TableLayout layout, ref long emptyRows, TotalsFinder? totals = null)
     {
         while (rows.Read() && rows.Line < layout.TotalsLine)
@@ -191,7 +193,7 @@ internal sealed class TableScan
         long count = 0, empty = 0, emptyBefore = 0;
         bool isCategory = _columns[0] is { IsCategory: true }, isApart = false;
 
-        // A selection has no footer to detect, because the end of its table is already known.
+        // Do not look for a footer in a row selection, because the end of the table is already known.
         TotalsFinder? totals = _selection is null ? new() : null;
         Lines.Clear();
         for (; ReadRow(rows, _layout, ref empty, totals); count++)

@@ -15,7 +15,7 @@ internal sealed class TotalsFinder
     private readonly List<(long Line, string Text, bool IsTotal, string[]? Odd)> _last = [];
     private bool _isWordOfRows;
 
-    /// <summary>The error to report if a row of a different width turns out not to be part of the footer.</summary>
+    /// <summary>The error to report if a row with the wrong number of fields turns out not to be part of the footer.</summary>
     public MalformedInputException? Refusal { get; private set; }
 
     /// <summary>
@@ -26,7 +26,7 @@ internal sealed class TotalsFinder
     /// <summary>Returns the footer's first line and the start of each of its rows, or null if there is no footer.</summary>
     /// <param name="rows">The number of rows including the footer, but excluding those passed to <see cref="Takes"/>.</param>
     /// <param name="judge">Distinguishes remarks from data; null if the columns need another pass first.</param>
-    /// <exception cref="MalformedInputException">A row of a different width is a data row.</exception>
+    /// <exception cref="MalformedInputException">A data row has the wrong number of fields.</exception>
     public TableEnd? Find(long rows, FooterDetector? judge)
     {
         string[] texts = [.. _last.Select(row => row.Text)];
@@ -38,7 +38,7 @@ internal sealed class TotalsFinder
     }
 
     /// <summary>
-    /// Returns the last row if its numbers are the sums of the rows above, whatever its first cell says; otherwise null.
+    /// Returns the last row if its numbers are the sums of the rows above, regardless of its first cell; otherwise null.
     /// </summary>
     /// <param name="columns">The column scans, which include the last row. Text columns are ignored.</param>
     /// <param name="last">The last row's values by column, followed by its line number, as in <see cref="CachedRows"/>.</param>
@@ -56,7 +56,8 @@ internal sealed class TotalsFinder
             RunningMoments numbers = column.Numbers;
             double above = (numbers.Moments().Mean * numbers.Count) - last[i];
 
-            // Require several non-zero values, because with only a few, the last could equal the sum of the others by chance.
+            // Require several non-zero values, because with only a few, the last value could equal the sum of the others by
+            // chance.
             bool isSum = Math.Abs(above - last[i]) <= Math.Abs(last[i]) * 1e-5 && column.Sample.Count(value => Math.Abs(value) > 0) >= SummedMin;
             (sums, gaps) = (sums + (isSum ? 1 : 0), gaps + (float.IsNaN(last[i]) ? 1 : 0));
             text = isSum && text.Length == 0 ? $"{column.Name} {last[i].ToString("0.##", NumberFormatInfo.InvariantInfo)}" : text;
@@ -66,11 +67,12 @@ internal sealed class TotalsFinder
     }
 
     /// <summary>
-    /// Checks the next row. A word such as "Total" may follow one or two empty cells, for example below a column of row
-    /// numbers.
+    /// Checks whether the next row is a totals row. A word such as "Total" may follow one or two empty cells, for example below
+    /// a column of row numbers.
     /// </summary>
     /// <param name="isCategory">
-    /// Whether the first column is declared as a category. A level such as "average" is then data if its row has no empty cell.
+    /// Whether the first column is declared as a category. If so, a row that starts with a level such as "average" is a data
+    /// row, unless it has an empty cell.
     /// </param>
     public void Look(CellRows rows, bool isCategory)
     {
@@ -85,7 +87,7 @@ internal sealed class TotalsFinder
         }
     }
 
-    /// <summary>Records a row of a different width, which may be part of the footer.</summary>
+    /// <summary>Records a row with the wrong number of fields, which may be part of the footer.</summary>
     /// <param name="refusal">The error to throw if data rows follow.</param>
     public bool Takes(CellRows rows, MalformedInputException refusal)
     {
@@ -124,8 +126,8 @@ internal sealed class TotalsFinder
     }
 
     /// <summary>
-    /// Whether a text looks like a footer, such as "(12 rows)" or "Source: ward 3". A single word may be an incomplete data
-    /// row.
+    /// Whether a string looks like a footer, such as "(12 rows)" or "Source: ward 3". A single word does not count, because it
+    /// may be an incomplete data row.
     /// </summary>
     private static bool IsRemark(ReadOnlySpan<char> text) => text.Length > 3 && text.Contains(' ');
 
