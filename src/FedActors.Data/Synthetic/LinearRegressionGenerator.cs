@@ -42,7 +42,7 @@ internal static class LinearRegressionGenerator
     private static double Uniform(SeededRandom random) => (2 * random.NextDouble()) - 1;
 }
 
-/// <summary>The options of the linear regression problem. The defaults match the worked example in the documentation.</summary>
+/// <summary>The options of the linear regression problem.</summary>
 internal sealed record LinearRegressionOptions
 {
     public int Centres { get; init; } = 2;

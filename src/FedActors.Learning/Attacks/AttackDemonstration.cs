@@ -1,6 +1,8 @@
 namespace FedActors.Learning.Attacks;
 
-/// <summary>Runs attacks on models and gradients, with and without protection, on the same images.</summary>
+/// <summary>
+/// Runs attacks on models and gradients, with and without privacy protection, using the same images in both cases.
+/// </summary>
 /// <param name="pictures">One set of images per attacked model. Gradient attacks use the first set.</param>
 /// <param name="seed">
 /// The random seed for models, batches and noise. Seeded noise is acceptable, because no real data is protected.
@@ -21,7 +23,8 @@ internal sealed class AttackDemonstration(IReadOnlyList<AttackImages> pictures, 
     ];
 
     /// <summary>
-    /// Runs gradient inversion on one image, the same with clipping and noise, the mean of a cohort, and a small batch.
+    /// Runs gradient inversion on four inputs: the gradient of one image, that gradient with clipping and noise, the mean
+    /// gradient of a cohort, and the gradient of a small batch.
     /// </summary>
     public IReadOnlyList<InversionRow> Inversion()
     {
@@ -52,8 +55,8 @@ internal sealed class AttackDemonstration(IReadOnlyList<AttackImages> pictures, 
     {
         ModelSpec spec = ModelSpec.Mlp([set.Members.FeatureCount, 64, 10], Activation.Relu, Loss.CrossEntropy);
 
-        // The reference model uses different noise. The attacker does not know the real noise, and reusing it would cancel it
-        // out.
+        // The reference model uses a different noise stream. An attacker does not know the real noise, and using the same
+        // stream would cancel the noise.
         float[] model = Trained(spec, set.Members, privacy, seed, noiseStream: 0), reference = Trained(spec, set.Own, privacy, seed, noiseStream: 1);
         double rate = (double)Batch / set.Members.Count;
         double? epsilon = privacy is null

@@ -1,23 +1,27 @@
 namespace FedActors.Learning.Attacks;
 
 /// <summary>
-/// The images for an attack demonstration: training members, non-members from the same distribution, and the attacker's own.
+/// The images for an attack demonstration: the training set (members), non-members from the same distribution, and the
+/// attacker's own images.
 /// </summary>
 /// <param name="Own">The attacker's images, for training a reference model.</param>
 internal sealed record AttackImages(ExampleSet Members, ExampleSet Others, ExampleSet Own, string Source)
 {
-    /// <summary>The number of images in each part: few enough for a model to memorise, and enough to train with noise.</summary>
+    /// <summary>
+    /// The number of images in each of the three sets: few enough for a model to memorise, but enough to train with noise.
+    /// </summary>
     public const int CountEach = 1000;
 
     /// <summary>The number of images in a small batch, or in a small cohort with one image per site.</summary>
     public const int Few = 6;
 
-    /// <summary>The fraction of images with a random label, which a model can learn only by memorising them.</summary>
+    /// <summary>The fraction of images that get a random label. A model can learn such labels only by memorising them.</summary>
     private const double LabelNoise = 0.2;
 
     /// <summary>Loads Fashion-MNIST or another set in the same format, and randomises a fifth of the labels.</summary>
     /// <returns>
-    /// A function from a random seed to images. Consecutive seeds give disjoint images until the set is exhausted.
+    /// A function that returns the images for a random seed. Consecutive seeds give disjoint images until the data set is
+    /// exhausted.
     /// </returns>
     public static Func<ulong, AttackImages> Load(string directory)
     {
@@ -66,8 +70,10 @@ internal static class SyntheticImages
     private const int ClassStrokes = 4, OwnStrokes = 3;
 
     /// <summary>Generates images with pixel values from 0 to 1.</summary>
-    /// <param name="seed">The random seed of the images. The classes' strokes are the same for all seeds.</param>
-    /// <param name="labelNoise">The fraction of images, in [0, 1], with a random label that can only be memorised.</param>
+    /// <param name="seed">The random seed of the images. The strokes that define each class are the same for all seeds.</param>
+    /// <param name="labelNoise">
+    /// The fraction of images, in [0, 1], that get a random label. A model can learn such labels only by memorising them.
+    /// </param>
     public static ExampleSet Draw(int count, ulong seed, double labelNoise = 0)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);

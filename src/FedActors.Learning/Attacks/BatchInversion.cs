@@ -11,17 +11,21 @@ namespace FedActors.Learning.Attacks;
 /// </remarks>
 internal static class BatchInversion
 {
-    // A sample finds an example if that example is inactive at all sampled units: about once in a few thousand for eight
-    // examples.
+    // The number of random samples of units to try. A sample recovers an example if all sampled units are inactive for that
+    // example, which happens about once in a few thousand samples for a batch of eight.
     private const int Samples = 50_000;
 
-    /// <summary>A cosine below this counts as zero error at a unit, allowing for float32 rounding in the gradient.</summary>
+    /// <summary>
+    /// A unit's error counts as zero if the cosine between the unit's row and the candidate direction is below this value. This
+    /// allows for float32 rounding in the gradient.
+    /// </summary>
     private const double Silence = 1e-3;
 
     private const double Negligible = 1e-9;
 
     /// <summary>
-    /// Returns the reconstructed examples in any order, each float32[features]. If the attack fails, they are meaningless.
+    /// Returns the reconstructed examples in arbitrary order, each float32[features]. If the attack fails, the results are
+    /// meaningless.
     /// </summary>
     /// <param name="spec">A model whose first layer is dense.</param>
     /// <param name="gradient">The gradient of the whole batch, float32[d], at any scale.</param>
@@ -40,7 +44,7 @@ internal static class BatchInversion
         double[][] rows = [.. Enumerable.Range(0, units).Select(unit => basis.Select(vector => vector[unit]).ToArray())];
         double[][] directions = Sparsest(rows, count);
 
-        // D = basis x directions, so that the examples are inverse(directions) x basis' x layer.
+        // D = basis x directions, so the examples are inverse(directions) x transpose(basis) x the first layer's gradient.
         double[,] inverse = LeastSquares.PseudoInverse(directions);
         var found = new List<float[]>(count);
         for (int example = 0; example < count; example++)
@@ -88,7 +92,9 @@ internal static class BatchInversion
         return gram;
     }
 
-    /// <summary>Finds linearly independent directions that are orthogonal to as many units as possible.</summary>
+    /// <summary>
+    /// Finds linearly independent directions that are each orthogonal to the rows of as many units as possible.
+    /// </summary>
     private static double[][] Sparsest(double[][] rows, int count)
     {
         double largest = rows.Max(row => Dot(row, row));
@@ -136,7 +142,8 @@ internal static class BatchInversion
     }
 
     /// <summary>
-    /// Returns the direction orthogonal to count - 1 randomly chosen units, or null if they are linearly dependent.
+    /// Returns the direction orthogonal to the rows of count - 1 randomly chosen units, or null if those rows are linearly
+    /// dependent.
     /// </summary>
     private static double[]? AtRightAngles(double[][] live, int count, SeededRandom random)
     {

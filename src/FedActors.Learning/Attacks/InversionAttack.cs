@@ -12,7 +12,7 @@ internal static class InversionAttack
     /// Reconstructs a single example from its gradient, giving one candidate per active unit of the first layer.
     /// </summary>
     /// <param name="spec">A model whose first layer is dense.</param>
-    /// <returns>The candidates, by descending bias gradient; empty if no unit was active.</returns>
+    /// <returns>The candidates, in descending order of bias gradient; empty if no unit was active.</returns>
     public static IReadOnlyList<float[]> OfOne(ModelSpec spec, ReadOnlySpan<float> gradient)
     {
         TensorShape weight = spec.Shape.Tensors[0], bias = spec.Shape.Tensors[1];

@@ -1,6 +1,6 @@
 namespace FedActors.Learning.Attacks;
 
-/// <summary>Small dense least squares, for attacks on a handful of examples.</summary>
+/// <summary>Solves the small dense least-squares problems of attacks on a few examples.</summary>
 internal static class LeastSquares
 {
     /// <summary>A small ridge term, which avoids division by zero if rows are nearly identical.</summary>

@@ -1,6 +1,6 @@
 namespace FedActors.Learning.Attacks;
 
-/// <summary>Infers from a model which examples it was trained on.</summary>
+/// <summary>Infers which examples a model was trained on (membership inference).</summary>
 /// <remarks>
 /// Implements the loss threshold of S. Yeom et al., "Privacy risk in machine learning", CSF 2018, and the calibrated likelihood
 /// ratio of L. Watson et al., "On the importance of difficulty calibration in membership inference attacks", ICLR 2022. The
@@ -9,16 +9,17 @@ namespace FedActors.Learning.Attacks;
 /// </remarks>
 internal static class MembershipAttack
 {
-    /// <summary>Scores examples by their loss, which is lower for members.</summary>
+    /// <summary>Scores examples by their loss, which tends to be lower for members of the training set.</summary>
     /// <param name="others">Examples from the same population that the model was not trained on.</param>
     /// <param name="together">The number of consecutive examples that belong to one site and are scored together.</param>
     public static MembershipResult ByLoss(ModelSpec spec, ReadOnlySpan<float> model, ExampleSet members, ExampleSet others, int together = 1) =>
         MembershipResult.Of(Means(Negated(ExampleLosses.Of(spec, members, model)), together), Means(Negated(ExampleLosses.Of(spec, others, model)), together));
 
     /// <summary>
-    /// Scores examples by how much lower their loss is than under a reference model, which corrects for their difficulty.
+    /// Scores each example by how much lower its loss is under the attacked model than under a reference model. This corrects
+    /// for the example's difficulty.
     /// </summary>
-    /// <param name="reference">Parameters trained on none of the examples.</param>
+    /// <param name="reference">The parameters of a reference model that was not trained on any of the examples.</param>
     public static MembershipResult ByLikelihoodRatio(
         ModelSpec spec, ReadOnlySpan<float> model, ReadOnlySpan<float> reference, ExampleSet members, ExampleSet others, int together = 1) =>
         MembershipResult.Of(Means(Ratios(spec, model, reference, members), together), Means(Ratios(spec, model, reference, others), together));
@@ -47,8 +48,8 @@ internal static class MembershipAttack
 internal sealed record MembershipResult(double Auc, IReadOnlyList<double> Found)
 {
     /// <summary>Evaluates scores that are higher for likely members. Ties count as half.</summary>
-    /// <param name="members">Scores of examples that were trained on, one or more.</param>
-    /// <param name="others">Scores of examples that were not, one or more.</param>
+    /// <param name="members">The scores of examples in the training set; at least one.</param>
+    /// <param name="others">The scores of examples outside the training set; at least one.</param>
     public static MembershipResult Of(ReadOnlySpan<double> members, ReadOnlySpan<double> others)
     {
         ArgumentOutOfRangeException.ThrowIfZero(members.Length);

@@ -4,7 +4,8 @@ namespace FedActors.Learning.Attacks;
 internal sealed class MembershipTrials
 {
     /// <summary>
-    /// An attack succeeds if the whole confidence interval of its AUC is above this, and fails if it is all below.
+    /// The AUC threshold. An attack succeeds if the confidence interval of its AUC lies entirely above this value, and fails if
+    /// it lies entirely below.
     /// </summary>
     public const double AucBound = 0.6;
 

@@ -3,7 +3,9 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Learning.Kernels;
 
-/// <summary>Applies activation functions and their derivatives in place, to rows that are padded to whole lanes.</summary>
+/// <summary>
+/// Applies activation functions and their derivatives in place, to rows that are padded to whole lanes of 16 elements.
+/// </summary>
 internal static unsafe class ActivationKernel
 {
     public static void Apply(Activation activation, float* values, nint stride, int rows, int columns)
@@ -34,7 +36,8 @@ internal static unsafe class ActivationKernel
         {
             for (int i = 0; i < columns; i += Vector128<float>.Count)
             {
-                // Rows are padded to whole lanes, so the last vector may run into padding but never past the row.
+                // Rows are padded to whole lanes of 16 elements, so the last vector may extend into the padding but never past
+                // the row.
                 Vector128<float> value = Vector128.Load(values + i), slope = activation switch
                 {
                     Activation.Relu => Vector128.ConditionalSelect(
@@ -51,7 +54,7 @@ internal static unsafe class ActivationKernel
     {
         for (int i = 0; i < columns; i += Vector128<float>.Count)
         {
-            // Selecting on "less than zero" preserves NaN, so that a diverged model does not appear healthy.
+            // Testing for "less than zero" preserves NaN, so that a diverged model does not appear healthy.
             Vector128<float> x = Vector128.Load(values + i);
             Vector128.ConditionalSelect(Vector128.LessThan(x, Vector128<float>.Zero), Vector128<float>.Zero, x).Store(values + i);
         }

@@ -18,15 +18,17 @@ internal unsafe interface ITileRow<TSelf>
 
     static abstract TSelf Scale(TSelf row, float factor);
 
-    /// <summary>sum + factor x row, rounded once per element.</summary>
+    /// <summary>Returns sum + factor x row, rounded once per element.</summary>
     static abstract TSelf MultiplyAdd(float factor, TSelf row, TSelf sum);
 }
 
-/// <summary>A tile row of exactly one lane, which also supports element-wise products and folding.</summary>
+/// <summary>
+/// A tile row of exactly one lane (16 elements). It also supports element-wise products and adding its two halves.
+/// </summary>
 internal interface ILane<TSelf> : ITileRow<TSelf>
     where TSelf : unmanaged, ILane<TSelf>
 {
-    /// <summary>sum + x * y in each element, rounded once.</summary>
+    /// <summary>Returns sum + x * y for each element, rounded once.</summary>
     static abstract TSelf MultiplyAdd(TSelf x, TSelf y, TSelf sum);
 
     /// <summary>Adds the upper eight elements to the lower eight, for <see cref="LaneSum"/>.</summary>

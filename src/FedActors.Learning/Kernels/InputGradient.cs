@@ -3,13 +3,15 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// The gradient of a layer's inputs: dX[b, i] = sum over outputs o of D[b, o] x W[i, o]. Both operands are contiguous in o, so each
-/// result is a dot product; tiles of 2 x 8 share their loads.
+/// Computes the gradient of a layer's inputs: dX[b, i] = sum over outputs o of D[b, o] x W[i, o]. Both operands are contiguous
+/// in o, so each result is a dot product. Results are computed in tiles of 2 x 8, which share their memory loads.
 /// </summary>
 internal static unsafe class InputGradient
 {
-    /// <param name="weights">The layer's working copy, float32[<see cref="PanelLayout.Length"/>].</param>
-    /// <param name="outputGradient">float32[rows x PaddedOutputs], zero where padded.</param>
+    /// <param name="weights">The working copy of the layer's weights, float32[<see cref="PanelLayout.Length"/>].</param>
+    /// <param name="outputGradient">
+    /// The gradient of the layer's outputs, float32[rows x PaddedOutputs], with zeros in the padding.
+    /// </param>
     public static void Run(
         in PanelLayout layout, float* weights, float* outputGradient, nint outputStride, int rows, float* inputGradient, nint inputStride)
     {

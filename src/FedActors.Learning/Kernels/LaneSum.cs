@@ -4,8 +4,9 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// Sums lanes that were already folded to eight elements, always in the order ((0 + 1) + (2 + 3)) + ((4 + 5) + (6 + 7)). Eight
-/// sums are computed at once to share the shuffles, which would otherwise cost as much as the products of a 100-output layer.
+/// Computes horizontal sums of vectors that were already reduced to eight elements, always in the order ((0 + 1) + (2 + 3)) +
+/// ((4 + 5) + (6 + 7)). Eight sums are computed at once to share the shuffles, which would otherwise cost as much as the
+/// products of a 100-output layer.
 /// </summary>
 internal static unsafe class LaneSum
 {

@@ -1,6 +1,8 @@
 namespace FedActors.Learning.Kernels;
 
-/// <summary>The two products of a dense layer with its working copy of weights: Y = X W + bias, and W += X' D.</summary>
+/// <summary>
+/// Computes the two matrix products of a dense layer on the working copy of its weights: Y = X W + bias, and W += X' D.
+/// </summary>
 internal static unsafe class LayerKernel
 {
     /// <summary>Computes Y[b] = bias + X[b] W, as float32[rows x PaddedOutputs] with the given row strides.</summary>
@@ -56,7 +58,7 @@ internal static unsafe class LayerKernel
             };
             MatrixProduct.Run(product, layout.Inputs, width / PanelLayout.Lane);
 
-            // The bias is a row of weights whose input is always one.
+            // Treat the bias as a row of weights whose input is always 1.
             product.A = &one;
             product.ARowStride = 0;
             product.AStep = 0;
@@ -95,8 +97,8 @@ internal static unsafe class LayerKernel
     }
 
     /// <summary>
-    /// Overwrites <paramref name="tile"/> with some rows of a panel's weight gradient X' D. The bias row is the sum of D's
-    /// rows.
+    /// Overwrites <paramref name="tile"/> with a range of rows of the weight gradient X' D for one panel of output columns. The
+    /// bias row is the sum of D's rows.
     /// </summary>
     public static void WeightGradientTile(
         in PanelLayout layout, int panel, int firstRow, int tileRows, float* x, nint xStride, int rows, float* d, nint dStride, float* tile)
@@ -128,7 +130,9 @@ internal static unsafe class LayerKernel
         }
     }
 
-    /// <summary>Zeros the columns past the last output, which only the last panel can have.</summary>
+    /// <summary>
+    /// Zeros the padding columns after the last output. Only the last panel of output columns can have padding.
+    /// </summary>
     public static void ClearPadding(in PanelLayout layout, float* packed)
     {
         int panel = layout.Panels - 1;

@@ -3,7 +3,7 @@ namespace FedActors.Learning.Kernels;
 /// <summary>Computes the losses of a batch from the last layer's outputs, and optionally their gradient.</summary>
 internal static unsafe class LossKernel
 {
-    /// <param name="outputs">float32[rows x count], the last layer before softmax or sigmoid.</param>
+    /// <param name="outputs">The last layer's outputs before softmax or sigmoid, float32[rows x count].</param>
     /// <param name="stride">The row stride of both the outputs and the gradient.</param>
     /// <param name="targets">
     /// The labels, or the target values for the squared error. Class weights affect the gradient but not the reported loss.
@@ -43,7 +43,7 @@ internal static unsafe class LossKernel
         return new LossTally(sum, correct);
     }
 
-    /// <summary>log(sum of exp(z)) - z[label], shifted by the largest output so that nothing overflows.</summary>
+    /// <summary>Computes log(sum of exp(z)) - z[label]. The outputs are shifted by their maximum to avoid overflow.</summary>
     private static double CrossEntropy(ReadOnlySpan<float> z, int label, Span<float> d, float scale, out bool hit)
     {
         int best = 0;
@@ -74,7 +74,7 @@ internal static unsafe class LossKernel
             d[label] -= scale;
         }
 
-        // A tie does not count as correct. "best" is the first of the largest outputs.
+        // A tie does not count as a correct prediction. The variable "best" is the index of the first maximum.
         hit = best == label && !float.IsNaN(sum) && !z[(label + 1)..].Contains(z[label]);
         return Math.Log(sum) + z[best] - z[label];
     }
@@ -109,7 +109,7 @@ internal static unsafe class LossKernel
     }
 }
 
-/// <summary>Sums over examples: their losses, and how many were classified correctly.</summary>
+/// <summary>The total loss of a set of examples, and the number of examples that were classified correctly.</summary>
 internal readonly record struct LossTally(double LossSum, long Correct)
 {
     public static LossTally operator +(LossTally left, LossTally right) => new(left.LossSum + right.LossSum, left.Correct + right.Correct);

@@ -5,11 +5,14 @@ namespace FedActors.Learning.Kernels;
 /// <summary>Splits a matrix product into register tiles, and into depth blocks whose part of B fits in the L1 cache.</summary>
 internal static unsafe class MatrixProduct
 {
-    /// <summary>Terms per block: 144 rows of 64 columns are 36 KiB of a 48 KiB cache.</summary>
+    /// <summary>
+    /// The maximum number of terms per depth block. With 64 columns, 144 rows take 36 KiB of a 48 KiB L1 cache.
+    /// </summary>
     private const int DepthMax = 144;
 
     /// <summary>
-    /// Runs the product over the given rows of C and at most <see cref="PanelLayout.PanelLanesMax"/> lanes of columns.
+    /// Computes the product for the given rows of C and at most <see cref="PanelLayout.PanelLanesMax"/> lanes of 16 columns
+    /// each.
     /// </summary>
     public static void Run(in TileProduct product, int rows, int lanes)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// The innermost product. Up to six rows of C, one tile row wide, stay in registers during the loop over k. Every element is
-/// summed in ascending k with one rounding per term, so tiling and blocking never change the result.
+/// The innermost kernel of the matrix product. Up to six rows of C, each one tile wide, stay in registers during the loop over
+/// k. Every element is summed in ascending k with one rounding per term, so tiling and blocking never change the result.
 /// </summary>
 /// <remarks>
 /// Register tiling as in K. Goto, R. van de Geijn, "Anatomy of high-performance matrix multiplication", ACM TOMS 2008. Six rows

@@ -1,16 +1,16 @@
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// The memory layout of a layer's working copy of weights. The outputs are split into panels of up to 64 columns, zero-padded
-/// to whole lanes. Each panel has one row per input, followed by the bias row. The forward pass and the weight update then both
-/// access memory sequentially.
+/// The memory layout of the working copy of a layer's weights. The outputs are split into panels of up to 64 columns,
+/// zero-padded to whole lanes of 16 columns. Each panel has one row per input, followed by the bias row. The forward pass and
+/// the weight update then both access memory sequentially.
 /// </summary>
 internal readonly struct PanelLayout
 {
     /// <summary>The number of float32 elements per lane: one 512-bit vector, or one cache line.</summary>
     public const int Lane = 16;
 
-    /// <summary>The maximum number of lanes in a panel, which is what a register tile can hold.</summary>
+    /// <summary>The maximum number of 16-column lanes in a panel, which is the width of the largest register tile.</summary>
     public const int PanelLanesMax = 4;
 
     private readonly int _lanesEach, _panelsWithOneMore;
@@ -46,8 +46,8 @@ internal readonly struct PanelLayout
     public static int RowStride(int columns) => (LanesOf(columns) | 1) * Lane;
 
     /// <summary>
-    /// Returns the first lane of a panel. Panel widths differ by at most one lane, so that none is too narrow to use the FMA
-    /// units fully.
+    /// Returns the index of a panel's first 16-column lane. Panel widths differ by at most one lane, so that no panel is too
+    /// narrow to use the FMA units fully.
     /// </summary>
     public int FirstLane(int panel) => (panel * _lanesEach) + Math.Min(panel, _panelsWithOneMore);
 
@@ -59,12 +59,12 @@ internal readonly struct PanelLayout
 }
 
 /// <summary>
-/// C[r] = StartScale x Start[r] + sum over k of A[r, k] x B[k], for rows r of C and vectors B[k] as wide as a tile row. A may be read
-/// along rows or, for weight gradients, along columns; strides count float32 elements and may be zero.
+/// The operands of C[r] = StartScale x Start[r] + sum over k of A[r, k] x B[k], for rows r of C and vectors B[k] as wide as a
+/// tile row. A may be read along rows or, for weight gradients, along columns. Strides count float32 elements and may be zero.
 /// </summary>
 internal unsafe struct TileProduct
 {
-    /// <summary>A[0, 0]; A[r, k] lies at A + r x ARowStride + k x AStep.</summary>
+    /// <summary>The address of A[0, 0]. Element A[r, k] is at A + r x ARowStride + k x AStep.</summary>
     public float* A;
     public nint ARowStride;
     public nint AStep;
@@ -72,7 +72,7 @@ internal unsafe struct TileProduct
     public float* B;
     public nint BStride;
 
-    /// <summary>The number of terms k. With zero terms, the result is the scaled start.</summary>
+    /// <summary>The number of terms in each sum. With zero terms, the result is StartScale x Start.</summary>
     public nint Depth;
 
     /// <summary>The initial values of the sums. This may be C itself, or one bias row with stride 0.</summary>

@@ -3,7 +3,9 @@ using System.Runtime.Intrinsics.X86;
 
 namespace FedActors.Learning.Kernels;
 
-/// <summary>Transposes a matrix, to convert between PyTorch's weight[out, in] and panels.</summary>
+/// <summary>
+/// Transposes a matrix, to convert between PyTorch's weight[out, in] layout and the layout that the kernels use.
+/// </summary>
 internal static unsafe class Transposition
 {
     private const int Tile = 4;

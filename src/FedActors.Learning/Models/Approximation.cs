@@ -1,11 +1,12 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// The notice that a regression trained by gradient steps differs from the pooled fit, and how to get the exact fit.
+/// Builds the notice that a regression trained by gradient descent may differ from a fit on the pooled data. The notice also
+/// explains how to get the exact fit.
 /// </summary>
 internal static class Approximation
 {
-    /// <summary>The notice; null unless the model is a regression on the columns of a table.</summary>
+    /// <summary>Returns the notice, or null if the model is not a regression on the columns of a table.</summary>
     public static string? Of(ModelCard card)
     {
         if (card is not { Architecture.Kind: "logistic" or "softmax" or "linear", Schema: { Picture: null, Label: var label } })

@@ -1,7 +1,10 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>Two LSTM layers that read text character by character and predict the next character.</summary>
-/// <remarks>The network for Shakespeare's plays of B. McMahan et al., "Communication-efficient learning of deep networks from decentralized data", AISTATS 2017.</remarks>
+/// <remarks>
+/// This is the Shakespeare network from B. McMahan et al., "Communication-efficient learning of deep networks from
+/// decentralized data", AISTATS 2017.
+/// </remarks>
 internal sealed class CharacterNetwork : BuiltInNetwork
 {
     /// <summary>The embedding size per character, the units per layer, and the number of layers.</summary>
@@ -22,7 +25,9 @@ internal sealed class CharacterNetwork : BuiltInNetwork
             "the model predicts the next character and needs two or more classes, one per character, but the examples have no "
             + "classes. Use text as data, or model.kind = mlp");
 
-    /// <summary>Returns why the values are not character codes, without a final full stop, or null if they are.</summary>
+    /// <summary>
+    /// Returns null if all values are character codes, or otherwise an error message without a final full stop.
+    /// </summary>
     public string? FlawOf(ReadOnlySpan<float> features)
     {
         foreach (float value in features)

@@ -1,11 +1,15 @@
 namespace FedActors.Learning.Models;
 
-/// <summary>The information needed to run a model that cannot be derived from its tensors' names and dimensions.</summary>
+/// <summary>
+/// The properties that are needed to run a model but cannot be derived from the names and dimensions of its tensors.
+/// </summary>
 internal sealed record ModelArchitecture
 {
     private static readonly string[] Kinds = ["softmax", "logistic", "linear", "mlp"];
 
-    /// <summary>The <c>model.kind</c>: softmax, logistic, linear or mlp. Files of other versions may have other kinds.</summary>
+    /// <summary>
+    /// The value of <c>model.kind</c>: softmax, logistic, linear or mlp. Files written by other versions may have other kinds.
+    /// </summary>
     public required string Kind { get; init; }
 
     /// <summary>The training loss, which determines whether the outputs are class scores, one binary score, or values.</summary>
@@ -22,7 +26,7 @@ internal sealed record ModelArchitecture
     [JsonIgnore]
     public bool IsDense => Kinds.Contains(Kind);
 
-    /// <summary>The layers of a cnn, excluding the output layer; null for the default layers.</summary>
+    /// <summary>The layers of a convolutional network, excluding the output layer; null for the default layers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Layers { get; init; }
 
@@ -51,7 +55,7 @@ internal sealed record ModelArchitecture
         }
     }
 
-    /// <param name="tensors">The file's tensors, in any order. A strategy's tensors are ignored.</param>
+    /// <param name="tensors">The file's tensors, in any order. Extra tensors that a strategy added are ignored.</param>
     /// <exception cref="MalformedInputException">
     /// The tensors are not a stack of dense layers that matches this architecture.
     /// </exception>
@@ -105,7 +109,7 @@ internal sealed record ModelArchitecture
 [JsonSerializable(typeof(ModelArchitecture))]
 internal sealed partial class ModelArchitectureJson : JsonSerializerContext
 {
-    /// <summary>Serialises enum members as configurations spell them, such as cross-entropy.</summary>
+    /// <summary>Serialises enum members in the kebab-case spelling of configuration files, such as cross-entropy.</summary>
     internal sealed class WordsOf<TEnum>() : JsonStringEnumConverter<TEnum>(JsonNamingPolicy.KebabCaseLower, allowIntegerValues: false)
         where TEnum : struct, Enum;
 }

@@ -1,8 +1,9 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// The metadata that makes a model file sufficient for prediction: its run, its architecture, and the meaning of its features
-/// and outputs. The metadata is not part of the model's digest, which covers only the tensors.
+/// The metadata that allows a model file to be used for prediction on its own: the run that produced the model, the
+/// architecture, and the meaning of the features and outputs. The metadata is not part of the model's digest, which covers only
+/// the tensors.
 /// </summary>
 internal sealed record ModelCard
 {
@@ -43,7 +44,9 @@ internal sealed record ModelCard
         Schema = notes.TryGetValue(SchemaNote, out string? schema) ? SchemaJson.Read(schema, source) : null,
     };
 
-    /// <summary>Returns what is needed for prediction, as one JSON object with <c>model</c> and <c>schema</c>.</summary>
+    /// <summary>
+    /// Returns the metadata needed for prediction, as one JSON object with the properties <c>model</c> and <c>schema</c>.
+    /// </summary>
     public string ToJson() => $$"""{"model":{{Architecture?.ToJson() ?? "null"}},"schema":{{(Schema is null ? "null" : SchemaJson.Write(Schema))}}}""";
 
     /// <summary>Reads the output of <see cref="ToJson"/>, or a bare schema.</summary>
@@ -68,11 +71,11 @@ internal sealed record ModelCard
     }
 
     /// <summary>
-    /// Whether a metadata entry is machine-readable JSON that belongs to the card, as opposed to text for users.
+    /// Whether a metadata entry is machine-readable JSON that belongs to the model card, as opposed to text for users.
     /// </summary>
     public static bool IsOnCard(string note) => note is ArchitectureNote or SchemaNote || TensorRoles.IsNote(note);
 
-    /// <summary>Atomically copies a model file, replacing its metadata with this card's.</summary>
+    /// <summary>Atomically copies a model file, replacing its metadata with this model card.</summary>
     /// <param name="model">A safetensors file.</param>
     public void CopyTo(string model, string destination)
     {

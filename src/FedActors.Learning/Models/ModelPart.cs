@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// The trained subset of a model's tensors, for a run that does not train all of them. Only these tensors are in the run's
-/// vectors; the others keep their initial values.
+/// The trained subset of a model's tensors, for a run that does not train the whole model. Only these tensors are exchanged;
+/// the others keep their initial values.
 /// </summary>
 internal sealed class ModelPart
 {

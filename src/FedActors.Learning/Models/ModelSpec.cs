@@ -46,7 +46,7 @@ internal sealed class ModelSpec
     }
 
     /// <summary>
-    /// The number of features, followed by the outputs of each layer. There are at least two sizes, all positive.
+    /// The number of features, followed by the number of outputs of each layer. There are at least two sizes, all positive.
     /// </summary>
     public IReadOnlyList<int> Sizes => _sizes;
 
@@ -93,11 +93,13 @@ internal sealed class ModelSpec
     public static ModelSpec LinearRegression(int features, int outputs = 1, Initialisation initialisation = Initialisation.Zeros) =>
         new([features, outputs], Activation.Relu, Loss.MeanSquaredError, initialisation);
 
-    /// <summary>Multinomial logistic regression: one linear output per class, softmax, cross-entropy.</summary>
+    /// <summary>
+    /// Creates a multinomial logistic regression model: one linear output per class, with softmax and cross-entropy loss.
+    /// </summary>
     public static ModelSpec SoftmaxRegression(int features, int classes, Initialisation initialisation = Initialisation.Zeros) =>
         new([features, classes], Activation.Relu, Loss.CrossEntropy, initialisation);
 
-    /// <summary>Binary logistic regression: one sigmoid output, binary cross-entropy.</summary>
+    /// <summary>Creates a binary logistic regression model: one sigmoid output, with binary cross-entropy loss.</summary>
     public static ModelSpec LogisticRegression(int features, Initialisation initialisation = Initialisation.Zeros) =>
         new([features, 1], Activation.Relu, Loss.BinaryCrossEntropy, initialisation);
 
@@ -131,7 +133,7 @@ internal sealed class ModelSpec
     internal TensorShape TensorOf(int layer, string name) =>
         Shape.Find($"layers.{layer}.{name}") ?? throw new Core.InvariantBrokenException($"Layer {layer} has no tensor {name}.");
 
-    /// <summary>Throws unless the examples have the features and targets that this model needs.</summary>
+    /// <summary>Throws if the examples do not have the features and targets that this model needs.</summary>
     internal void ThrowIfDoesNotFit(ExampleSet examples)
     {
         if (examples.FeatureCount != Features)
@@ -190,11 +192,11 @@ internal sealed class ModelSpec
 /// <summary>The element-wise activation function between the layers of a multi-layer perceptron.</summary>
 public enum Activation
 {
-    /// <summary>max(x, 0). The derivative at 0 is taken as 0, and NaN is preserved.</summary>
+    /// <summary>The rectifier, max(x, 0). The derivative at 0 is taken as 0, and NaN is preserved.</summary>
     Relu,
     Tanh,
 
-    /// <summary>1 / (1 + exp(-x)).</summary>
+    /// <summary>The logistic function, 1 / (1 + exp(-x)).</summary>
     Sigmoid,
 }
 
@@ -210,20 +212,22 @@ public enum Initialisation
     /// <summary>Weights uniform in ±sqrt(6 / n_in), biases 0 (He et al., ICCV 2015, equation 10, with uniform draws).</summary>
     HeUniform,
 
-    /// <summary>All zero: for models without hidden layers, whose loss is convex.</summary>
+    /// <summary>All weights and biases are zero. This suits models without hidden layers, whose loss is convex.</summary>
     Zeros,
 }
 
 /// <summary>The loss that training minimises, averaged over the examples of a batch.</summary>
 public enum Loss
 {
-    /// <summary>Softmax over the outputs, then minus the log probability of the label, in nats.</summary>
+    /// <summary>The negative log probability of the label, in nats, after softmax is applied to the outputs.</summary>
     CrossEntropy,
 
     /// <summary>The squared error, averaged over the outputs of an example, as in PyTorch and Keras.</summary>
     MeanSquaredError,
 
-    /// <summary>One sigmoid output as the probability of class 1, then minus the log probability of the label, in nats.</summary>
+    /// <summary>
+    /// The negative log probability of the label, in nats, with one sigmoid output as the probability of class 1.
+    /// </summary>
     BinaryCrossEntropy,
 }
 

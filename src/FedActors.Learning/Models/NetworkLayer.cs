@@ -27,14 +27,15 @@ internal abstract record NetworkLayer
     private static int Size(string text) => text.All(char.IsAsciiDigit) && int.TryParse(text, out int size) && size <= SizeMax ? size : 0;
 
     /// <summary>
-    /// A convolution followed by ReLU. With zero padding the image keeps its size; without it, each side shrinks by Window - 1.
+    /// A convolution followed by ReLU. With zero padding the image keeps its size. Without padding, the height and width shrink
+    /// by Window - 1.
     /// </summary>
     public sealed record Conv(int Channels, int Window, bool IsPadded) : NetworkLayer
     {
         public override string ToString() => $"conv {Channels} {Window}x{Window}{(IsPadded ? "" : " valid")}";
     }
 
-    /// <summary>Max pooling over squares of By x By pixels.</summary>
+    /// <summary>Max pooling over square windows. <c>By</c> is the height and width of a window in pixels.</summary>
     public sealed record Pool(int By) : NetworkLayer
     {
         public override string ToString() => $"pool {By}";

@@ -7,10 +7,12 @@ namespace FedActors.Learning.Models;
 /// <remarks>K. He et al., "Deep residual learning for image recognition", CVPR 2016. As is usual for CIFAR, a 3x3 convolution without pooling comes first.</remarks>
 internal sealed class ResidualNetwork : BuiltInNetwork
 {
-    /// <summary>The number of normalisation groups, the channels of the first stage, and the blocks per stage.</summary>
+    /// <summary>
+    /// The number of normalisation groups, the number of channels in the first stage, and the number of blocks per stage.
+    /// </summary>
     public const int Groups = 32, FirstChannels = 64, Blocks = 2;
 
-    /// <summary>The number of stages. Each has twice the channels and half the width of the previous one.</summary>
+    /// <summary>The number of stages. Each stage has twice the channels and half the image width of the previous one.</summary>
     public const int Parts = 4;
 
     private const int SideMin = 8;

@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// The metadata entry of a model file that lists the tensors which are not ordinary parameters. It is a seed node's only source
-/// of this information.
+/// The metadata entry of a model file that lists the tensors which are not ordinary parameters. A seed node has no other way to
+/// identify these tensors.
 /// </summary>
 internal sealed record TensorRoles
 {
@@ -17,7 +17,7 @@ internal sealed record TensorRoles
     /// <summary>Integer tensors and constants with infinite values, which are never exchanged.</summary>
     public IReadOnlyList<string> Kept { get; set; } = [];
 
-    /// <summary>The names of each tensor that has several.</summary>
+    /// <summary>For each tied tensor, the list of all its names.</summary>
     public IReadOnlyList<IReadOnlyList<string>> Tied { get; set; } = [];
 
     /// <summary>
@@ -29,19 +29,19 @@ internal sealed record TensorRoles
 
     public string? KeptDigest { get; set; }
 
-    /// <summary>Null unless the model has a peft adapter.</summary>
+    /// <summary>The model's PEFT adapter; null if it has none.</summary>
     public PeftAdapter? Adapter { get; set; }
 
     /// <summary>
-    /// Whether the roles follow from the tensor names. The file then needs no entry, and earlier releases compute the same
-    /// digest.
+    /// Whether the roles can be inferred from the tensor names. If so, the file needs no metadata entry for them, and earlier
+    /// releases compute the same digest.
     /// </summary>
     [JsonIgnore]
     public bool IsPlain => this is { Frozen: [], Kept: [], Tied: [], OmitsBase: false, KeptDigest: null, Adapter: null }
         && Buffers.All(ModelShape.IsRunningStatistic);
 
-    /// <returns>Null if the file has no such entry.</returns>
-    /// <exception cref="MalformedInputException">The entry is damaged.</exception>
+    /// <returns>The tensor roles, or null if the file has no metadata entry for them.</returns>
+    /// <exception cref="MalformedInputException">The metadata entry is damaged.</exception>
     public static TensorRoles? Read(IReadOnlyDictionary<string, string>? notes, string source)
     {
         try
@@ -61,7 +61,9 @@ internal sealed record TensorRoles
         static bool IsDigest(string? text) => text is null || Sha256Digest.ReadName(text) is not null;
     }
 
-    /// <summary>Returns only this entry of a file's metadata, unchanged, or null if there is none.</summary>
+    /// <summary>
+    /// Returns metadata that contains only the file's unmodified entry for tensor roles, or null if there is no such entry.
+    /// </summary>
     public static IReadOnlyDictionary<string, string>? NoteOf(IReadOnlyDictionary<string, string>? notes) =>
         notes?.GetValueOrDefault(Note) is { } json ? new Dictionary<string, string> { [Note] = json } : null;
 
@@ -74,9 +76,9 @@ internal sealed record TensorRoles
     public IReadOnlyList<string> NamesOf(string name) => Tied.FirstOrDefault(names => names.Contains(name)) ?? [name];
 }
 
-/// <summary>The information needed to export a model's tensors as a peft adapter.</summary>
+/// <summary>The information needed to export a model's tensors as a PEFT adapter.</summary>
 /// <param name="Config">The text of adapter_config.json.</param>
-/// <param name="Names">For each tensor of the adapter, its name in peft's file.</param>
+/// <param name="Names">Maps each tensor of the adapter to its name in the PEFT adapter file.</param>
 /// <param name="Lacks">The exchanged tensors that are not part of the adapter.</param>
 internal sealed record PeftAdapter(string Config, IReadOnlyDictionary<string, string> Names, IReadOnlyList<string> Lacks);
 

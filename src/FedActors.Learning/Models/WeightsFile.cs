@@ -27,7 +27,7 @@ internal sealed class WeightsFile
     /// </summary>
     public TensorRoles? Roles { get; }
 
-    /// <summary>The content that a store keeps and the run identity covers: the tensors and their roles.</summary>
+    /// <summary>The tensors and their roles. This content is saved in the store and is included in the run identity.</summary>
     public TensorFile Stored { get; }
 
     /// <summary>The tensors that can be exchanged, without duplicates of tied tensors.</summary>
@@ -43,7 +43,7 @@ internal sealed class WeightsFile
         : found.Dimensions.SequenceEqual(dimensions) ? found
         : throw Misfit(names.First(), dimensions, $"{found.Name}[{string.Join(", ", found.Form.Shape)}]");
 
-    /// <summary>Reads the tensors of a model, in the model's order.</summary>
+    /// <summary>Reads the tensors of a model, in the order that the model's shape defines.</summary>
     /// <param name="namesOf">Returns all names of a tensor; null if each tensor has only one.</param>
     /// <exception cref="MalformedInputException">The file belongs to a different model. The message names the tensor.</exception>
     public ModelVector Read(ModelShape shape, Func<string, IEnumerable<string>>? namesOf = null)
@@ -60,7 +60,7 @@ internal sealed class WeightsFile
         return model;
     }
 
-    /// <summary>Returns the exchanged tensors of a run whose model is known only from this file.</summary>
+    /// <summary>Returns the shape of the exchanged tensors, for a run whose model is known only from this file.</summary>
     /// <param name="patterns">The patterns of <c>training.parameters</c>; empty for all tensors that are not frozen.</param>
     /// <exception cref="MalformedInputException">No tensor is selected, or a pattern matches none.</exception>
     public ModelShape Travelling(IReadOnlyList<string> patterns)
@@ -92,7 +92,9 @@ internal sealed class WeightsFile
         }
     }
 
-    /// <summary>Returns the digest of the floating-point tensors that are not exchanged, or null if all are.</summary>
+    /// <summary>
+    /// Returns the digest of the floating-point tensors that are not exchanged, or null if all of them are exchanged.
+    /// </summary>
     public Sha256Digest? FrozenDigest(IEnumerable<string> travelling)
     {
         HashSet<string> names = [.. travelling.SelectMany(NamesOf)];

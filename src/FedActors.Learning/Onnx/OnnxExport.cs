@@ -29,8 +29,8 @@ internal static class OnnxExport
         string features = schema is null ? graph.Input("features", OnnxType.Float, model.Spec.Features) : OnnxFeatures.Add(graph, schema);
         string answers = Answers(graph, model, Layers(graph, model, features));
 
-        // Some runtimes' Relu turns NaN into 0, so check explicitly: a row with an unfilled value must get no prediction
-        // instead of a wrong one.
+        // In some runtimes, Relu turns NaN into 0, so check for NaN explicitly. A row with a missing value that was not filled
+        // must get no prediction instead of a wrong one.
         string isMissing = graph.Node("IsNaN", [graph.Node("ReduceSum", [features, graph.Constant([1L], 1)])]);
         answers = graph.Node("Where", [isMissing, graph.Constant([float.NaN], 1, 1), answers]);
         if (model.IsClassifier)

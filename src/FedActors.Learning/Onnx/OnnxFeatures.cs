@@ -26,7 +26,7 @@ internal static class OnnxFeatures
             parts.Add(columns[start].HasCategories ? Category(graph, columns[start], cells, present) : Numbers(graph, [.. columns.Skip(start).Take(end - start)], missing, present));
         }
 
-        // If all columns are tick marks, an empty row is valid and means no in each column.
+        // If all columns are tick-mark columns, an empty row is valid and means "no" in each column.
         string features = Joined(graph, parts);
         return columns.All(IsTick) ? features : graph.Node("Where", [Any(graph, Joined(graph, present)), features, graph.Constant([float.NaN], 1, 1)]);
     }
@@ -39,7 +39,7 @@ internal static class OnnxFeatures
 
     private static string Joined(OnnxGraph graph, IReadOnlyList<string> parts) => parts.Count == 1 ? parts[0] : graph.Node("Concat", parts, ("axis", 1L));
 
-    /// <summary>Scale in float64, as the table reader does. A float32 date is too coarse for minutes.</summary>
+    /// <summary>Scales the numbers in float64, as the table reader does. A date in float32 cannot resolve minutes.</summary>
     private static string Numbers(OnnxGraph graph, SchemaColumn[] columns, double[] missing, List<string> present)
     {
         string ForEach(Func<SchemaColumn, double> value) => graph.Constant([.. columns.Select(value)], 1, columns.Length);
@@ -47,7 +47,7 @@ internal static class OnnxFeatures
         string values = graph.Node("Cast", [raw], ("to", (long)OnnxType.Double));
         foreach (double number in missing)
         {
-            // Dates have no numeric markers, so compare them with NaN, which equals nothing.
+            // Dates have no numeric missing-value markers, so compare them with NaN, which never matches.
             string isMissing = graph.Node("Equal", [values, ForEach(column => column.Kind == ColumnKind.Number ? (float)number : double.NaN)]);
             values = graph.Node("Where", [isMissing, ForEach(_ => double.NaN), values]);
         }
@@ -59,7 +59,7 @@ internal static class OnnxFeatures
         string scaled = graph.Node("Div", [centred, ForEach(column => column.Deviation)]);
         if (columns.Any(column => column.Limit is not null))
         {
-            // NaN compares as neither greater nor less, so a missing value stays missing.
+            // Comparisons with NaN are always false, so a missing value stays missing after clipping.
             string above = ForEach(column => column.Limit ?? double.PositiveInfinity), below = ForEach(column => -column.Limit ?? double.NegativeInfinity);
             scaled = graph.Node("Where", [graph.Node("Greater", [scaled, above]), above, scaled]);
             scaled = graph.Node("Where", [graph.Node("Less", [scaled, below]), below, scaled]);
@@ -88,7 +88,7 @@ internal static class OnnxFeatures
 }
 
 /// <summary>
-/// Builds regular expressions that match every spelling of a value that <see cref="CategoryKey"/> treats as equal.
+/// Builds regular expressions that match all spellings that <see cref="CategoryKey"/> treats as equal to a given value.
 /// </summary>
 internal static class WordPattern
 {

@@ -15,7 +15,7 @@ internal sealed class OnnxGraph
     private int _next;
     private bool _usesMachineLearning;
 
-    /// <param name="taken">The names of the inputs and outputs, which internal values must not use.</param>
+    /// <param name="taken">The names of the inputs and outputs, which are reserved and not used for intermediate values.</param>
     public OnnxGraph(IEnumerable<string> taken) => _names = [.. taken];
 
     /// <summary>Adds an input tensor with one row per example.</summary>
@@ -44,9 +44,9 @@ internal sealed class OnnxGraph
     public string Constant(IReadOnlyList<string> values) =>
         Constant(values.Aggregate(new ProtoMessage().Add(1, values.Count).Add(2, (long)OnnxType.Text), (tensor, value) => tensor.Add(6, value)));
 
-    /// <summary>Applies an operator.</summary>
+    /// <summary>Adds a node that applies an operator.</summary>
     /// <param name="attributes">The operator's attributes: long, float, string or long[].</param>
-    /// <returns>The name of its first result.</returns>
+    /// <returns>The name of the node's first output.</returns>
     public string Node(string type, IEnumerable<string> inputs, params ReadOnlySpan<(string Name, object Value)> attributes)
     {
         var node = new ProtoMessage();
@@ -66,7 +66,7 @@ internal sealed class OnnxGraph
         return result;
     }
 
-    /// <summary>Applies an operator of the domain <c>ai.onnx.ml</c>.</summary>
+    /// <summary>Adds a node that applies an operator from the <c>ai.onnx.ml</c> domain.</summary>
     public string MachineLearningNode(string type, IEnumerable<string> inputs, params ReadOnlySpan<(string Name, object Value)> attributes)
     {
         string result = Node(type, inputs, attributes);

@@ -5,7 +5,7 @@ internal sealed class ColumnAdvice(Table table)
 {
     private const int WordsMax = 10;
 
-    /// <summary>The error for a file that lacks a column of the model.</summary>
+    /// <summary>Creates the error for a file that lacks a column which the model needs.</summary>
     public MalformedInputException MissingFeature(string name) => Missing(name,
         Wording.Nearest(name, table.Layout.Names) is { } nearest ? $"Is it \"{nearest}\"? If so, "
             + $"{HowToName(nearest, name)}." : $"If it has another name there, {HowToName("NAME", name)}.");
@@ -20,7 +20,8 @@ internal sealed class ColumnAdvice(Table table)
     }
 
     /// <summary>
-    /// Explains how to map the file's values to the model's levels. It proposes no pairs, because only the user knows them.
+    /// Explains how to map the file's values to the model's levels. It does not suggest a mapping, because only the user knows
+    /// the correct one.
     /// </summary>
     public static string HowToMap(string column, IReadOnlyList<string> found, IReadOnlyList<string> known)
     {

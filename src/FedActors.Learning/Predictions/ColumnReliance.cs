@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Predictions;
 
 /// <summary>
-/// How much a model's predictions depend on each column of its schema. It needs no data, because rows are generated from the
-/// schema.
+/// Measures how much a model's predictions depend on each column of its schema. No data is needed, because the rows are
+/// generated from the schema.
 /// </summary>
 /// <param name="Columns">Each column's share of the total dependence, in descending order. The shares add up to 1.</param>
 /// <param name="OtherAnswers">
@@ -15,12 +15,13 @@ namespace FedActors.Learning.Predictions;
 /// </remarks>
 internal sealed record ColumnReliance(IReadOnlyList<(string Name, double Share)> Columns, double OtherAnswers, double Variance)
 {
-    // The cost is rows x columns x parameters. This limit corresponds to about a second.
+    // The limit on rows x columns x parameters, which corresponds to about one second of computation.
     private const double WorkMax = 1e10;
     private const int RowsMax = 512, RowsMin = 32;
 
     /// <summary>
-    /// Returns null if the model has no columns, is too large, has diverged, or predicts the same for all rows.
+    /// Measures the dependence on each column. Returns null if the model has no columns, is too large, has diverged, or makes
+    /// the same prediction for all rows.
     /// </summary>
     public static ColumnReliance? Of(TrainedModel model)
     {

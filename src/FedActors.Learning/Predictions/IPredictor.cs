@@ -11,13 +11,13 @@ internal interface IPredictor
     /// <summary>Whether the scores have float64 precision. Otherwise they are written with float32 precision.</summary>
     bool IsFloat64 => false;
 
-    /// <summary>The names of the scores that follow a predicted value.</summary>
+    /// <summary>The names of any additional scores that are output after the predicted value.</summary>
     IReadOnlyList<string> FurtherScores => [];
 
     /// <summary>The names of the parts of each prediction's explanation, or null if there are no explanations.</summary>
     ExplanationNames? Explains => null;
 
-    /// <summary>Warnings about the reliability of the predictions that are known before scoring starts.</summary>
+    /// <summary>Warnings about the reliability of the predictions. They are available before scoring starts.</summary>
     IReadOnlyList<string> Warnings => [];
 
     /// <summary>Notes for the user about the input read so far.</summary>

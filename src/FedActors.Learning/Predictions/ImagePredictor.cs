@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Predictions;
 
 /// <summary>
-/// Scores the images under a folder, in order of their names. If a folder is named after a class, predictions are scored
-/// against that class.
+/// Scores the images under a folder, in order of file name. If a folder is named after a class, that class is used as the true
+/// label of the folder's images.
 /// </summary>
 internal sealed class ImagePredictor : IPredictor
 {

@@ -1,14 +1,14 @@
 namespace FedActors.Learning.Predictions;
 
-/// <summary>A coefficient of a trained model without hidden layers, in its column's own units.</summary>
+/// <summary>A coefficient of a trained linear model, in the original units of its column.</summary>
 /// <param name="Coefficients">
-/// The change in the predicted number, or in the log odds of each later class against the first class.
+/// The change in the predicted value or, for classification, in the log odds of each other class relative to the first class.
 /// </param>
 internal sealed record LinearTerm(string Name, IReadOnlyList<double> Coefficients)
 {
     /// <summary>
-    /// Returns the intercept, each numeric column, and each level against its category's first level. Returns null if the model
-    /// is not linear in the columns of a table.
+    /// Returns the terms for the intercept, each numeric column, and each category level relative to the category's first
+    /// level. Returns null if the model is not linear in the columns of a table.
     /// </summary>
     public static IReadOnlyList<LinearTerm>? AllOf(TrainedModel model)
     {

@@ -1,16 +1,16 @@
 namespace FedActors.Learning.Predictions;
 
 /// <summary>
-/// Encodes table rows for prediction. Unlike training, it does not reject the table: an unknown level is treated as missing,
-/// and a row that cannot be scored reports its own error.
+/// Encodes table rows for prediction. Unlike in training, an invalid cell does not cause the whole table to be rejected: an
+/// unknown level is treated as missing, and a row that cannot be scored gets its own error message.
 /// </summary>
 internal sealed class RowEncoder
 {
-    // The number of distinct unknown values that are counted, and the number that are named in notes.
+    // The maximum number of distinct unknown values that are counted, and the maximum number that are listed in notes.
     private const int WordsMax = 10_000, NamedMax = 5;
 
-    // The mean of a few rows normally lies well within this many standard deviations; the mean of values in a different unit
-    // does not.
+    // A warning is given if the mean of at least FarRowsMin rows is more than FarDeviations standard deviations from the
+    // training mean. This is rare unless the values are in a different unit.
     private const int FarRowsMin = 5, FarDeviations = 5;
 
     private readonly Table _table;
@@ -38,7 +38,10 @@ internal sealed class RowEncoder
             : encoder.Column.Kind == ColumnKind.Date ? encoder.Profile?.DateDoubt : encoder.Profile?.NumberDoubt);
     }
 
-    /// <summary>Whether the model accepts missing values, as trees do. Otherwise they are filled from the schema.</summary>
+    /// <summary>
+    /// Whether the model accepts missing values, as tree models do. If not, missing values are replaced with the schema's fill
+    /// values.
+    /// </summary>
     public bool KeepsMissing { get; init; }
 
     public bool HasLabel => _label is not null;
@@ -133,8 +136,8 @@ internal sealed class RowEncoder
     }
 
     /// <summary>
-    /// Returns a warning if the model recognises none of a column's values, so that the column does not affect the predictions;
-    /// otherwise null.
+    /// Returns a warning if the model recognises none of a column's values, in which case the column does not affect the
+    /// predictions. Otherwise returns null.
     /// </summary>
     private string? Unheard(ColumnEncoder encoder)
     {
@@ -164,7 +167,7 @@ internal sealed class RowEncoder
     }
 
     /// <summary>
-    /// An empty cell in a tick column means no, but does not count as a value if the row's other columns are also empty.
+    /// An empty cell in a tick-mark column means "no", but does not count as a value if the row's other columns are also empty.
     /// </summary>
     private bool HasValue(CellRows rows) => _gapsOfRow.Count == 0
         || _gapsOfRow.Count + (_areAllTicked ? 0 : _columns.Count(encoder => encoder.IsTicked && rows[encoder.Place].IsEmpty)) < _columns.Length;

@@ -13,7 +13,7 @@ internal sealed unsafe class Scorer : IDisposable
     private readonly ForwardPass _forward;
     private readonly float* _weights;
 
-    /// <summary>Copies the model's parameters. Later changes to them have no effect.</summary>
+    /// <summary>Copies the model's parameters, so that later changes to the model do not affect this scorer.</summary>
     public Scorer(TrainedModel model)
     {
         _model = model;

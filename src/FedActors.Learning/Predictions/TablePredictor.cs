@@ -2,7 +2,7 @@ namespace FedActors.Learning.Predictions;
 
 /// <summary>
 /// Scores the rows of a table in order, using the schema that the model was trained with. Labels are optional; if the table has
-/// them, predictions are scored against them.
+/// them, the predictions are evaluated against them.
 /// </summary>
 internal sealed class TablePredictor : IPredictor
 {

@@ -26,7 +26,7 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
     }
 
     /// <summary>Arranges a file's tensors in layer order.</summary>
-    /// <param name="tensors">The tensors in file order. A strategy's tensors are ignored.</param>
+    /// <param name="tensors">The tensors in file order. Extra tensors that a strategy added are ignored.</param>
     /// <param name="source">The file, for messages.</param>
     /// <exception cref="MalformedInputException">The tensors do not form a model that this version can run.</exception>
     public static TrainedModel Of(ModelVector tensors, ModelCard card, string source)

@@ -78,7 +78,7 @@ internal sealed unsafe class AegisStream : IDisposable
             state[i] = AesRound.Run(state[i - 1], state[i]);
         }
 
-        // An AES round ends by XORing its key, so the absorbed blocks can equally be XORed afterwards.
+        // An AES round ends by XORing the round key, so XORing the absorbed blocks after the round gives the same result.
         state[0] = AesRound.Run(last, state[0]) ^ first;
         state[4] ^= second;
     }

@@ -10,7 +10,8 @@ namespace FedActors.Learning.Privacy;
 /// </content>
 internal sealed unsafe partial class BoxMuller
 {
-    // The bit patterns of 2^52 and 2^84. ORing a 32-bit number into the low mantissa bits adds it, in units of the last place.
+    // The bit patterns of the doubles 2^52 and 2^84. ORing a 32-bit integer into the low mantissa bits adds that many units in
+    // the last place.
     private const long Bits52 = 0x4330000000000000, Bits84 = 0x4530000000000000, MantissaMask = (1L << 52) - 1, One = 1023L << 52;
     private const double TwoTo52 = 1L << 52, TwoTo84 = TwoTo52 * (1L << 32);
 
@@ -27,7 +28,7 @@ internal sealed unsafe partial class BoxMuller
             Vector256<double> uniform = ((word >>> 32) | Vector256.Create(Bits84)).AsDouble() - Vector256.Create(TwoTo84 + TwoTo52) + low;
             uniform.Store(radii);
 
-            // The upper 16 bits of a double end with the first four bits of its mantissa.
+            // The low four bits of a double's upper 16-bit word are the leading four bits of its mantissa.
             ushort* upper = (ushort*)radii + 3;
             (Vector256<double> factor, Vector256<double> log) = Pairs(factors, upper[0], upper[4], upper[8], upper[12]);
             Vector256<long> bits = uniform.AsInt64();
@@ -94,7 +95,10 @@ internal sealed unsafe partial class BoxMuller
                 Vector256.FusedMultiplyAdd(north, cosine, Vector256.FusedMultiplyAdd(east, sine, Widened(Vector128.Load(second)))));
     }
 
-    /// <summary>Looks up the table's pair for the low four bits of each index, and returns the pairs as two columns.</summary>
+    /// <summary>
+    /// Looks up four pairs in the table, using the low four bits of each index. Returns the first and second elements as
+    /// separate vectors.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static (Vector256<double> First, Vector256<double> Second) Pairs(double* table, uint a, uint b, uint c, uint d)
     {

@@ -14,18 +14,21 @@ namespace FedActors.Learning.Privacy;
 /// </remarks>
 internal sealed unsafe partial class BoxMuller
 {
-    /// <summary>The random bytes per group: 64 for radii and 32 for angles. For several groups, all radii come first.</summary>
+    /// <summary>
+    /// The number of random bytes per group: 64 for the radii and 32 for the angles. With several groups, the bytes of all
+    /// radii come first.
+    /// </summary>
     public const int GroupBytes = (Half * sizeof(long)) + (Half * sizeof(int));
 
     public const int GroupsMax = 64;
 
     private const int Half = 8, TableLength = 16;
 
-    // A uniform variate is an integer of 59 random bits followed by binary 1000. The word's low four bits select a direction
-    // instead, and its sign bit is unused.
+    // A uniform variate is an integer made of 59 random bits followed by binary 1000. The low four bits of the random word are
+    // used to select a direction, and the sign bit is unused.
     private const long UniformMask = long.MaxValue & ~15L, UniformEnd = 8;
 
-    // The polynomial for log(1 + x) / x, valid for |x| up to 1/32.
+    // The coefficients of the polynomial approximation of log(1 + x) / x, valid for |x| up to 1/32.
     private const double Log0 = 1, Log1 = -0.4999999502839524, Log2 = 0.3333332907181328, Log3 = -0.2502035996416661, Log4 = 0.20017451871477326;
 
     // The polynomials for sine and cosine of angles up to pi/16, with the angle in units of 2^-31 of that range.
@@ -36,19 +39,19 @@ internal sealed unsafe partial class BoxMuller
 
     private readonly double _scale, _rounder;
 
-    // Tables of interleaved pairs. _factors holds a factor that brings a mantissa close to 1, and its contribution to the
-    // logarithm. _directions holds cosine and sine.
+    // Lookup tables of interleaved pairs. Each pair in _factors is a factor that brings a mantissa close to 1, and that
+    // factor's contribution to the logarithm. Each pair in _directions is a cosine and a sine.
     private readonly double[] _factors = GC.AllocateArray<double>(2 * TableLength, pinned: true);
     private readonly double[] _directions = GC.AllocateArray<double>(2 * TableLength, pinned: true);
 
-    // The same tables by column, for keeping in 512-bit registers.
+    // The lookup tables with their pairs de-interleaved, so that they can be kept in 512-bit registers.
     private readonly Vector512<double> _factors0, _factors1, _logs0, _logs1, _cosines0, _cosines1, _sines0, _sines1;
     private readonly double[] _radii = GC.AllocateArray<double>(GroupsMax * Half, pinned: true);
 
     /// <param name="deviation">The standard deviation of each Gaussian.</param>
     /// <param name="rounder">
-    /// A constant 2^52 times the grid step. Adding it leaves the number of grid steps in the low mantissa bits, of which 32 are
-    /// read.
+    /// A constant equal to 2^52 times the grid step. Adding it to a value leaves the value's number of grid steps in the low
+    /// mantissa bits, of which 32 are read.
     /// </param>
     public BoxMuller(double deviation, double rounder)
     {
@@ -67,7 +70,7 @@ internal sealed unsafe partial class BoxMuller
         (_sines0, _sines1) = Column(_directions, 1);
     }
 
-    /// <summary>Selects what is done with each noisy value.</summary>
+    /// <summary>Selects how each noisy value is written to the result.</summary>
     internal interface IResult
     {
         /// <summary>Whether the value is added to the result as a descent step, instead of replacing it.</summary>
@@ -78,10 +81,10 @@ internal sealed unsafe partial class BoxMuller
     }
 
     /// <summary>
-    /// Computes scale x the grid steps of (values + noise) and stores it in, or adds it to, the results. In plain mode it
-    /// stores only the noise.
+    /// Rounds values + noise to a whole number of grid steps, multiplies that number by the scale, and stores the product in
+    /// the results or adds it to them. If the result type requests only the noise, stores the unrounded noise instead.
     /// </summary>
-    /// <param name="places">The offset of each half group; two per group.</param>
+    /// <param name="places">The offset of each half group of eight values; two offsets per group.</param>
     /// <param name="scale">The value of one grid step in the result.</param>
     public void Run<TResult>(byte* bits, float* values, float* results, int* places, int groups, float scale)
         where TResult : struct, IResult
@@ -113,8 +116,8 @@ internal sealed unsafe partial class BoxMuller
         Vector512<double> cosineX6 = Vector512.Create(Cosine6), cosineX4 = Vector512.Create(Cosine4), cosineX2 = Vector512.Create(Cosine2);
         Vector512<double> cosineX0 = Vector512.Create(Cosine0);
 
-        // Each iteration starts the radii of the next one, because the root and logarithm have the longest latency. The last
-        // iteration harmlessly reads angle bits.
+        // Each iteration starts computing the radii for the next one, because the square root and logarithm have the longest
+        // latency. The last iteration reads past the radius bits into the angle bits, which is harmless.
         Vector512<long> word = Vector512.Load(radii);
         Vector512<double> radius = WideRadii(word, factors0, factors1, logs0, logs1, log2, logX0, logX1, logX2, logX3, logX4);
         for (; groups > 0; groups--, angles += Half, places += 2)

@@ -23,7 +23,9 @@ internal sealed unsafe class ClippedBackwardPass
     private nint _featureStride;
     private int _rows;
 
-    /// <param name="scratch">The memory for the errors, of which <see cref="ForwardPass.ScratchLength"/> is used.</param>
+    /// <param name="scratch">
+    /// The memory for the backpropagated errors. The length used is <see cref="ForwardPass.ScratchLength"/>.
+    /// </param>
     /// <param name="bound">The clipping norm of each example's gradient; positive.</param>
     /// <param name="share">The factor applied to the clipped gradients: 1 / expected batch size.</param>
     public ClippedBackwardPass(NetworkPlan plan, Scratch scratch, int rowsMax, double bound, double share)
@@ -75,8 +77,8 @@ internal sealed unsafe class ClippedBackwardPass
     }
 
     /// <summary>
-    /// Writes some rows of one panel of the last run's scaled gradient sum to <paramref name="tile"/>. They are zero if the run
-    /// had no examples.
+    /// Writes a range of rows of the last run's scaled gradient sum to <paramref name="tile"/>, for one panel of output
+    /// columns. The rows are zero if the run had no examples.
     /// </summary>
     public void Tile(int index, int panel, int firstRow, int tileRows, float* tile)
     {
@@ -106,8 +108,8 @@ internal sealed unsafe class ClippedBackwardPass
     }
 
     /// <summary>
-    /// Sums in a fixed order, so that results are bit-identical on every machine. float32 is several times faster than float64
-    /// here.
+    /// Returns the sum of squares, added in a fixed order so that results are bit-identical on every machine. float32 is
+    /// several times faster than float64 here.
     /// </summary>
     private static double SquareSum(ReadOnlySpan<float> x)
     {
@@ -179,7 +181,7 @@ internal sealed unsafe class ClippedBackwardPass
     private Span<float> RowOf(float* rows, int layer, int row) =>
         new(rows + ((nint)row * _plan.Layers[layer].OutputStride), _plan.Layers[layer].Layout.Outputs);
 
-    /// <summary>Kernels read whole lanes, so the padding after the last output must be zero.</summary>
+    /// <summary>The kernels read whole lanes of 16 elements, so the padding after the last output must be zero.</summary>
     private void ClearPadding(int layer, int rows)
     {
         LayerPlan plan = _plan.Layers[layer];

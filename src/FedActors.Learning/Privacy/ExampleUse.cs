@@ -29,7 +29,10 @@ internal static class ExampleUse
         }),
     ];
 
-    /// <summary>Batches repeat in a fixed order, so two steps with the same example are a whole epoch apart.</summary>
+    /// <summary>
+    /// Returns the privacy events of the DP-FTRL noise trees. Batches repeat in a fixed order, so two steps that use the same
+    /// example are a whole epoch apart.
+    /// </summary>
     private static List<PrivacyEvent> Trees(ExamplePrivacy privacy, int steps, int stepsPerPass)
     {
         long most = privacy.RestartEpochs == 0 ? steps : Math.Min(steps, (long)privacy.RestartEpochs * stepsPerPass);

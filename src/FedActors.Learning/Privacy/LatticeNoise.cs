@@ -2,8 +2,8 @@ namespace FedActors.Learning.Privacy;
 
 /// <summary>
 /// Adds Gaussian noise to a sum of clipped gradients. The noise is added once per coordinate in float64, and the result is
-/// rounded to a grid of 2^-14 to 2^-15 standard deviations before conversion to float32. The grid adds 3e-10 of the noise's
-/// variance.
+/// rounded to a grid with a step of 2^-14 to 2^-15 standard deviations before conversion to float32. This rounding increases
+/// the noise variance by a fraction of 3e-10.
 /// </summary>
 /// <remarks>
 /// <para>The sampler is that of G. Box, M. Muller, "A note on the generation of random normal deviates", 1958, in float64. It
@@ -29,7 +29,8 @@ internal sealed unsafe class LatticeNoise
     private const int Group = 16;
 
     /// <summary>
-    /// The number of groups per request for random bits. Their 6 KiB fit in the L1 cache together with the values.
+    /// The maximum number of groups per request for random bits. The 6 KiB of bits fit in the L1 cache together with the
+    /// values.
     /// </summary>
     private const int GroupsMax = BoxMuller.GroupsMax;
 
@@ -42,7 +43,8 @@ internal sealed unsafe class LatticeNoise
     private readonly float _grid;
 
     /// <param name="sumMax">
-    /// An upper bound on any coordinate before noise. The grid is widened if 30 bits could not count its steps.
+    /// An upper bound on the magnitude of any coordinate before noise is added. The grid step is increased if the number of
+    /// steps would not fit in 30 bits.
     /// </param>
     public LatticeNoise(SecretBits secrets, double deviation, double sumMax)
     {
@@ -68,19 +70,19 @@ internal sealed unsafe class LatticeNoise
         }
     }
 
-    /// <summary>Adds noise to the given half groups of 8 values each.</summary>
-    /// <param name="places">The offset of each half group.</param>
+    /// <summary>Adds noise to the values at the given offsets, in half groups of eight values.</summary>
+    /// <param name="places">The offset of each half group of eight values.</param>
     public void AddTo(float* values, int* places, int halves) => Run<Sum>(values, values, places, halves, 1);
 
     /// <summary>
     /// Computes weights -= rate x (values + noise, rounded to the grid) in one pass, leaving the values unchanged.
     /// </summary>
-    /// <param name="places">The offset of each half group.</param>
+    /// <param name="places">The offset of each half group of eight values.</param>
     public void Step(float* values, float* weights, int* places, int halves, float rate) => Run<Descent>(values, weights, places, halves, -rate);
 
     /// <summary>
-    /// Overwrites the values with float64 noise that is not rounded to a grid. The caller must round any sum that it is added
-    /// to.
+    /// Overwrites the values with float64 noise that is not rounded to a grid. After adding this noise to a sum, the caller
+    /// must round the result.
     /// </summary>
     /// <param name="values">The destination, whose length must be a multiple of 16.</param>
     public void Fill(Span<double> values)
@@ -118,7 +120,7 @@ internal sealed unsafe class LatticeNoise
 
         if (halves % 2 != 0)
         {
-            // An odd last half is processed as a full group, and the noise of the other half is discarded.
+            // If the number of half groups is odd, process the last one as a full group and discard the extra noise.
             float* pair = stackalloc float[2 * Group];
             int* inOrder = stackalloc int[] { 0, Half };
             new Span<float>(pair, 2 * Group).Clear();
@@ -151,12 +153,15 @@ internal sealed unsafe class LatticeNoise
     }
 }
 
-/// <summary>The offsets of the groups of eight values that need noise: a panel's real columns, excluding its padding.</summary>
+/// <summary>
+/// Computes the offsets of the eight-value groups that need noise. They cover the used columns of a weight panel, and exclude
+/// its padding.
+/// </summary>
 internal sealed class NoisePlaces
 {
     /// <summary>
-    /// The number of gradient values that are computed, noised and applied together. They fit in the L1 cache with their random
-    /// bits and inputs.
+    /// The number of gradient values that are computed, given noise and applied as one tile. A tile fits in the L1 cache
+    /// together with its random bits and inputs.
     /// </summary>
     public const int TileLength = 2048;
 

@@ -42,8 +42,8 @@ internal sealed unsafe class PrivateRun : IDisposable
         _releasesMetrics = releasesMetrics;
         _steps = new PrivateSteps(_local, _examples, task.Round.Value, plan.WorkLength, secrets);
 
-        // Batch sizes vary, so a chunk holds about twice the mean. Larger batches use several chunks, so no sampled example is
-        // dropped.
+        // Batch sizes vary, so a chunk holds about twice the expected batch size. Larger batches use several chunks, so no
+        // sampled example is dropped.
         _chunkRows = (int)Math.Min(_examples, Math.Min(LocalRun.ChunkRows, (2 * _steps.ExpectedBatch) + 8));
         _scratch = new Scratch(
             (2 * Scratch.Rounded(plan.WorkLength)) + NoisePlaces.TileLength
@@ -124,8 +124,8 @@ internal sealed unsafe class PrivateRun : IDisposable
             return;
         }
 
-        // With a single chunk, the gradient passes through the noise and the optimiser tile by tile in the L1 cache, and is
-        // never stored.
+        // If the batch fits in one chunk, noise and the optimiser step are applied tile by tile in the L1 cache, and the full
+        // gradient is never stored.
         cancellation.ThrowIfCancellationRequested();
         Backward(0, drawn);
         _optimiser.Begin();

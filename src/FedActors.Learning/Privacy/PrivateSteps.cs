@@ -42,7 +42,7 @@ internal sealed unsafe class PrivateSteps : IDisposable
     /// <summary>The maximum norm of an example's gradient.</summary>
     public double ClipNorm { get; }
 
-    /// <summary>The noise of each step; null if there is no noise or it comes from a tree.</summary>
+    /// <summary>The generator of each step's noise; null if there is no noise or if DP-FTRL tree noise is used.</summary>
     public LatticeNoise? Noise { get; }
 
     public bool IsTree => _tree is not null;
@@ -92,7 +92,7 @@ internal sealed class PoissonSampler(SecretBits secrets, double rate)
     /// <summary>
     /// Writes the indices of the sampled examples in ascending order, and returns their count, which may be zero.
     /// </summary>
-    /// <param name="order">A buffer with one element per example. Its contents after the sampled indices are undefined.</param>
+    /// <param name="order">A buffer with one element per example. The elements after the sampled indices are undefined.</param>
     public int Draw(Span<int> order)
     {
         Invariant.Require(rate is > 0 and <= 1);

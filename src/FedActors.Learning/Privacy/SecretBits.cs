@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Privacy;
 
 /// <summary>
-/// Expands a fresh secret key into random bits for noise, several times faster than the system's generator. One step of a model
-/// with 200,000 parameters needs more than a megabyte.
+/// Expands a fresh secret key into random bits for noise, several times faster than the system's generator. One training step
+/// of a model with 200,000 parameters needs more than a megabyte of random bits.
 /// </summary>
 /// <remarks>The bits come from <see cref="AegisStream"/>. A key is used for one task and then erased.</remarks>
 internal sealed unsafe class SecretBits : IDisposable
@@ -32,7 +32,7 @@ internal sealed unsafe class SecretBits : IDisposable
         return Fill(_block, bytes);
     }
 
-    /// <summary>Uniform in (0, 1], a multiple of 2^-53.</summary>
+    /// <summary>Returns a uniform random multiple of 2^-53 in (0, 1].</summary>
     public double NextUniform()
     {
         if (_fewUsed == FewBytes)
@@ -46,7 +46,7 @@ internal sealed unsafe class SecretBits : IDisposable
         return ((word >> 11) + 1) * (1.0 / (1UL << 53));
     }
 
-    /// <summary>Erases the key and the generated bits, because known noise gives no protection.</summary>
+    /// <summary>Erases the key and the generated bits, because noise that an attacker can recover gives no protection.</summary>
     public void Dispose()
     {
         _stream.Dispose();

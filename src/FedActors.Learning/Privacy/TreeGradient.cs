@@ -4,7 +4,7 @@ namespace FedActors.Learning.Privacy;
 
 /// <summary>
 /// Converts each step's clipped gradient into the difference of two noisy prefix sums. An optimiser that adds up the
-/// differences then follows the noisy prefix sums, whose noise grows with the logarithm of the step count instead of its square
+/// differences then follows the noisy prefix sums, whose noise grows with the logarithm of the step count instead of the square
 /// root.
 /// </summary>
 /// <remarks>

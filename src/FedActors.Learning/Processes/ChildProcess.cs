@@ -29,7 +29,8 @@ internal class ChildProcess(Process process, Stream input, Stream output, Stream
     public void Kill() => process.Kill(entireProcessTree: true);
 
     /// <summary>
-    /// Returns the resident bytes. On Linux it reads statm directly, because .NET would read one file per thread.
+    /// Returns the resident set size in bytes. On Linux, this reads /proc/PID/statm directly, because .NET would read one file
+    /// per thread.
     /// </summary>
     public long MemoryHeld()
     {
@@ -42,7 +43,7 @@ internal class ChildProcess(Process process, Stream input, Stream output, Stream
         return process.WorkingSet64;
     }
 
-    /// <summary>Returns the resident bytes that no other process shares, or 0 if the process has ended.</summary>
+    /// <summary>Returns the size of the process's private resident memory in bytes, or 0 if the process has ended.</summary>
     public long MemoryOwned()
     {
         try
@@ -60,7 +61,10 @@ internal class ChildProcess(Process process, Stream input, Stream output, Stream
     public virtual void Dispose() => process.Dispose();
 }
 
-/// <summary>A trainer process forked by another trainer, on Linux. Its parent does not reap it until it is released.</summary>
+/// <summary>
+/// A trainer process forked by another trainer, on Linux. The parent does not reap the process until FedActors no longer needs
+/// its exit code.
+/// </summary>
 internal sealed class ForkedProcess(Process process, Stream input, Stream output, StreamReader errors, Action<int> released)
     : ChildProcess(process, input, output, errors)
 {
@@ -69,12 +73,13 @@ internal sealed class ForkedProcess(Process process, Stream input, Stream output
 
     public override bool HasExited => Status() is null or ["Z" or "X", ..];
 
-    // If the process has vanished, its parent has ended and it was killed as a result.
+    // If the process no longer exists, it was killed because its parent ended.
     public override int ExitCode => (Status() is { Length: > WaitStatus } fields ? int.Parse(fields[WaitStatus]) : Killed) is var status
         && (status & 0x7f) != 0 ? 128 + (status & 0x7f) : status >> 8;
 
     /// <param name="fork">
-    /// Makes a trainer fork with the given files as standard input, output and error, and returns the new process id.
+    /// Asks a trainer to fork, with the given files as the new process's standard input, output and error. Returns the new
+    /// process id.
     /// </param>
     /// <param name="released">Called with the process id when its exit code is no longer needed.</param>
     public static ForkedProcess Start(Func<string[], int> fork, Action<int> released)

@@ -2,7 +2,7 @@ namespace FedActors.Learning.Processes;
 
 /// <summary>
 /// A circuit breaker for broken scripts, which would otherwise start a new process for every task. After ten identical
-/// consecutive failures before any successful training, tasks fail immediately for a while.
+/// consecutive failures with no successful training so far, tasks fail immediately for 30 seconds.
 /// </summary>
 internal sealed class FailureStreak(TimeProvider time)
 {
@@ -30,8 +30,8 @@ internal sealed class FailureStreak(TimeProvider time)
         }
     }
 
-    /// <summary>Call this before starting a process.</summary>
-    /// <exception cref="TrainerException">The circuit breaker is open. The exception is that of the last failure.</exception>
+    /// <summary>Throws if the circuit breaker is open. Call this before starting a process.</summary>
+    /// <exception cref="TrainerException">The circuit breaker is open. The exception describes the last failure.</exception>
     public void Check()
     {
         lock (_gate)
@@ -44,8 +44,8 @@ internal sealed class FailureStreak(TimeProvider time)
     }
 }
 
-/// <summary>A trainer process failed to answer a request.</summary>
-/// <param name="message">The reason, for this site only. It may quote the process's output.</param>
+/// <summary>Thrown when a trainer process fails to answer a request.</summary>
+/// <param name="message">The full reason. It may quote the process's output, so it must not leave the site.</param>
 /// <param name="isOver">Whether the process is no longer usable.</param>
 /// <param name="told">A version of the reason that contains no data and may leave the site; null for none.</param>
 internal sealed class TrainerException(string message, bool isOver, string? told = null) : Exception(message)
@@ -53,9 +53,12 @@ internal sealed class TrainerException(string message, bool isOver, string? told
     /// <summary>Whether the process is no longer usable, so that the next task needs a new one.</summary>
     public bool IsOver { get; } = isOver;
 
-    /// <summary>A version of the reason that may leave the site; null for none.</summary>
+    /// <summary>A version of the failure reason that contains no data and may leave the site; null for none.</summary>
     public string? Told { get; } = told;
 
-    /// <summary>Whether a script failed during a trial start after it had read its settings or arguments.</summary>
+    /// <summary>
+    /// Whether the script had read its settings or arguments before it failed in a trial start, which happens before any run is
+    /// known.
+    /// </summary>
     public bool NeedsSettings { get; init; }
 }

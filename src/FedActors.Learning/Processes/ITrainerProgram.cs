@@ -11,18 +11,19 @@ public interface ITrainerProgram
     /// <returns>The model's tensors and initial weights.</returns>
     (TrainerMessage.Ready Ready, float[] First) Start(TrainerMessage.Start start);
 
-    /// <summary>Stores a set of examples for the tasks that refer to its number.</summary>
+    /// <summary>Stores a set of examples. Later tasks refer to the set by its number.</summary>
     /// <param name="about">The set's number and dimensions.</param>
-    /// <param name="features">float32[rows x features].</param>
+    /// <param name="features">The features, float32[rows x features].</param>
     /// <param name="answers">One class per row, or the target values.</param>
     void Take(TrainerMessage.Examples about, float[] features, float[] answers);
 
     /// <summary>
-    /// Restricts training to some tensors, so that later vectors contain only those. The default implementation throws.
+    /// Restricts training to a subset of the tensors, so that later vectors contain only that subset. The default
+    /// implementation throws.
     /// </summary>
     /// <param name="trained">The names of the trained tensors, in vector order.</param>
     /// <param name="first">The complete model. The other tensors keep these values.</param>
-    /// <returns>Why example-level privacy is not supported for these tensors; null if it is.</returns>
+    /// <returns>The reason why example-level privacy is not supported for these tensors; null if it is supported.</returns>
     string? TrainOnly(IReadOnlyList<string> trained, float[] first) => throw new NotSupportedException(
         "this trainer can train only whole models. Remove training.parameters");
 
@@ -32,12 +33,12 @@ public interface ITrainerProgram
     /// <param name="anchor">The anchor of the proximal term, float32[d].</param>
     /// <param name="correction">A vector to add to every gradient, float32[d]; null for none.</param>
     /// <param name="result">Receives the trained model or the mean gradient, float32[d].</param>
-    /// <param name="turn">Call it after every step to report progress and learn whether to continue.</param>
+    /// <param name="turn">The task handle. Call it after every step to report progress and check whether to continue.</param>
     TrainerMessage.Trained Train(TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn);
 
     /// <summary>Evaluates a model.</summary>
     /// <param name="asked">Which examples to evaluate on.</param>
-    /// <param name="model">float32[d].</param>
+    /// <param name="model">The model to evaluate, float32[d].</param>
     /// <returns>The metrics, and the predictions for all examples if they were requested.</returns>
     (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, float[] model);
 }
@@ -76,5 +77,5 @@ public sealed class TrainerTurn(TrainerPipe pipe, int stepsMax, TimeProvider tim
 }
 
 /// <summary>A trainer failure whose message contains no data and may therefore leave the site.</summary>
-/// <param name="message">A sentence without a final full stop.</param>
+/// <param name="message">The reason for the failure, as a sentence without a final full stop.</param>
 public sealed class ShareableException(string message) : Exception(message);

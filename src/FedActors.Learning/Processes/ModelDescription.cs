@@ -19,7 +19,7 @@ internal static class ModelDescription
         }
     }
 
-    /// <summary>Returns why the model cannot be trained, or null if it can.</summary>
+    /// <summary>Returns the reason why the model cannot be trained, or null if it is valid.</summary>
     public static string? Validate(TrainerMessage.Ready ready, float[] first, TrainerMessage.Start start)
     {
         ModelShape shape = ShapeOf(ready);

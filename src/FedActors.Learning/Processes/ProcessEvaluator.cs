@@ -2,10 +2,10 @@ namespace FedActors.Learning.Processes;
 
 internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, ExampleSet? examples, bool isTraining = false) : IEvaluator
 {
-    /// <summary>A placeholder for a trainer's own examples, whose targets are not scaled.</summary>
+    /// <summary>An empty placeholder with unscaled targets, used when the trainer loads its own examples.</summary>
     internal static readonly ExampleSet Plain = ExampleSet.Regression([], 1, [], 1);
 
-    /// <remarks>If the process fails, the result has a problem text and no loss, so that rounds can continue.</remarks>
+    /// <remarks>If the process fails, the result has an error message and no loss, so that the run can continue.</remarks>
     public Evaluation Evaluate(ReadOnlyMemory<float> model) => Pooled(model, wantsAnswers: false).Measured;
 
     public ScoreCounts? Score(ReadOnlyMemory<float> model) => EvaluateAndScore(model).Scores;
@@ -40,7 +40,10 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
 
     private static TrainerMessage.Evaluate Question(TrainerLease lease, int centre, bool isTraining) => new() { Set = lease.Set, Centre = centre, IsTraining = isTraining };
 
-    /// <summary>For all sites (-1), evaluates at each site that has its own test data and pools the results.</summary>
+    /// <summary>
+    /// Evaluates the model. If the site index is -1 (all sites), evaluates at each site that has its own test data and pools
+    /// the results.
+    /// </summary>
     private (Evaluation Measured, ScoreCounts? Scores) Pooled(ReadOnlyMemory<float> model, bool wantsAnswers)
     {
         if (centre >= 0 || examples is not null || !processes.Ready.TestsPerSite)
@@ -106,7 +109,8 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
     }
 
     /// <summary>
-    /// Returns null if the predictions are not valid probabilities or values. Only loss and accuracy are known then.
+    /// Returns the counts for the predictions, or null if they are not valid probabilities or values. In that case only the
+    /// loss and accuracy are available.
     /// </summary>
     private static ScoreCounts? CountsOf(TrainerMessage.Evaluated found, float[] answers, ExampleSet examples)
     {

@@ -59,7 +59,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         TrainingOutcome.Failed Diverged(string found) => new($"{what} diverged: {found}. Lower the learning rate ({local.LearningRate} now) or check that the features and the model are finite.");
     }
 
-    /// <summary>Returns why the process cannot perform the task, without a final full stop, or null if it can.</summary>
+    /// <summary>Returns null if the process can perform the task, or otherwise the reason without a final full stop.</summary>
     private string? FlawOf(TrainingTask task) => task.Local is var local && local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } unknown ?
         "the task requires example privacy (training.example-privacy), but per-example gradients are not available for this "
         + $"model: {unknown}. Use privacy.mechanism, or another model"

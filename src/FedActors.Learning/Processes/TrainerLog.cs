@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Learning.Processes;
 
-/// <summary>Forwards each line that a trainer process prints, and keeps the last lines to explain why it ended.</summary>
+/// <summary>
+/// Forwards each line that a trainer process prints, and keeps the last lines for the error message if the process ends.
+/// </summary>
 internal sealed partial class TrainerLog
 {
     // Line length is limited, because a script may print a gigabyte without a line break.
@@ -23,8 +25,8 @@ internal sealed partial class TrainerLog
     }
 
     /// <summary>
-    /// Returns the last line that the ended process printed, with its location in the script if known; empty if it printed
-    /// nothing.
+    /// Returns the last line that the process printed before it ended, with the location in the script if known. Returns the
+    /// empty string if the process printed nothing.
     /// </summary>
     public string Last()
     {
@@ -60,7 +62,7 @@ internal sealed partial class TrainerLog
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
-            // The process has gone, so there is nothing more to read.
+            // The process has exited, so there is nothing more to read.
         }
 
         source.Dispose();
@@ -100,7 +102,7 @@ internal sealed partial class TrainerLog
     private static partial Regex PlaceIn();
 }
 
-/// <summary>The JSON serialisation of <see cref="TrainerMessage"/>, used by both sides.</summary>
+/// <summary>The JSON serialisation of <see cref="TrainerMessage"/>, used by both FedActors and .NET trainer processes.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true, Converters = [typeof(OptimizerConverter), typeof(MechanismConverter)])]
 [JsonSerializable(typeof(TrainerMessage.Start))]
 [JsonSerializable(typeof(TrainerMessage.Ready))]

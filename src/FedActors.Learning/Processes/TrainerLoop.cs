@@ -17,7 +17,7 @@ public static partial class TrainerLoop
         {
             _ = Control(DieWithParent, Kill);
 
-            // Larger pipes transfer a model in fewer pieces, each of which wakes both processes.
+            // Enlarge the pipes, so that a model is transferred in fewer pieces. Each piece wakes both processes.
             _ = ControlFile(0, SetPipeSize, PipeBytes);
             _ = ControlFile(1, SetPipeSize, PipeBytes);
         }
@@ -81,7 +81,7 @@ public static partial class TrainerLoop
             pipe.ReadFloats(answers);
             if (frame.Kind == FrameKind.Stop)
             {
-                // A stop may arrive just after the task has ended, in which case it has no effect.
+                // A stop request may arrive just after the task has ended, in which case it has no effect.
                 turn?.Stop(JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Stop)!);
                 continue;
             }
@@ -99,7 +99,7 @@ public static partial class TrainerLoop
             case FrameKind.Start:
                 (TrainerMessage.Ready ready, float[] first) = program.Start(JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Start)!);
 
-                // Room for the model, the anchor and the correction.
+                // Allocate space for three vectors: the model, the proximal anchor and the gradient correction.
                 SharedVectors? shared = SharedVectors.Make(3L * first.Length);
                 pipe.Share(shared, begins: false);
                 pipe.Write(FrameKind.Ready, JsonSerializer.SerializeToUtf8Bytes(ready with { SharedFile = shared?.File }, TrainerJson.Default.Ready), first);

@@ -47,13 +47,15 @@ public static class TrainerMessage
         /// <summary>The index of the site that the process is started for.</summary>
         public int Centre { get; init; }
 
-        /// <summary>The name of that site.</summary>
+        /// <summary>The name of the site that the process is started for.</summary>
         public string? Site { get; init; }
 
-        /// <summary>Whether the process belongs to a node and serves only that site.</summary>
+        /// <summary>Whether the process belongs to a node and serves only that node's site.</summary>
         public bool IsAlone { get; init; }
 
-        /// <summary>Whether no run is known yet, so that settings and arguments may be missing.</summary>
+        /// <summary>
+        /// Whether this is a trial start before any run is known, in which case settings and arguments may be missing.
+        /// </summary>
         public bool IsTrial { get; init; }
 
         /// <summary>The process id of FedActors.</summary>
@@ -73,20 +75,23 @@ public static class TrainerMessage
         public required IReadOnlyList<Tensor> Parameters { get; init; }
 
         /// <summary>
-        /// The tensors that are not in the vector. If this list is present, even empty, the trainer holds those tensors itself;
-        /// see <see cref="Part"/>.
+        /// The tensors that are not in the exchanged vector. If this list is present, even if it is empty, the trainer holds
+        /// those tensors itself; see <see cref="Part"/>.
         /// </summary>
         public IReadOnlyList<Tensor>? Others { get; init; }
 
-        /// <summary>The text of peft's adapter_config.json; null if the model has no adapter.</summary>
+        /// <summary>The text of PEFT's adapter_config.json; null if the model has no adapter.</summary>
         public string? Adapter { get; init; }
 
         /// <summary>
-        /// The number of the trainer's own examples for each site; empty if it trains on examples that are sent.
+        /// The number of examples that the trainer loaded for each site; empty if it trains on examples that FedActors sends.
         /// </summary>
         public IReadOnlyList<long> Examples { get; init; } = [];
 
-        /// <summary>Why the trainer does not support example-level privacy, without a final full stop; null if it does.</summary>
+        /// <summary>
+        /// The reason why the trainer does not support example-level privacy, without a final full stop; null if it is
+        /// supported.
+        /// </summary>
         public string? ExamplePrivacyFlaw { get; init; } = WholeBatches;
 
         /// <summary>Whether the trainer has its own test examples.</summary>
@@ -98,17 +103,18 @@ public static class TrainerMessage
         public bool TestsPerSite { get; init; }
 
         /// <summary>
-        /// The file descriptor of shared memory for vectors, which is used if FedActors maps it too; null if vectors go through
-        /// the pipe.
+        /// The file descriptor of the shared memory for vectors, which is used only if FedActors also maps it; null if vectors
+        /// are sent through the pipe.
         /// </summary>
         public int? SharedFile { get; init; }
 
         /// <summary>
-        /// Whether the trainer knows its number of examples only after training. <see cref="Examples"/> are then estimates.
+        /// Whether the trainer knows its number of examples only after training. If so, the counts in <see cref="Examples"/>
+        /// are estimates.
         /// </summary>
         public bool CountsLater { get; init; }
 
-        /// <summary>Whether a task can leave state in the process, which must then not serve another site.</summary>
+        /// <summary>Whether a task can leave state in the process. Such a process must not serve another site.</summary>
         public bool HasState { get; init; }
 
         /// <summary>Whether the trainer supports <see cref="FrameKind.Fork"/>.</summary>
@@ -121,7 +127,7 @@ public static class TrainerMessage
         public bool IsOfSite { get; init; }
     }
 
-    /// <summary>One tensor.</summary>
+    /// <summary>The name and shape of one tensor in the trainer's model.</summary>
     public sealed record Tensor(string Name, IReadOnlyList<int> Shape)
     {
         /// <summary>
@@ -139,7 +145,7 @@ public static class TrainerMessage
         /// <summary>The other names of a tied tensor.</summary>
         public IReadOnlyList<string>? Aliases { get; init; }
 
-        /// <summary>The tensor's name in a peft adapter file.</summary>
+        /// <summary>The tensor's name in a PEFT adapter file.</summary>
         public string? AdapterName { get; init; }
 
         internal IEnumerable<string> Names => [Name, .. Aliases ?? [], .. AdapterName is null ? [] : (string[])[AdapterName]];
@@ -167,37 +173,50 @@ public static class TrainerMessage
         /// </summary>
         public string? FrozenDigest { get; init; }
 
-        /// <summary>The corresponding digest of the kept tensors.</summary>
+        /// <summary>
+        /// The SHA-256 digest of the tensors with the "kept" role, computed like the digest of the frozen tensors.
+        /// </summary>
         public string? KeptDigest { get; init; }
     }
 
     /// <summary>
-    /// Selects the tensors of all later vectors. The whole model follows, unless the trainer has listed
-    /// <see cref="Ready.Others"/>. In that case nothing follows, and the trainer responds with its values of the vector.
+    /// Selects the tensors that all later vectors contain. The whole model follows this message, unless the trainer has listed
+    /// <see cref="Ready.Others"/>. In that case no values follow, and the trainer responds with its own values of the selected
+    /// tensors.
     /// </summary>
     /// <param name="Trained">The names of the tensors, in vector order.</param>
     public sealed record Part(IReadOnlyList<string> Trained)
     {
-        /// <summary>A safetensors file with the values of tensors outside the vector; null for none.</summary>
+        /// <summary>
+        /// The path of a safetensors file with the values of the tensors that are not exchanged; null for none.
+        /// </summary>
         public string? File { get; init; }
 
-        /// <summary>Whether exactly the named tensors are trained, even if the model has frozen them.</summary>
+        /// <summary>Whether the named tensors, and only those, are trained even if the model marks them as frozen.</summary>
         public bool Unfreezes { get; init; }
 
-        /// <summary>If set, the vector is unchanged, and the trainer writes the named tensors to this safetensors file.</summary>
+        /// <summary>
+        /// The path of a safetensors file to which the trainer writes the named tensors. If it is set, the selection of
+        /// exchanged tensors does not change.
+        /// </summary>
         public string? SaveTo { get; init; }
     }
 
-    /// <summary>A training task. The model follows, and then the anchor and the correction if they are present.</summary>
+    /// <summary>
+    /// A training task. The model follows this message, and then the proximal anchor and the gradient correction if they are
+    /// present.
+    /// </summary>
     public sealed record Train
     {
-        /// <summary>The <see cref="Examples.Set"/> number of the examples; 0 for the trainer's own.</summary>
+        /// <summary>
+        /// The <see cref="Examples.Set"/> number of the examples; 0 for examples that the trainer loads itself.
+        /// </summary>
         public required int Set { get; init; }
 
         /// <summary>The zero-based index of the site.</summary>
         public required int Centre { get; init; }
 
-        /// <summary>The round.</summary>
+        /// <summary>The round number.</summary>
         public required int Round { get; init; }
 
         /// <summary>The run's total number of rounds; null if the seed nodes do not report it.</summary>
@@ -209,16 +228,21 @@ public static class TrainerMessage
         /// <summary>The name of the strategy, if it changes local training.</summary>
         public string? Strategy { get; init; }
 
-        /// <summary>Which of learning_rate, epochs and batch_size the run has set.</summary>
+        /// <summary>
+        /// The names of the settings that the run has set explicitly, out of learning_rate, epochs and batch_size.
+        /// </summary>
         public IReadOnlyList<string>? Stated { get; init; }
 
-        /// <summary>The random seed for batches and all other randomness. It differs for each round, site and draw.</summary>
+        /// <summary>
+        /// The random seed for batches and all other randomness. It differs for each round and site, and for each task of a
+        /// round that requests a different shuffle of the examples.
+        /// </summary>
         public required uint Seed { get; init; }
 
         /// <summary>The number of passes over the examples.</summary>
         public required int Epochs { get; init; }
 
-        /// <summary>The number of examples per batch; 0 for all.</summary>
+        /// <summary>The number of examples per batch; 0 for a single batch of all examples.</summary>
         public required int BatchSize { get; init; }
 
         /// <summary>The learning rate.</summary>
@@ -254,10 +278,10 @@ public static class TrainerMessage
         /// <summary>The coefficient mu of the proximal term mu/2 |w - anchor|^2 that is added to the loss.</summary>
         public double Proximal { get; init; }
 
-        /// <summary>Whether an anchor follows the model. Otherwise the model is the anchor.</summary>
+        /// <summary>Whether the anchor of the proximal term follows the model. If not, the model itself is the anchor.</summary>
         public bool HasAnchor { get; init; }
 
-        /// <summary>Whether a vector follows that is added to every gradient.</summary>
+        /// <summary>Whether a correction vector follows the model. The correction is added to every gradient.</summary>
         public bool HasCorrection { get; init; }
 
         /// <summary>The settings of example-level privacy; null if it is not used.</summary>
@@ -292,29 +316,35 @@ public static class TrainerMessage
         /// <summary>Why a metric was dropped; null if none was.</summary>
         public string? Problem { get; init; }
 
-        /// <summary>Whether the process holds nothing that the site's next task needs.</summary>
+        /// <summary>Whether the process holds no state that the site's next task needs.</summary>
         public bool IsStateless { get; init; }
 
         /// <summary>Whether a stop frame cut training short; null if the trainer does not report this.</summary>
         public bool? Stopped { get; init; }
 
-        /// <summary>After a stop, the estimated seconds that the remaining work would have taken; null if unknown.</summary>
+        /// <summary>
+        /// If training was stopped early, the estimated time for the remaining work, in seconds; null if unknown.
+        /// </summary>
         public double? SecondsLeft { get; init; }
 
-        /// <summary>The tensors that the trainer holds in 16 bits, each with BF16 or F16; null for none.</summary>
+        /// <summary>
+        /// Maps the name of each tensor that the trainer stores in 16 bits to its type, BF16 or F16; null if there are none.
+        /// </summary>
         public IReadOnlyDictionary<string, string>? Rounded { get; init; }
     }
 
     /// <summary>A request to evaluate the model that follows.</summary>
     public sealed record Evaluate
     {
-        /// <summary>The <see cref="Examples.Set"/> number of the examples; 0 for the trainer's own.</summary>
+        /// <summary>
+        /// The <see cref="Examples.Set"/> number of the examples; 0 for examples that the trainer loads itself.
+        /// </summary>
         public required int Set { get; init; }
 
         /// <summary>The zero-based index of the site; -1 for all sites.</summary>
         public required int Centre { get; init; }
 
-        /// <summary>The name of that site; null if it is not given.</summary>
+        /// <summary>The name of the site; null if it is not given.</summary>
         public string? Site { get; init; }
 
         /// <summary>Whether to use the trainer's own training examples instead of its test examples.</summary>
@@ -325,8 +355,8 @@ public static class TrainerMessage
     }
 
     /// <summary>
-    /// The result of an evaluation. If predictions were requested, one row per example follows: its class and the probability
-    /// of each class, or its targets and the predicted values.
+    /// The result of an evaluation. If predictions were requested, one row per example follows. Each row has the true class and
+    /// the probability of each class, or the true targets and the predicted values.
     /// </summary>
     public sealed record Evaluated
     {
@@ -348,16 +378,18 @@ public static class TrainerMessage
         /// <summary>Why a metric was dropped; null if none was.</summary>
         public string? Problem { get; init; }
 
-        /// <summary>Whether the script's own function did the evaluation, so that the loss may not be a squared error.</summary>
+        /// <summary>
+        /// Whether the script's own function did the evaluation, in which case the loss is not necessarily a squared error.
+        /// </summary>
         public bool IsCustom { get; init; }
     }
 
     /// <summary>Asks the trainer to fork.</summary>
     /// <param name="Files">The new process's standard input, output and error.</param>
-    /// <param name="Released">The ids of earlier forks that may be reaped.</param>
+    /// <param name="Released">The ids of previously forked processes that may now be reaped.</param>
     public sealed record Fork(IReadOnlyList<string> Files, IReadOnlyList<int> Released);
 
-    /// <summary>The process id of the new fork.</summary>
+    /// <summary>The process id of the forked process.</summary>
     public sealed record Forked(int Id);
 
     /// <summary>Ends a task early.</summary>
@@ -371,7 +403,10 @@ public static class TrainerMessage
         [JsonPropertyName("is_tellable")]
         public bool IsShareable { get; init; }
 
-        /// <summary>In a trial start, whether the script had read its settings or arguments before it failed.</summary>
+        /// <summary>
+        /// Whether the script had read its settings or arguments before it failed. This applies only to a trial start, which
+        /// happens before any run is known.
+        /// </summary>
         public bool NeedsSettings { get; init; }
     }
 }

@@ -43,7 +43,8 @@ internal sealed class TrainerOutput
     {
         lock (_gate)
         {
-            // Always deduplicate the package's warnings, because every simulated site's process prints them.
+            // Always deduplicate warnings from the fedactors Python package, because the process of every simulated site prints
+            // them.
             bool isWarning = line.StartsWith("fedactors: ", StringComparison.Ordinal);
             Dictionary<string, int> said = isWarning ? _warned : _said;
             if ((isWarning || !_mayRepeat) && said.Count < LinesMax && !said.TryAdd(line, process) && said[line] != process)

@@ -12,7 +12,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
 {
     private const int HeadBytes = 16, TextMax = 1 << 24;
 
-    // The flag in the length field that marks values in shared memory.
+    // The flag in the frame header's length field that indicates that the values are in shared memory.
     private const ulong IsShared = 1UL << 63;
 
     private readonly Lock _writing = new();
@@ -21,15 +21,16 @@ public sealed class TrainerPipe(Stream input, Stream output)
     private int _sharedAt = -1;
 
     /// <summary>Allows later vectors to be passed in shared memory, if they fit.</summary>
-    /// <param name="memory">The memory, which the other side has also mapped.</param>
+    /// <param name="memory">The shared memory, which the other process has also mapped.</param>
     /// <param name="begins">
-    /// Whether this side starts using it immediately. The other side starts after it receives the first shared frame.
+    /// Whether this process starts using the shared memory immediately. The other process starts after it receives the first
+    /// frame that uses it.
     /// </param>
     internal void Share(SharedVectors? memory, bool begins) => (_shared, _sharesToo) = (memory, begins && memory is not null);
 
     /// <summary>
-    /// Returns shared memory in which the next outgoing vector can be built without a copy, or an empty span if it does not
-    /// fit.
+    /// Returns shared memory in which the next outgoing vector can be built without a copy, or an empty span if the vector does
+    /// not fit.
     /// </summary>
     internal Span<float> Room(int floats) => _sharesToo && floats <= _shared!.Values.Length ? _shared.Values[..floats] : default;
 
@@ -63,7 +64,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
     }
 
     /// <summary>Writes a short frame, unless another write is in progress, which might block indefinitely.</summary>
-    /// <returns>Whether it was written.</returns>
+    /// <returns>Whether the frame was written.</returns>
     public bool TryWrite(FrameKind kind, byte[] text)
     {
         if (!_writing.TryEnter())
@@ -78,7 +79,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         }
         catch (IOException)
         {
-            // The thread that waits for the response also detects the broken pipe.
+            // Ignore the broken pipe here, because the thread that waits for the response also detects it.
             return false;
         }
         finally
@@ -121,7 +122,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
     }
 
     /// <summary>Reads some or all of the last frame's values.</summary>
-    /// <exception cref="IOException">The stream ends first.</exception>
+    /// <exception cref="IOException">The stream ends before all requested values have been read.</exception>
     public void ReadFloats(Span<float> into)
     {
         if (_sharedAt < 0)
@@ -134,7 +135,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         _sharedAt += into.Length;
     }
 
-    /// <summary>Skips values of the last frame.</summary>
+    /// <summary>Skips the given number of values in the last frame.</summary>
     internal void SkipFloats(int count)
     {
         var piece = new float[Math.Min(count, LargeVectors.PieceValues)];
@@ -154,7 +155,7 @@ public readonly record struct TrainerFrame(FrameKind Kind, byte[] Text, int Floa
 /// <summary>The kind of a frame between FedActors and a trainer process. See docs/PROTOCOL.md for the protocol.</summary>
 public enum FrameKind : uint
 {
-    /// <summary>To the trainer, first: the run's random seed and the shape of the examples.</summary>
+    /// <summary>To the trainer, as the first frame: the run's random seed and the shape of the examples.</summary>
     Start = 1,
 
     /// <summary>From the trainer: its parameters' names and shapes, and the initial model.</summary>
@@ -197,7 +198,10 @@ public enum FrameKind : uint
     /// </summary>
     Part = 12,
 
-    /// <summary>A site's state, as opaque bytes: to the trainer before <see cref="Train"/>, from it before <see cref="Trained"/>.</summary>
+    /// <summary>
+    /// A site's state, as opaque bytes. It is sent to the trainer before <see cref="Train"/>, and by the trainer before
+    /// <see cref="Trained"/>.
+    /// </summary>
     State = 20,
 
     /// <summary>

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace FedActors.Learning.Processes;
 
-/// <summary>One trainer process over its whole lifetime. It is not thread-safe.</summary>
+/// <summary>Manages one trainer process from start to exit. It is not thread-safe.</summary>
 internal sealed class TrainerProcess : IDisposable
 {
     // Startup has a longer timeout than a step, because a framework may take a minute to load from a cold disk.
@@ -26,7 +26,7 @@ internal sealed class TrainerProcess : IDisposable
     /// <summary>Starts the process and waits for its model description.</summary>
     /// <param name="origin">The process to fork from; null to run the command.</param>
     /// <param name="keepsFirst">Whether to keep the process's initial model.</param>
-    /// <exception cref="TrainerException">The process does not start, or has nothing to train.</exception>
+    /// <exception cref="TrainerException">The process does not start, or its model has no trainable tensors.</exception>
     public TrainerProcess(
         TrainerCommand command, TrainerMessage.Start start, Action<string>? printed, TimeProvider time, bool keepsFirst = true,
         TrainerProcess? origin = null)
@@ -53,7 +53,7 @@ internal sealed class TrainerProcess : IDisposable
 
     public TrainerMessage.Ready Ready { get; }
 
-    /// <summary>The process's initial model, until the owner clears it to release the memory.</summary>
+    /// <summary>The process's initial model. The owner clears this property to release the memory.</summary>
     public float[] First { get; set; }
 
     /// <summary>Whether a request is unfinished. A process that is left in this state cannot be used again.</summary>
@@ -64,11 +64,11 @@ internal sealed class TrainerProcess : IDisposable
     public bool Has(ExampleSet examples) => _held.Exists(held => ReferenceEquals(held.Examples, examples));
 
     /// <summary>
-    /// Returns the set number of the examples in the process. If the process does not hold them, sends them and evicts the
-    /// least recently used sets as needed.
+    /// Returns the number that identifies the example set in the process. If the process does not hold the set, sends it and
+    /// evicts the least recently used sets as needed.
     /// </summary>
     /// <param name="bytesMax">
-    /// The maximum bytes of examples that the process holds, unless these examples alone exceed it.
+    /// The maximum total size of the examples that the process holds, in bytes. A single set may exceed this limit.
     /// </param>
     public int SetOf(ExampleSet examples, long bytesMax)
     {
@@ -155,7 +155,9 @@ internal sealed class TrainerProcess : IDisposable
     public (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, ReadOnlySpan<float> model) =>
         Ask(FrameKind.Evaluate, JsonSerializer.SerializeToUtf8Bytes(asked, TrainerJson.Default.Evaluate), FrameKind.Evaluated, TrainerJson.Default.Evaluated, model);
 
-    /// <summary>Closes the process's input, which asks it to exit, and kills it if it does not.</summary>
+    /// <summary>
+    /// Closes the process's standard input, which signals the process to exit. Kills the process if it does not exit in time.
+    /// </summary>
     public void Dispose()
     {
         try
@@ -276,8 +278,8 @@ internal sealed class TrainerProcess : IDisposable
     }
 
     /// <summary>
-    /// Terminates the process if necessary, and describes why it is unusable. After a protocol error, its responses could no
-    /// longer be matched to requests.
+    /// Terminates the process if necessary, and returns an exception that describes why it is unusable. After a protocol error,
+    /// responses can no longer be matched to requests.
     /// </summary>
     private TrainerException Ended(TrainerWatch watch, Exception error)
     {
@@ -289,7 +291,7 @@ internal sealed class TrainerProcess : IDisposable
             reason = $"was terminated: {(error is EndOfStreamException ? "it closed its output" : error.Message)}";
         }
 
-        // .NET reports 128 plus the signal number.
+        // For a process ended by a signal, .NET reports the exit code as 128 plus the signal number.
         reason ??= _process.ExitCode > 128 ? "was terminated by signal "
             + $"{_process.ExitCode - 128}{(_process.ExitCode == 137 ? ", which the system sends when memory runs out" : "")}"
             : _process.ExitCode == 0 ? "exited before its task was finished: the script must keep requesting tasks, with \"for "

@@ -1,9 +1,9 @@
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// The pool of trainer processes of one run. Processes are reused across tasks. If one fails, its task fails and the next task
-/// gets a new process. Examples are sent to a process when it first needs them, so that a site's data is never copied to a
-/// file. A script can keep state in its variables, so a process with state from one simulated site never serves another.
+/// The pool of trainer processes of one run. Processes are reused across tasks. If a process fails, its task fails and the next
+/// task gets a new process. Examples are sent to a process when it first needs them, so that a site's data is never copied to a
+/// file. A script can keep state in its variables, so a process with state from one simulated site never serves another site.
 /// </summary>
 internal sealed class TrainerProcesses : IDisposable
 {
@@ -24,13 +24,13 @@ internal sealed class TrainerProcesses : IDisposable
     private readonly FailureStreak _failures;
     private float[] _first;
 
-    // The process that the others are forked from. It never trains.
+    // The process from which the other trainer processes are forked. It never trains.
     private TrainerProcess? _origin;
     private int _started;
     private bool _isOver;
 
     /// <summary>Starts the first process and reads its model description.</summary>
-    /// <exception cref="MalformedInputException">The process does not start, or has nothing to train.</exception>
+    /// <exception cref="MalformedInputException">The process does not start, or its model has no trainable tensors.</exception>
     public TrainerProcesses(TrainerCommand command, TrainerMessage.Start start, int processesMax, TimeProvider time)
     {
         (_command, _start, _time, _failures) = (command, start with { Parent = Environment.ProcessId }, time, new FailureStreak(time));
@@ -85,7 +85,9 @@ internal sealed class TrainerProcesses : IDisposable
 
     public int Centres => _start.Centres;
 
-    /// <summary>The maximum number of examples that a task may report; null if it is the size of the site's data.</summary>
+    /// <summary>
+    /// The maximum number of examples that a task may report; null to use the size of the site's data set as the limit.
+    /// </summary>
     public long? ExamplesMax { get => field ?? (Ready.CountsLater ? Core.Protocol.UpdateNote.ExamplesOpen : null); init; }
 
     /// <summary>Returns the run's total number of rounds, or null if it is not known.</summary>
@@ -94,7 +96,7 @@ internal sealed class TrainerProcesses : IDisposable
     /// <inheritdoc cref="TrainerMessage.Train.Stated"/>
     public IReadOnlyList<string> Stated { get; init; } = [];
 
-    /// <summary>The first process. It is valid only before any work has been assigned.</summary>
+    /// <summary>The first trainer process. This property is valid only before any work has been assigned.</summary>
     private TrainerProcess First => _origin ?? _resting.LastOrDefault() ?? _own[_start.Centre].Process;
 
     private bool SeparatesSites => Ready.HasState && _start is { IsAlone: false, Centres: > 1 };
@@ -105,15 +107,18 @@ internal sealed class TrainerProcesses : IDisposable
     public Action<string>? Progressed { get; set; }
 
     /// <summary>
-    /// Receives the full reason for a task's failure. If it is set, the process's own error text stays at the site, because it
-    /// may quote data. If it is null, the task's result contains the full reason.
+    /// Receives the full reason for a task's failure. If this callback is set, the trainer's error text stays at the site,
+    /// because it may quote data. If it is null, the task's result contains the full reason.
     /// </summary>
     public Action<string>? Troubled { get; set; }
 
-    /// <summary>Transfers ownership of the initial model, once. It is not kept here, because it may take gigabytes.</summary>
+    /// <summary>
+    /// Transfers ownership of the initial model to the caller; later calls return an empty array. The pool does not keep the
+    /// model, because it may take gigabytes.
+    /// </summary>
     public float[] TakeFirst() => Interlocked.Exchange(ref _first, []);
 
-    /// <summary>Selects the tensors of the run's vector. Call it before any other request.</summary>
+    /// <summary>Selects the tensors that the run exchanges. Call this before any other request.</summary>
     /// <inheritdoc cref="TrainerTensors.Arrange"/>
     public float[] Arrange(ModelShape shape, TrainerMessage.Part part, ModelVector? whole = null)
     {
@@ -129,7 +134,7 @@ internal sealed class TrainerProcesses : IDisposable
         }
     }
 
-    /// <summary>Asks a process to write tensors that are not exchanged to a file.</summary>
+    /// <summary>Asks a trainer process to save the non-exchanged tensors to a file.</summary>
     /// <exception cref="MalformedInputException">The process fails.</exception>
     public void Save(TrainerMessage.Part part)
     {
@@ -148,7 +153,8 @@ internal sealed class TrainerProcesses : IDisposable
 
     /// <summary>Logs a problem with metrics at this site, once per distinct text.</summary>
     /// <param name="toOutput">
-    /// Whether to write it to the trainer's output if there is no node to log it, because no result will include it.
+    /// Whether to write the problem to the trainer's output if there is no node to log it. Use this if no task result will
+    /// include the problem.
     /// </param>
     internal void WarnOnce(string? problem, bool toOutput = false)
     {
@@ -184,7 +190,7 @@ internal sealed class TrainerProcesses : IDisposable
     }
 
     /// <summary>Leases a process that holds the given examples, for one request.</summary>
-    /// <param name="examples">The examples that the process needs; null if it loads its own.</param>
+    /// <param name="examples">The examples that the process needs; null if the process loads its own data.</param>
     /// <param name="cancellation">Cancels the wait for a free process.</param>
     /// <param name="centre">The index of the site that the work is for; negative for no particular site.</param>
     /// <param name="trains">Whether the work may leave state in the process.</param>
@@ -266,7 +272,8 @@ internal sealed class TrainerProcesses : IDisposable
         TrainerProcess process = lease.Process;
         bool hasTrained = lease is { Site: not null, Trains: true }, isKept = lease.IsOwn || (hasTrained && !lease.IsStateless);
 
-        // Discard a fork after training: a new one is cheap, and cannot hold state that the trainer failed to report.
+        // Discard a forked process after training. A new fork is cheap, and cannot hold state that the trainer failed to
+        // report.
         bool isOver = process.IsBusy || (hasTrained && !isKept && Ready.Forks);
         long bytes = isKept && !isOver ? process.MemoryOwned : 0;
         lock (_resting)
@@ -316,7 +323,8 @@ internal sealed class TrainerProcesses : IDisposable
     }
 
     /// <summary>
-    /// Fail instead of evicting a site's process, which would lose its state and make results depend on the machine's memory.
+    /// Throws if the sites' processes together exceed the memory limit. Evicting a site's process instead would lose its state
+    /// and make results depend on the machine's memory.
     /// </summary>
     private void RequireRoom()
     {
@@ -380,18 +388,18 @@ internal sealed class TrainerProcesses : IDisposable
 }
 
 /// <summary>The lease of a process for one request.</summary>
-/// <param name="set">The set number of the requested examples; 0 for the process's own.</param>
+/// <param name="set">The set number of the requested examples; 0 for examples that the process loads itself.</param>
 internal sealed class TrainerLease(TrainerProcesses owner, TrainerProcess process, int set) : IDisposable
 {
     public TrainerProcess Process => process;
 
-    /// <summary>The set number of the requested examples; 0 for the process's own.</summary>
+    /// <summary>The set number of the requested examples; 0 for examples that the process loads itself.</summary>
     public int Set => set;
 
-    /// <summary>The site that the process works for; null if sites need not be separated.</summary>
+    /// <summary>The index of the site that the process is assigned to; null if sites may share processes.</summary>
     public int? Site { get; init; }
 
-    /// <summary>Whether the process already belonged to that site.</summary>
+    /// <summary>Whether the process was already assigned to the site before this lease.</summary>
     public bool IsOwn { get; init; }
 
     public bool Trains { get; init; }

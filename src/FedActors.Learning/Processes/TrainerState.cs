@@ -1,12 +1,12 @@
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// A trainer's state for one site between rounds (<c>task.state</c>), stored as opaque bytes in the site's memory. It takes
-/// effect only if the round's update is counted, so a repeated round starts from the same state.
+/// A trainer's state for one site between rounds (<c>task.state</c>), stored as opaque bytes in the site's memory. New state
+/// takes effect only if the round's update is counted, so a repeated round starts from the same state.
 /// </summary>
 internal sealed class TrainerState(TrainingTask task)
 {
-    // A strategy that trains a second model, such as Ditto, gets a second state.
+    // A strategy that trains a second model, such as Ditto, keeps separate state for that model.
     private readonly string _name = task.Draw == 0 || task.Local.GradientOnly ? "script-state" : $"script-state-{task.Draw}";
 
     /// <summary>The state before the task; null if there is none.</summary>

@@ -3,7 +3,7 @@ using TensorPrimitives = System.Numerics.Tensors.TensorPrimitives;
 
 namespace FedActors.Learning.Processes;
 
-/// <summary>The tensors of a trainer's model, their roles, and the subset that forms the run's vector.</summary>
+/// <summary>The tensors of a trainer's model, their roles, and the subset that the run exchanges.</summary>
 internal sealed class TrainerTensors
 {
     private readonly Dictionary<string, Tensor> _named = new(StringComparer.Ordinal);
@@ -25,16 +25,16 @@ internal sealed class TrainerTensors
 
     public IReadOnlyList<Tensor> All { get; }
 
-    /// <summary>The shape of the run's vector.</summary>
+    /// <summary>The shape of the tensors that the run exchanges.</summary>
     public ModelShape Shape { get; private set; }
 
     /// <summary>
-    /// Whether the trainer itself holds the tensors that are not exchanged, and can therefore put any tensor in the vector.
+    /// Whether the trainer itself holds the tensors that are not exchanged, so that any tensor can be selected for exchange.
     /// </summary>
     public bool HoldsRest { get; }
 
     /// <summary>
-    /// The first process's response when the vector was selected; null if the trainer's proposed vector is used.
+    /// The first process's response to the selection of exchanged tensors; null if the trainer's default selection is used.
     /// </summary>
     public Taken? Arranged { get; private set; }
 
@@ -44,9 +44,11 @@ internal sealed class TrainerTensors
     /// <summary>Returns the tensor with the given name or alias, or null.</summary>
     public Tensor? Find(string name) => _named.GetValueOrDefault(name);
 
-    /// <summary>Selects the vector, for the first process and all later ones.</summary>
+    /// <summary>Selects the exchanged tensors, for the first process and all later ones.</summary>
     /// <param name="whole">The complete initial model, for a trainer that does not hold the other tensors itself.</param>
-    /// <returns>The trainer's values of the vector; empty if it does not hold the other tensors.</returns>
+    /// <returns>
+    /// The trainer's values of the selected tensors; empty if the trainer does not hold the other tensors itself.
+    /// </returns>
     public float[] Arrange(TrainerProcess first, ModelShape shape, Part part, ModelVector? whole = null)
     {
         (Shape, _arrange) = (shape, process => process.Arrange(part, whole is null ? default : whole.Values));
@@ -54,8 +56,8 @@ internal sealed class TrainerTensors
         return values;
     }
 
-    /// <summary>Makes a later process train the same model as the first one.</summary>
-    /// <exception cref="TrainerException">The process has a different frozen base.</exception>
+    /// <summary>Configures a new process to train the same model as the first process.</summary>
+    /// <exception cref="TrainerException">The process has a different frozen base model.</exception>
     public void Prepare(TrainerProcess process)
     {
         if (_arrange?.Invoke(process).Text is { } taken
@@ -69,7 +71,7 @@ internal sealed class TrainerTensors
         }
     }
 
-    /// <summary>Names the frozen or the kept tensors for a message.</summary>
+    /// <summary>Returns the names of the tensors with the "frozen" or "kept" role, for a message.</summary>
     public string Describe(bool isFrozen)
     {
         string[] names = [.. Rest.Where(tensor => (tensor.Role != Tensor.Kept) == isFrozen).Select(tensor => tensor.Name)];
@@ -94,7 +96,8 @@ internal sealed class TrainerTensors
             ReadOnlySpan<float> before = model.Slice(place.Offset, place.Length);
             if (tensor.Role == Tensor.Kept || (task.Local.GradientOnly && place.IsBuffer != averaged.Contains(place.Name)))
             {
-                // A seed node that does not know that a tensor is a buffer would treat its change as a gradient.
+                // Send zeros, because a seed node that does not recognise the tensor as a buffer would treat its change as a
+                // gradient.
                 values.Clear();
             }
             else if (!task.Local.GradientOnly || place.IsBuffer)
@@ -116,8 +119,8 @@ internal sealed class TrainerTensors
     }
 
     /// <summary>
-    /// A trainer that holds a tensor in 16 bits started from the rounded model, so subtract that to keep the rounding out of
-    /// the update.
+    /// Subtracts the starting model from the trained values. If the trainer stores a tensor in 16 bits, the rounded model is
+    /// subtracted, so that the rounding error is not part of the update.
     /// </summary>
     private static void Subtract(Span<float> values, ReadOnlySpan<float> model, string? type)
     {

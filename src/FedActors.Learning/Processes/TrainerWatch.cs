@@ -2,7 +2,8 @@ namespace FedActors.Learning.Processes;
 
 /// <summary>
 /// Monitors a process during a request. It forwards cancellation and stop requests, and kills the process if it ignores a
-/// cancellation, stays silent or uses too much memory. Killing it closes the response stream, which unblocks the caller.
+/// cancellation, stops responding or uses too much memory. Killing the process closes the response stream, which unblocks the
+/// caller.
 /// </summary>
 internal sealed class TrainerWatch : IDisposable
 {

@@ -35,7 +35,7 @@ internal sealed class ManagedTrainer : ITrainer
     }
 
     /// <summary>
-    /// Returns why the training settings cannot be applied to the examples, without a final full stop, or null if they can.
+    /// Returns null if the training settings can be applied to the examples, or otherwise the reason without a final full stop.
     /// </summary>
     public static string? FlawOf(LocalTraining local, ExampleSet examples) => local.ClassWeights is { } weights ? ClassWeighting.FlawOf(weights, examples, local) : null;
 
@@ -80,8 +80,8 @@ internal sealed class ManagedTrainer : ITrainer
     }
 
     /// <summary>
-    /// A run uses one batch size, so cache one result. The race between threads is harmless, because they compute the same
-    /// value.
+    /// Returns the largest stable learning rate for a batch size. A run uses one batch size, so only one result is cached.
+    /// Concurrent calls are harmless, because they compute the same value.
     /// </summary>
     private double StepFor(int batch)
     {

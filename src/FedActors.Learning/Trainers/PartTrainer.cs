@@ -37,7 +37,7 @@ internal sealed class PartTrainer(ModelSpec spec, ModelPart part, ExampleSet exa
     }
 }
 
-/// <summary>Evaluates a model from only its trained part.</summary>
+/// <summary>Evaluates a partially trained model, given only its trained tensors.</summary>
 internal sealed class PartEvaluator(IEvaluator whole, ModelPart part) : IEvaluator
 {
     public Evaluation Evaluate(ReadOnlyMemory<float> model) => whole.Evaluate(part.Join(model.Span).Memory);

@@ -8,7 +8,7 @@ internal sealed unsafe class BackwardPass
     private readonly NetworkPlan _plan;
     private readonly float* _first, _second;
 
-    /// <param name="scratch">The memory for output gradients, of which <see cref="ScratchLength"/> is used.</param>
+    /// <param name="scratch">The memory for output gradients. The length used is <see cref="ScratchLength"/>.</param>
     public BackwardPass(NetworkPlan plan, Scratch scratch, int rowsMax)
     {
         _plan = plan;
@@ -25,10 +25,12 @@ internal sealed unsafe class BackwardPass
 
     /// <summary>Computes destination = scale x destination + weight gradient, from the last layer to the first.</summary>
     /// <param name="work">
-    /// The weights that the forward pass used. They may be the destination, because each layer's weights are read before they
-    /// change.
+    /// The weights that the forward pass used. This buffer may also be the destination, because each layer's weights are read
+    /// before they change.
     /// </param>
-    /// <param name="destination">The destination, in the layout of the working copy.</param>
+    /// <param name="destination">
+    /// The buffer that receives the weight gradients, in the layout of the working copy of the weights.
+    /// </param>
     public void Run(
         float* work, ForwardPass forward, float* features, nint featureStride, int rows, float* destination, float scale)
     {
@@ -62,7 +64,7 @@ internal sealed unsafe class BackwardPass
         }
     }
 
-    /// <summary>Kernels read whole lanes, so the padding after the last output must be zero.</summary>
+    /// <summary>The kernels read whole lanes of 16 elements, so the padding after the last output must be zero.</summary>
     private static void ClearPadding(float* rowsOf, int rows, in LayerPlan layer)
     {
         int outputs = layer.Layout.Outputs, padding = layer.Layout.PaddedOutputs - outputs;

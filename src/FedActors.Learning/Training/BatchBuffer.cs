@@ -12,7 +12,7 @@ internal sealed unsafe class BatchBuffer
     public BatchBuffer(ExampleSet examples, TrainingTask task, Scratch scratch, int rowsMax)
     {
         _examples = examples;
-        // Draw 0 leaves the random seed unchanged, so that plain training keeps its batch order.
+        // If task.Draw is 0, the random seed is unchanged, so that ordinary training keeps its batch order.
         _random = new SeededRandom(task.RunSeed + ((ulong)task.Draw << 32), task.Round.Value, task.Client.Value, RandomPurpose.BatchOrder);
         FeatureStride = PanelLayout.RowStride(examples.FeatureCount);
         _features = scratch.Take((long)rowsMax * FeatureStride);
@@ -47,10 +47,12 @@ internal sealed unsafe class BatchBuffer
     /// <summary>Shuffles the examples for the next epoch.</summary>
     public void Shuffle() => _random.Shuffle(Order);
 
-    /// <summary>The indices of all examples in loading order. A sampler writes its sample to the start.</summary>
+    /// <summary>
+    /// The indices of all examples in loading order. A sampler writes the indices that it selects to the start of this span.
+    /// </summary>
     public Span<int> Order => new(_order, _examples.Count);
 
-    /// <summary>Copies the examples at the given positions of the order into the batch.</summary>
+    /// <summary>Copies a range of examples, taken in loading order, into the batch.</summary>
     public void Load(int start, int rows)
     {
         int features = _examples.FeatureCount, targets = _examples.TargetCount;

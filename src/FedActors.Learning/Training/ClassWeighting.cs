@@ -3,7 +3,7 @@ namespace FedActors.Learning.Training;
 internal static class ClassWeighting
 {
     /// <summary>
-    /// Returns why the weights cannot be applied to the examples, without a final full stop, or null if they can.
+    /// Returns null if the class weights can be applied to the examples, or otherwise the reason without a final full stop.
     /// </summary>
     public static string? FlawOf(ClassWeights weights, ExampleSet examples, LocalTraining local) =>
         weights.Flaw() is { } flaw ? $"training.class-weights: {flaw}"
@@ -18,15 +18,15 @@ internal static class ClassWeighting
         : null;
 
     /// <summary>
-    /// Returns the weight of each class. Balanced weights average 1 over the examples, unless that would let one example
-    /// outweigh its whole batch.
+    /// Returns the weight of each class. Balanced weights average 1 over the examples, but are capped so that one example
+    /// cannot outweigh its whole batch.
     /// </summary>
     public static float[] Of(ClassWeights weights, ExampleSet examples, LocalTraining local)
     {
         double[] numbers = weights.IsBalanced ? Balanced(examples) : [.. weights.Numbers];
 
-        // Cap the weights, because one step on a very heavy example could undo all other training. With example-level privacy
-        // the cap is 1, because a larger weight would only cause more clipping.
+        // Cap the weights, because one step on a heavily weighted example could undo all other training. With example-level
+        // privacy the cap is 1, because a larger weight would only cause more clipping.
         double most = local.ExamplePrivacy is not null ? 1 : weights.IsBalanced && local.BatchSize > 0 ? local.BatchSize : double.MaxValue;
         double factor = Math.Min(1, most / numbers.Max());
         return [.. numbers.Select(weight => (float)(weight * factor))];

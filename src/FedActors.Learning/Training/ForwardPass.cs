@@ -6,7 +6,7 @@ internal sealed unsafe class ForwardPass
     private readonly NetworkPlan _plan;
     private readonly float*[] _outputs;
 
-    /// <param name="scratch">The memory for the outputs, of which <see cref="ScratchLength"/> is used.</param>
+    /// <param name="scratch">The memory for the layer outputs. The length used is <see cref="ScratchLength"/>.</param>
     public ForwardPass(NetworkPlan plan, Scratch scratch, int rowsMax)
     {
         _plan = plan;
@@ -61,7 +61,7 @@ internal sealed unsafe class ForwardPass
         }
     }
 
-    /// <summary>Adds the last run's predictions to the counts. Returns false if one is not finite.</summary>
+    /// <summary>Adds the last run's predictions to the counts. Returns false if any prediction is not finite.</summary>
     public bool Score(ExampleSet examples, int rows, OutputTargets targets, ScoreCounts counts)
     {
         LayerPlan last = _plan.Layers[^1];

@@ -30,7 +30,7 @@ internal sealed unsafe class LocalRun : IDisposable
         _task = task;
         _local = task.Local;
         _examples = examples.Count;
-        // A gradient task uses all examples, unless it requests the gradient of a single step.
+        // A task that only computes a gradient uses all examples, unless it requests the gradient of a single step.
         bool takesAll = _local.BatchSize == 0 || (_local.GradientOnly && _local.StepsMax != 1);
         _batchSize = takesAll ? _examples : Math.Min(_local.BatchSize, _examples);
         _chunkRows = Math.Min(_batchSize, ChunkRows);
@@ -51,7 +51,10 @@ internal sealed unsafe class LocalRun : IDisposable
         _term = task.Objective is { } objective ? new ObjectiveTerm(objective, plan, _scratch) : null;
     }
 
-    /// <summary>Plain SGD adds each batch's step to the weights as the gradient is formed, without storing the gradient.</summary>
+    /// <summary>
+    /// Whether each batch's step is added to the weights as the gradient is computed, without storing the gradient. This is
+    /// possible only with plain SGD.
+    /// </summary>
     private bool IsDirect =>
         _local is { GradientOnly: false, Optimizer: LocalOptimizer.Sgd, Momentum: 0 } && _batchSize <= ChunkRows;
 
@@ -169,7 +172,7 @@ internal sealed unsafe class LocalRun : IDisposable
         return lossSum;
     }
 
-    /// <summary>Sets the stored gradient to the mean over these examples; returns the sum of their losses.</summary>
+    /// <summary>Sets the stored gradient to the mean over the given examples, and returns the sum of their losses.</summary>
     private double AddGradient(int start, int rows, CancellationToken cancellation)
     {
         new Span<float>(_gradient, _plan.CopyLength).Clear();

@@ -45,7 +45,8 @@ internal sealed unsafe class ManagedEvaluator : IEvaluator
     /// <exception cref="ArgumentException">The vector's length differs from the model's.</exception>
     public ScoreCounts? Score(ReadOnlyMemory<float> model)
     {
-        // Counts are exact, so the split between threads does not matter and one set of counts per thread is enough.
+        // The counts are exact, so the result does not depend on how examples are divided among threads. One set of counts per
+        // thread is therefore enough.
         var parts = new ScoreCounts?[Math.Min(_threadsMax, BlockCount)];
         Run(model, parts.Length, (work, part) =>
         {

@@ -3,7 +3,8 @@ using System.Numerics.Tensors;
 namespace FedActors.Learning.Training;
 
 /// <summary>
-/// The memory layout of a model's layers for the kernels, and the conversion between the flat vector and the working copy.
+/// The memory layout of the working copy of a model, on which the kernels operate. It also converts between the flat model
+/// vector and the working copy.
 /// </summary>
 internal sealed unsafe class NetworkPlan
 {
@@ -98,7 +99,9 @@ internal sealed unsafe class NetworkPlan
         return work;
     }
 
-    /// <summary>The vectors of a layer's normalisation: scale, shift, running mean and variance.</summary>
+    /// <summary>
+    /// Returns the offsets and lengths of a layer's normalisation vectors: scale, shift, running mean and running variance.
+    /// </summary>
     private static IEnumerable<(int InWork, int InModel, int Length)> Vectors(LayerPlan layer)
     {
         int padded = layer.Layout.PaddedOutputs, length = layer.Layout.Outputs;
@@ -110,7 +113,7 @@ internal sealed unsafe class NetworkPlan
     }
 
     /// <summary>Restores the frozen values after a step.</summary>
-    /// <param name="length"><see cref="WorkLength"/> or <see cref="CopyLength"/>.</param>
+    /// <param name="length">The number of elements to process: <see cref="WorkLength"/> or <see cref="CopyLength"/>.</param>
     public void KeepRest(float* work, int length)
     {
         if (_trained is not null)
@@ -120,7 +123,7 @@ internal sealed unsafe class NetworkPlan
         }
     }
 
-    /// <summary>Resets a working copy's padding to zero, after an operation that wrote to all of it.</summary>
+    /// <summary>Resets the padding of a working copy to zero, after an operation that wrote to the whole buffer.</summary>
     public void ClearPadding(float* work)
     {
         foreach (ref readonly LayerPlan layer in Layers)
@@ -130,7 +133,7 @@ internal sealed unsafe class NetworkPlan
     }
 }
 
-/// <summary>The offsets of one layer: its panels in the working copy, and its tensors in the flat model.</summary>
+/// <summary>The offsets of one layer's weights in the working copy and in the flat model vector.</summary>
 /// <param name="WorkOffset">The layer's offset in the working copy, aligned to a cache line.</param>
 /// <param name="OutputStride">The row stride of the layer's outputs and of their gradients.</param>
 internal readonly record struct LayerPlan(PanelLayout Layout, int WorkOffset, int WeightOffset, int BiasOffset, int OutputStride, NormPlan Norm);
@@ -139,7 +142,8 @@ internal readonly record struct LayerPlan(PanelLayout Layout, int WorkOffset, in
 /// The offsets of a normalisation layer in the working copy and the flat model. Each vector has one element per output.
 /// </summary>
 /// <param name="WorkOffset">
-/// The offset of scale and shift in the working copy, each padded to whole lanes; -1 if the layer is not normalised.
+/// The offset of the scale and shift vectors in the working copy, each padded to a multiple of 16 elements; -1 if the layer is
+/// not normalised.
 /// </param>
 /// <param name="StatisticsOffset">
 /// The offset of the running mean and variance in the working copy, after all trained values; -1 if there are none.

@@ -44,10 +44,13 @@ internal sealed unsafe class NormalisationPass
         return length;
     }
 
-    /// <summary>One inverse standard deviation per unit (batch normalisation), or per group of each example.</summary>
+    /// <summary>
+    /// Returns the length of the buffer for inverse standard deviations: one per unit for batch normalisation, otherwise one
+    /// per group of each example.
+    /// </summary>
     private static long InverseLength(in LayerPlan layer, int rowsMax) => Math.Max((long)rowsMax * layer.Norm.Groups, layer.OutputStride);
 
-    /// <summary>y = scale (x - mean) / deviation + shift, in place.</summary>
+    /// <summary>Computes y = scale (x - mean) / deviation + shift, in place.</summary>
     /// <param name="work">The working copy. Its running statistics are updated during training.</param>
     public void Forward(int index, float* work, float* y, int rows, bool isTraining)
     {
@@ -80,11 +83,15 @@ internal sealed unsafe class NormalisationPass
     }
 
     /// <summary>
-    /// Converts the loss gradient with respect to y into that with respect to x, in place. Also accumulates the gradients of
-    /// scale and shift: destination = share x destination + gradient.
+    /// Converts the loss gradient with respect to y into the gradient with respect to x, in place. Also accumulates the
+    /// gradients of scale and shift: destination = share x destination + gradient.
     /// </summary>
-    /// <param name="work">The working copy that the forward pass used. It may be the destination.</param>
-    /// <param name="destination">The destination, in the layout of the working copy.</param>
+    /// <param name="work">
+    /// The working copy of the weights that the forward pass used. This buffer may also be the destination.
+    /// </param>
+    /// <param name="destination">
+    /// The buffer that receives the gradients of scale and shift, in the layout of the working copy.
+    /// </param>
     public void Backward(int index, float* work, float* gradient, int rows, float* destination, float share)
     {
         LayerPlan layer = _plan.Layers[index];

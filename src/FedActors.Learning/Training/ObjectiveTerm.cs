@@ -5,7 +5,9 @@ namespace FedActors.Learning.Training;
 /// <summary>
 /// A strategy's additional loss term, in the layout of the working copy. Its gradient is mu w + (correction - mu anchor).
 /// </summary>
-/// <param name="scratch">The memory for the constant part, which has the size of one working copy.</param>
+/// <param name="scratch">
+/// The memory for the constant part of the gradient. It has the size of one working copy of the model.
+/// </param>
 internal sealed unsafe class ObjectiveTerm(LocalObjective objective, NetworkPlan plan, Scratch scratch)
 {
     private readonly float* _constant = scratch.Take(plan.CopyLength);
@@ -13,7 +15,7 @@ internal sealed unsafe class ObjectiveTerm(LocalObjective objective, NetworkPlan
     /// <summary>The proximal coefficient mu, which acts like weight decay.</summary>
     public double Proximal => objective.Proximal;
 
-    /// <summary>Computes the part of the gradient that is constant during one training.</summary>
+    /// <summary>Computes the part of the gradient that is constant during a training task.</summary>
     /// <param name="start">The model that training starts from, float32[d].</param>
     public void Begin(float* start)
     {

@@ -10,7 +10,8 @@ namespace FedActors.Learning.Training;
 internal sealed unsafe class OptimiserState
 {
     /// <summary>
-    /// The number of elements per piece. A step makes several passes, and five pieces of this length fit in the L1 cache.
+    /// The number of elements that are processed at a time. A step makes several passes over them, and five blocks of this
+    /// length fit in the L1 cache.
     /// </summary>
     private const int Piece = 2048;
 
@@ -46,7 +47,7 @@ internal sealed unsafe class OptimiserState
         return local.Optimizer == LocalOptimizer.Adam ? first + Scratch.Rounded(length) + Piece : first;
     }
 
-    /// <summary>Changes the weights by one step. The gradient is overwritten.</summary>
+    /// <summary>Applies one optimiser step to the weights. The gradient is overwritten.</summary>
     public void Step(float* weights, float* gradient)
     {
         Begin();

@@ -10,7 +10,7 @@ internal static unsafe class Scores
         : null;
 
     /// <param name="examples">The example set. Regression values are counted in the targets' original units.</param>
-    /// <param name="outputs">float32[rows x count], before softmax or sigmoid.</param>
+    /// <param name="outputs">The last layer's outputs before softmax or sigmoid, float32[rows x count].</param>
     /// <returns>Whether all outputs were finite. A diverged model has no predictions to count.</returns>
     public static bool Add(ExampleSet examples, ScoreCounts counts, Loss loss, float* outputs, nint stride, int rows, int count, OutputTargets targets)
     {

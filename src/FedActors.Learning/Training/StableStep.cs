@@ -2,7 +2,7 @@ namespace FedActors.Learning.Training;
 
 /// <summary>
 /// Computes the largest learning rate at which SGD converges on a linear regression. With correlated columns, such as height in
-/// centimetres and in inches, a rate that suits one column is too large for all together, and training diverges.
+/// centimetres and in inches, a rate that is safe for a single column can make training diverge.
 /// </summary>
 /// <remarks>
 /// The result is half of the mini-batch rate in S. Ma, R. Bassily and M. Belkin, "The power of interpolation", ICML 2018. It
@@ -32,7 +32,7 @@ internal static class StableStep
             (longest, longestRow) = square > longest ? (square, row) : (longest, longestRow);
         }
 
-        // The last element is the constant feature of the intercept.
+        // The last element corresponds to the intercept, whose feature is constant.
         var direction = new double[width + 1];
         direction[width] = 1;
         Add(RowOf(examples, longestRow * apart), 1, direction);

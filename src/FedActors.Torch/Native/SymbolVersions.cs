@@ -1,8 +1,8 @@
 namespace FedActors.Torch.Native;
 
 /// <summary>
-/// Relaxes the symbol versions that a shared library requires. TorchSharp's library is built with GCC 13 and requires versions
-/// that the libstdc++ of Debian 12, Ubuntu 22.04 and RHEL 9 lacks, for symbols that are never called.
+/// Relaxes the symbol versions that a shared library requires. TorchSharp's library is built with GCC 13 and requires symbol
+/// versions that are missing from the libstdc++ of Debian 12, Ubuntu 22.04 and RHEL 9. The affected symbols are never called.
 /// </summary>
 /// <remarks>
 /// It edits the sections .gnu.version_r (required versions) and .gnu.version (the version of each symbol), as described in the

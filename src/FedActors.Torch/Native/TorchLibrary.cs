@@ -1,14 +1,14 @@
 namespace FedActors.Torch.Native;
 
 /// <summary>
-/// Loads libtorch before TorchSharp looks for it. If TorchSharp does not find it, it copies half a gigabyte and then reports a
-/// missing package.
+/// Loads libtorch before TorchSharp searches for it. If that search fails, TorchSharp copies half a gigabyte of files and then
+/// reports a missing package.
 /// </summary>
 internal static class TorchLibrary
 {
     private const string Wrapper = "libLibTorchSharp.so";
 
-    /// <summary>Loads the libraries. TorchSharp later finds them by name among the loaded ones.</summary>
+    /// <summary>Loads the native libraries. TorchSharp later finds them by name, because they are already loaded.</summary>
     /// <returns>Why libtorch cannot be loaded; null on success.</returns>
     public static string? Load()
     {
@@ -30,8 +30,8 @@ internal static class TorchLibrary
     }
 
     /// <summary>
-    /// Returns a patched copy that an older libstdc++ can load. It is created once and moved into place atomically, because
-    /// several processes may start at the same time.
+    /// Returns the path of a patched copy of the library that works with an older libstdc++. The copy is created once and moved
+    /// into place atomically, because several processes may start at the same time.
     /// </summary>
     private static string ForOlderSystems(string original)
     {

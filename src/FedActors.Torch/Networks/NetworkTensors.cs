@@ -88,7 +88,7 @@ internal sealed class NetworkTensors
         }
     }
 
-    /// <summary>Copies a vector into the module.</summary>
+    /// <summary>Copies a model vector into the module's tensors.</summary>
     public void Load(ReadOnlySpan<float> model)
     {
         foreach (Place place in _all)
@@ -97,7 +97,7 @@ internal sealed class NetworkTensors
         }
     }
 
-    /// <summary>Copies the module into a vector.</summary>
+    /// <summary>Copies the module's tensors into a model vector.</summary>
     public void Save(Span<float> model, bool buffersOnly = false)
     {
         foreach (Place place in _all.Where(place => !buffersOnly || _buffers.Contains(place.Name)))

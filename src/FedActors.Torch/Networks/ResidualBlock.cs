@@ -3,7 +3,7 @@ using static TorchSharp.torch;
 namespace FedActors.Torch.Networks;
 
 /// <summary>
-/// Two convolutions whose output is added to their input. If the number of channels changes, the width is halved.
+/// Two convolutions whose output is added to their input. If the number of channels changes, the image size is halved.
 /// </summary>
 internal sealed class ResidualBlock : nn.Module<Tensor, Tensor>
 {
@@ -26,7 +26,7 @@ internal sealed class ResidualBlock : nn.Module<Tensor, Tensor>
         return nn.functional.relu(bn2.call(conv2.call(inner)) + (downsample?.call(input) ?? input));
     }
 
-    /// <summary>Creates a convolution without a bias, because the following normalisation has one.</summary>
+    /// <summary>Creates a convolution without a bias, because the normalisation layer that follows has its own bias.</summary>
     public static nn.Module<Tensor, Tensor> Convolution(int inputs, int outputs, int window, int stride = 1) =>
         nn.Conv2d(inputs, outputs, window, stride: stride, padding: window / 2, bias: false);
 

@@ -8,7 +8,8 @@ namespace FedActors.Torch.Networks;
 internal static class UserModule
 {
     /// <summary>
-    /// Creates the module with the constructor that takes the numbers of features and outputs, or else the parameterless one.
+    /// Creates the module. It uses the constructor that takes the numbers of features and outputs if there is one, and the
+    /// parameterless constructor otherwise.
     /// </summary>
     /// <exception cref="ArgumentException">The class does not exist, is not a module, or cannot be constructed.</exception>
     public static nn.Module<Tensor, Tensor> Create(string path, string name, TrainerMessage.Start start)

@@ -25,7 +25,7 @@ internal sealed class ClippedGradients : IDisposable
             {
                 _layers.Add(known);
 
-                // Containers dispose of their layers' outputs, so keep the output here and pass on an alias.
+                // Container modules dispose of their layers' outputs, so keep the output here and return an alias.
                 _unhook.Add(layer.register_forward_hook((_, input, output) =>
                 {
                     _calls.Add((known, input.alias(), output));
@@ -38,7 +38,7 @@ internal sealed class ClippedGradients : IDisposable
     }
 
     /// <summary>
-    /// Returns why per-example gradients are not available for a network, without a final full stop, or null if they are.
+    /// Returns null if per-example gradients can be computed for a network, or otherwise the reason without a final full stop.
     /// </summary>
     /// <param name="tryOut">Runs the network on one example.</param>
     public static string? FlawOf(Network network, NetworkTensors tensors, Action tryOut)
@@ -69,7 +69,7 @@ internal sealed class ClippedGradients : IDisposable
     /// <param name="losses">Each example's loss.</param>
     /// <param name="clipNorm">The maximum norm of each example's gradient.</param>
     /// <param name="scale">The factor applied to the clipped gradients.</param>
-    /// <param name="sum">The destination, float32 of length at least d.</param>
+    /// <param name="sum">The destination, a float32 tensor at least as long as the model vector.</param>
     public void AddTo(Tensor losses, double clipNorm, double scale, Tensor sum)
     {
         if (Odd() is { } flaw)
@@ -84,8 +84,8 @@ internal sealed class ClippedGradients : IDisposable
         {
             double norm = Math.Sqrt(gradients.Sum(gradient => (double)gradient.SquaredNorm(example)));
 
-            // A non-finite gradient contributes nothing, as in dense models, because whether training continues must not depend
-            // on the examples.
+            // An example with a non-finite gradient contributes nothing, as in dense models. Failing instead would make the end
+            // of training depend on the examples.
             float share = double.IsFinite(norm) ? (float)(scale * Math.Min(1, clipNorm / norm)) : 0;
             foreach (LayerGradient gradient in gradients)
             {

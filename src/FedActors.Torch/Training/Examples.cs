@@ -4,7 +4,7 @@ namespace FedActors.Torch.Training;
 
 /// <summary>One set of examples, from which batches are copied.</summary>
 /// <param name="About">The set's number and dimensions.</param>
-/// <param name="Features">float32[rows x features].</param>
+/// <param name="Features">The features, float32[rows x features].</param>
 /// <param name="Answers">One class per row, or the target values.</param>
 internal sealed record Examples(TrainerMessage.Examples About, float[] Features, float[] Answers)
 {
@@ -18,7 +18,9 @@ internal sealed record Examples(TrainerMessage.Examples About, float[] Features,
     public bool HasClasses => About.Classes > 0;
 
     /// <summary>Copies rows into tensors.</summary>
-    /// <returns>float32[rows, features], and int64[rows] or float32[rows, targets].</returns>
+    /// <returns>
+    /// The features as float32[rows, features], and either the classes as int64[rows] or the targets as float32[rows, targets].
+    /// </returns>
     public (Tensor Features, Tensor Answers) Load(ReadOnlySpan<int> rows)
     {
         int width = About.Features, targets = HasClasses ? 1 : About.Targets;

@@ -13,7 +13,7 @@ namespace FedActors.Torch.Training;
 internal abstract class LayerGradient
 {
     /// <summary>Creates the implementation that suits the layer.</summary>
-    /// <param name="layer">Linear or Conv2d.</param>
+    /// <param name="layer">The layer, which must be a Linear or Conv2d module.</param>
     /// <param name="slope">The gradient at the layer's output.</param>
     public static LayerGradient Of(nn.Module<Tensor, Tensor> layer, Tensor input, Tensor slope, bool hasWeight, bool hasBias) => layer switch
     {
@@ -26,12 +26,16 @@ internal abstract class LayerGradient
     /// <summary>Returns the squared norm of an example's gradient for this layer.</summary>
     public abstract float SquaredNorm(int example);
 
-    /// <summary>Adds the example of the last <see cref="SquaredNorm"/> call to the sum.</summary>
-    /// <param name="share">The factor for the example's gradient. With 0 it adds nothing, even if the gradient is NaN.</param>
+    /// <summary>Adds the gradient of the example that was last passed to <see cref="SquaredNorm"/> to the sum.</summary>
+    /// <param name="share">
+    /// The factor for the example's gradient. A factor of 0 adds nothing, even if the gradient is NaN.
+    /// </param>
     public abstract void Count(int example, float share);
 
-    /// <summary>Adds the sum over this chunk's examples to the totals.</summary>
-    /// <param name="weight">The weight total, in the layer's own shape; null if the weight is not trained.</param>
-    /// <param name="bias">The bias total; null if the bias is not trained.</param>
+    /// <summary>Adds the gradient sum of this chunk's examples to the totals.</summary>
+    /// <param name="weight">
+    /// The total weight gradient, in the shape of the layer's weight; null if the weight is not trained.
+    /// </param>
+    /// <param name="bias">The total bias gradient; null if the bias is not trained.</param>
     public abstract void AddTo(Tensor? weight, Tensor? bias);
 }

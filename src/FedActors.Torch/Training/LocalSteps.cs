@@ -27,7 +27,7 @@ internal sealed unsafe class LocalSteps : IDisposable
         _constant = ConstantOf(task, anchor, correction);
         _order = [.. Enumerable.Range(0, examples.About.Rows)];
 
-        // A gradient task uses all examples, unless it requests the gradient of a single step.
+        // A task that only computes a gradient uses all examples, unless it requests the gradient of a single step.
         _batch = task.BatchSize == 0 || (task.GradientOnly && task.StepsMax != 1) ? _order.Length : Math.Min(task.BatchSize, _order.Length);
         LocalTraining local = task.Local;
         _scratch = new Scratch(OptimiserState.ScratchLength(local, tensors.Length));
@@ -40,7 +40,7 @@ internal sealed unsafe class LocalSteps : IDisposable
         _scratch.Dispose();
     }
 
-    /// <summary>Trains, and writes the model or the mean gradient.</summary>
+    /// <summary>Runs the task, and writes the trained model or the mean gradient to the result.</summary>
     public TrainerMessage.Trained Run(Span<float> result, TrainerTurn turn)
     {
         var random = new SeededRandom(_task.Seed, 0, 0, RandomPurpose.BatchOrder);
@@ -92,7 +92,10 @@ internal sealed unsafe class LocalSteps : IDisposable
         return constant;
     }
 
-    /// <summary>Adds the mean gradient over these examples to that of each parameter; returns the sum of their losses.</summary>
+    /// <summary>
+    /// Adds the mean gradient over the given examples to each parameter's gradient, and returns the sum of the examples'
+    /// losses.
+    /// </summary>
     private double AddGradients(ReadOnlySpan<int> rows)
     {
         double sum = 0;
@@ -156,7 +159,9 @@ internal sealed unsafe class LocalSteps : IDisposable
         }
     }
 
-    /// <summary>Clears the gradients, so that the next backward pass writes them instead of adding to zeros.</summary>
+    /// <summary>
+    /// Discards the gradients, so that the next backward pass assigns them instead of adding to zeroed tensors.
+    /// </summary>
     private void ForgetGradients()
     {
         foreach ((Tensor tensor, _) in _tensors.Trained)

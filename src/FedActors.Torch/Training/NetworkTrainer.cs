@@ -54,7 +54,7 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         Network.Module.train();
         tensors.KeepRest();
 
-        // Seed the network's own randomness, such as dropout, from the task.
+        // Seed the network's own randomness, such as dropout, with the task's random seed.
         random.manual_seed(task.Seed);
         try
         {
@@ -81,8 +81,8 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
     }
 
     /// <summary>
-    /// Runs the network on one example, so that a size mismatch fails at startup instead of in every task. Images are passed as
-    /// images, or as flat rows if the network accepts only those.
+    /// Runs the network on one example, so that a size mismatch fails at startup instead of in every task. Images keep their
+    /// shape, unless the network accepts only flat rows.
     /// </summary>
     private static Network Fitting(Network network, TrainerMessage.Start start)
     {
@@ -91,7 +91,7 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         return flaw is null ? seeing ?? network : seeing is not null && FlawOf(network, start) is null ? network : throw new ArgumentException(flaw);
     }
 
-    /// <summary>Returns the network's output for one example of zeros.</summary>
+    /// <summary>Returns the network's output for one example whose features are all zero.</summary>
     private static float[] AnswerOf(Network network, TrainerMessage.Start start)
     {
         var one = new Examples(new TrainerMessage.Examples(0, 1, start.Features, start.Classes, start.Targets), new float[start.Features], new float[Math.Max(1, start.Targets)]);

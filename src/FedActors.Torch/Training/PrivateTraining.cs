@@ -35,7 +35,9 @@ internal sealed unsafe class PrivateTraining : IDisposable
         _clipped = new ClippedGradients(network, tensors);
     }
 
-    /// <summary>Trains, and writes the model or the noisy mean gradient. The loss is not reported.</summary>
+    /// <summary>
+    /// Runs the task, and writes the trained model or the noisy mean gradient to the result. The loss is not reported.
+    /// </summary>
     public TrainerMessage.Trained Run(Span<float> result, TrainerTurn turn)
     {
         Span<float> gradient = NetworkTensors.ValuesOf(_gradient);

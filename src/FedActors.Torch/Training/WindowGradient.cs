@@ -13,7 +13,7 @@ internal sealed record Windows(long[] Size, long[] Step, long[] Padding, long[] 
 
 /// <summary>
 /// The per-example gradients of a layer that is applied at many positions: a convolution, or a dense layer over a sequence.
-/// Each example's gradient is computed, measured and accumulated while it is in the cache.
+/// Each example's gradient and its norm are computed, and the gradient is accumulated, while the data is in the CPU cache.
 /// </summary>
 /// <remarks>
 /// The input is stored row by row in channels-last order, and adjacent rows share their zero padding. The inputs of one kernel
@@ -38,7 +38,7 @@ internal sealed unsafe class WindowGradient : LayerGradient
         (_windows, _channels, _outputs) = (windows, (int)input.shape[3], (int)slope.shape[3]);
         _lanes = PanelLayout.LanesOf(_outputs);
 
-        // Choose the pitches so that input and output advance by the same number of steps per row.
+        // Choose the row pitches so that a fixed input stride corresponds to one output position, even across row boundaries.
         long pitch = (width + windows.Padding[1] + windows.Step[1] - 1) / windows.Step[1] * windows.Step[1], slopePitch = pitch / windows.Step[1] * windows.Step[0];
         _inputs = zeros(examples, height + (2 * windows.Padding[0]) + 1, pitch, _channels);
         _inputs.narrow(1, windows.Padding[0], height).narrow(2, windows.Padding[1], width).copy_(input);
@@ -46,7 +46,7 @@ internal sealed unsafe class WindowGradient : LayerGradient
         _slopes.narrow(2, 0, slope.shape[2]).narrow(3, 0, _outputs).copy_(slope);
         _depth = (int)(((slope.shape[1] - 1) * slopePitch) + slope.shape[2]);
 
-        // The bias is the last row.
+        // The bias gradient is stored in the row after the weight rows.
         _weightRows = (int)(windows.Size[0] * windows.Size[1]) * _channels;
         _firstRow = hasWeight ? 0 : _weightRows;
         _single = empty(_weightRows + (hasBias ? 1 : 0), _slopes.shape[3]);
@@ -96,7 +96,7 @@ internal sealed unsafe class WindowGradient : LayerGradient
 
     private static float* At(Tensor tensor) => At(NetworkTensors.ValuesOf(tensor));
 
-    /// <summary>The memory must be pinned or native.</summary>
+    /// <summary>Returns a pointer to the first value. The memory must be pinned or native.</summary>
     private static float* At(Span<float> values) => (float*)Unsafe.AsPointer(ref values[0]);
 
     /// <summary>
