@@ -21,7 +21,7 @@ internal static class ConfigurationFile
             return path;
         }
 
-        // The bundled files can be named as in the documentation, whatever the current directory is.
+        // Bundled files can be named by their documented paths from any working directory.
         if (path.StartsWith(OwnDirectory, StringComparison.Ordinal) && Locate(path, File.Exists) is { } own)
         {
             return own;

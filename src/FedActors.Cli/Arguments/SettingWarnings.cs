@@ -5,11 +5,11 @@ internal static class SettingWarnings
 {
     public static void Print(IEnumerable<IneffectiveSetting> settings) => ErrorLine.Warn(settings.Select(setting => $"{setting}"));
 
-    /// <param name="place">The name of a mode that simulates several runs and does not cross-validate them.</param>
+    /// <param name="place">The name of the calling mode, which simulates several runs and does not cross-validate them.</param>
     public static void OfValidation(FederationOptions options, string place) => ErrorLine.Warn(options is { Validation: not null, Study: null }
         ? [$"validation.folds has no effect in {place}. Simulate a single run to cross-validate it."] : []);
 
-    /// <summary>Reads a run file and warns about settings that have no effect in that command.</summary>
+    /// <summary>Reads a run file and warns about settings that have no effect in the given command.</summary>
     public static FederationOptions Read(SettingPlace place, ConfigSection root)
     {
         FederationOptions options = FederationReader.ReadAlone(root);

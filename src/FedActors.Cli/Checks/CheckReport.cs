@@ -1,7 +1,8 @@
 namespace FedActors.Cli.Checks;
 
 /// <summary>
-/// The result of <c>fedactors check</c>, also serialised as its JSON. A figure is null if the task failed before producing it.
+/// The result of <c>fedactors check</c>, also serialised as the command's JSON output. A value is null if the task failed
+/// before producing it.
 /// </summary>
 internal sealed record CheckReport
 {
@@ -19,7 +20,7 @@ internal sealed record CheckReport
 
     public required IReadOnlyList<CheckedTensor> Tensors { get; init; }
 
-    /// <summary>The bytes that this site downloads in one round, excluding headers.</summary>
+    /// <summary>The number of bytes that this site downloads in one round, excluding headers.</summary>
     public required long DownloadBytes { get; init; }
 
     public long? UploadBytes { get; init; }

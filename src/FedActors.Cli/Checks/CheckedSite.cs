@@ -53,7 +53,9 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
 
     public void Dispose() => Rows?.Dispose();
 
-    /// <summary>Combines the two files in the same way that a node combines its configuration with a run description.</summary>
+    /// <summary>
+    /// Combines the node's configuration with the run file, as a node combines its configuration with a run description.
+    /// </summary>
     private static CheckedSite Of(NodeOptions all, FederationOptions? run, string? dataSet)
     {
         NodeOptions node = all.WithDataSet(dataSet) ?? throw new UsageException(

@@ -3,8 +3,8 @@ namespace FedActors.Cli.Checks;
 /// <summary>Executes the first task of a run as a node would, without storing or sending anything.</summary>
 internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId centre)
 {
-    // A training loop that does not use task.batches() cannot stop early, so it is given this many times the limit before it is
-    // cancelled.
+    // A training loop that does not use task.batches() cannot stop early, so it is cancelled after the time limit multiplied by
+    // this factor.
     private const int PatienceFactor = 6;
 
     private readonly RunOptions _run = site.Options.Run;

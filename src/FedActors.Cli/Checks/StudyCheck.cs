@@ -11,7 +11,7 @@ namespace FedActors.Cli.Checks;
 /// </summary>
 internal static class StudyCheck
 {
-    /// <summary>Returns the node and the run, or null if the run is not a run of analyses.</summary>
+    /// <summary>Returns the options of the node and of the run, or null if the run does not compute analyses.</summary>
     public static (NodeOptions Node, FederationOptions Run)? Read(
         string file, string[] settings, string? runFile, string? dataSet)
     {

@@ -5,7 +5,7 @@ namespace FedActors.Cli.Cluster;
 /// <summary>Fetches the result of a run of analyses.</summary>
 internal static class ClusterResults
 {
-    // The longest outage to wait out. A seed node's restart or a failover takes less time.
+    // The longest outage that is tolerated. It exceeds the duration of a seed node's restart or a failover.
     private static readonly TimeSpan OutageMax = TimeSpan.FromMinutes(1), OutagePause = TimeSpan.FromMilliseconds(250);
 
     // The waiting state is printed only after this delay.

@@ -8,10 +8,13 @@ namespace FedActors.Cli.Cluster;
 /// </summary>
 internal static partial class RunSubmission
 {
-    // Settings that can be dropped for an earlier release, which has only one split method and one set of defaults.
+    // Settings that can be omitted for a seed node of an earlier release, which has only one split method and one set of
+    // defaults.
     private static readonly string[] Dispensable = ["data.split", "data.sent-defaults", "training.table-defaults"];
 
-    /// <summary>Submits the run, dropping each setting that the seed node does not know and the run does not use.</summary>
+    /// <summary>
+    /// Submits the run. A setting is omitted if the seed node does not recognise it and the run does not use it.
+    /// </summary>
     /// <exception cref="MalformedInputException">The run uses a setting that the seed node does not know.</exception>
     public static RunRow Send(FederationOptions run, Func<string, RunRow> send)
     {

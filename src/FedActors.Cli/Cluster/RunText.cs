@@ -14,7 +14,8 @@ internal static class RunText
             : null;
 
     /// <summary>
-    /// Rejects <c>--run</c> if it names a run other than the current one and the seed node is too old to support that.
+    /// Rejects <c>--run</c> if it names a run other than the current one and the seed node's release cannot select runs by
+    /// name.
     /// </summary>
     public static void RequireKnown(SeedStatus status, string run)
     {

@@ -105,7 +105,7 @@ internal static class ClusterTables
     private static void Print<TRows>(string name, TRows rows, System.Text.Json.Serialization.Metadata.JsonTypeInfo<TRows> type) => Console.Out.WriteLine($"{{\"{name}\":{JsonSerializer.Serialize(rows, type)}}}");
 
     /// <summary>
-    /// Lists a site's concurrent runs other than the one shown. If there are more than two, returns only their number.
+    /// Lists a site's concurrent runs other than the displayed run. If there are more than two, returns only their count.
     /// </summary>
     private static string OtherRuns(MemberRow member, string? shown) => member.ConcurrentRuns?.Where(run => run.RunId != shown).ToArray() switch
     {

@@ -5,7 +5,7 @@ namespace FedActors.Cli.Commands;
 /// <summary>The <c>fedactors provision</c> commands that manage members: issue, request, renew and revoke.</summary>
 internal static class KitCommands
 {
-    // A signing request has a few hundred bytes. The limit avoids reading a huge file that was named by mistake.
+    // A signing request is a few hundred bytes long. The limit avoids reading a huge file that was named by mistake.
     private const long RequestBytesMax = 1 << 20;
 
     public static readonly Option<int?> Days = Options.Count("--days", "The certificate's lifetime in days. Default: 30.");

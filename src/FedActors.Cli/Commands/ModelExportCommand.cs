@@ -155,7 +155,7 @@ internal static class ModelExportCommand
                 + $"{CommandText.Of("results", "--run", facts.Run, "--to", "DIR")} writes them all, and --model FILE exports one."),
         };
 
-    /// <summary>Fetches the trained tensors and adds the frozen ones from the run's initial model.</summary>
+    /// <summary>Fetches the trained tensors and adds the frozen tensors from the run's initial model.</summary>
     private static ModelPlace Fetch(ParseResult parsed, int? round, string file, bool needsTrees = false)
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);

@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary>Writes the adapter of a model as the folder that peft's <c>from_pretrained</c> loads.</summary>
+/// <summary>Writes a model's adapter as a directory that peft's <c>from_pretrained</c> can load.</summary>
 internal static class PeftExport
 {
     /// <param name="source">The model's origin, for error messages.</param>

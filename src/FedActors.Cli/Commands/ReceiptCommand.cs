@@ -7,7 +7,7 @@ internal static class ReceiptCommand
 {
     private const string Example = "fedactors receipt verify kits/berlin/state/receipts/round-000012-0123456789ab.json --kit kits/berlin";
 
-    // The record of the largest possible cohort has a few tens of megabytes.
+    // The maximum size of a receipt. The round record of the largest possible cohort is a few tens of megabytes.
     private const long ReceiptBytesMax = 64 << 20;
 
     private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", "Any kit of the federation, for its root "

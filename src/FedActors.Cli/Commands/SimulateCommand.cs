@@ -79,7 +79,7 @@ internal static class SimulateCommand
             [
                 $"{Repeat(summary.Seed)}   repeat the run, with identical results",
                 $"{Repeat(summary.Seed, "--report", $"runs/{scenario.Name}-report")}   with charts",
-                // The run command does not support regions: they are either simulated or separate clusters.
+                // "fedactors run" does not support regions. Regions are either simulated or deployed as separate clusters.
                 .. scenario.Cluster.Regions > 0 ? Array.Empty<string>() : [$"{CommandText.Of(["run", path, .. CommandText.Changes(overrides)])} "
                     + "  the same configuration in real time"],
             ],

@@ -70,7 +70,8 @@ internal static class StatusCommand
     }
 
     /// <summary>
-    /// Returns the exported model's round if the run has ended, the seed node has test rows, and that round is not the last.
+    /// Returns the round of the exported model, or null unless the run has ended, the seed node has test rows, and the exported
+    /// model is not from the last round.
     /// </summary>
     internal static RoundRow? BestOf(ClusterConnection connection, RunStatus? run, CentresSummary? centres) =>
         run is { Phase: "ended", MeasuredOn: "test" } && centres?.ExportedRound is { } round && round != run.Committed
@@ -181,7 +182,7 @@ internal static class StatusCommand
 
         foreach (RunStatus concurrent in status.Concurrent)
         {
-            // A run that has ended successfully gets one line; --run shows its details.
+            // A run that has ended successfully is summarised in one line; --run shows its details.
             List<string> own = [.. RunLines(concurrent, centres: null, best: null)];
             lines.Add(own[0]);
             lines.AddRange(own.Skip(1).Where(_ => concurrent is not { Phase: "ended", IsFailing: false }).Select(line => $"  {line}"));

@@ -124,7 +124,7 @@ internal sealed class DemoBoard
 
     public void HearNode(string site, JsonElement line)
     {
-        // A node's row counts its updates in both runs, but shows its state in the first run only.
+        // A node's table row counts the node's updates in both runs, but shows its state in the first run only.
         switch (Text(line, "event"))
         {
             case "started" or "connected" or "disconnected" when StudyOf(line) == Second: break;

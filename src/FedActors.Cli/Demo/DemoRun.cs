@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace FedActors.Cli.Demo;
 
 /// <summary>
-/// The demo's script: four nodes begin a run, a concurrent run starts, a fifth node joins, a node and then the leader are
+/// The demo's sequence: four nodes begin a run, a concurrent run starts, a fifth node joins, a node and then the leader are
 /// killed, and both runs continue. Disposal stops all processes.
 /// </summary>
 internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
@@ -144,7 +144,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         _processes[name].Kill();
     }
 
-    /// <summary>Waits for a condition or a timeout. Fails if a process exits that the demo has not killed.</summary>
+    /// <summary>Waits for a condition or a timeout. Fails if a process exits without having been killed by the demo.</summary>
     private void Until(Func<bool> happened, TimeSpan most, CancellationToken stop)
     {
         for (TimeSpan waited = TimeSpan.Zero; waited < most && !happened(); waited += Look)
@@ -158,7 +158,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         }
     }
 
-    /// <summary>Checks against the store that a run has lost no round and has continued.</summary>
+    /// <summary>Checks in the store that a run has lost no round and has resumed training.</summary>
     private void RequireSurvived(DemoStudy study, SeedClient seeds, CancellationToken stop)
     {
         int round = Math.Max(1, study.BeforeKill?.Round ?? 1);

@@ -30,7 +30,7 @@ internal sealed class DemoStudy(string name)
     /// <summary>The number of rounds committed since the seed node restarted.</summary>
     public int RoundsAfterKill => BeforeKill is null ? 0 : Round - (ResumedAfter ?? Round);
 
-    /// <summary>Completes with the reason when the run ends.</summary>
+    /// <summary>A task that completes when the run ends. Its result is the reason for ending.</summary>
     public Task<string> Ended => _ended.Task;
 
     public bool HasFailed { get; private set; }
@@ -41,7 +41,9 @@ internal sealed class DemoStudy(string name)
         _ended.TrySetResult(detail);
     }
 
-    /// <summary>Returns a clause that explains why the run did not survive the kills, or null if it survived.</summary>
+    /// <summary>
+    /// Returns a clause that explains why the run did not survive the killed processes, or null if it survived.
+    /// </summary>
     /// <param name="storedModel">
     /// The model that the store has for the round of <see cref="BeforeKill"/>, or null if that round is missing.
     /// </param>

@@ -1,6 +1,8 @@
 namespace FedActors.Cli.Failures;
 
-/// <summary>Validates output paths before any work is done, so that no result is lost because it cannot be written.</summary>
+/// <summary>
+/// Validates output paths before any work is done, so that an unwritable path cannot cause a result to be lost.
+/// </summary>
 internal static class OutputPlace
 {
     /// <summary>Checks that a report can be written to the directory, without creating anything.</summary>

@@ -10,11 +10,11 @@ internal enum PathKind
     File,
     Directory,
 
-    /// <summary>A file after <c>NAME=</c>.</summary>
+    /// <summary>A file path that follows <c>NAME=</c>.</summary>
     NamedFile,
 }
 
-/// <summary>What a shell offers for the value of an option or argument: fixed words, paths, or nothing.</summary>
+/// <summary>The completions that a shell offers for the value of an option or argument: fixed words, paths, or nothing.</summary>
 internal sealed record ValueCompletion(IReadOnlyList<string> Words, PathKind Paths)
 {
     /// <param name="placeholder">The value's name in the help, such as DIR or FILE.conf.</param>
@@ -29,12 +29,12 @@ internal sealed record ValueCompletion(IReadOnlyList<string> Words, PathKind Pat
         });
 }
 
-/// <summary>An option as a shell completes it.</summary>
-/// <param name="Value">Null for a flag.</param>
+/// <summary>The shell completion data for an option.</summary>
+/// <param name="Value">The completions for the option's value, or null for a flag.</param>
 internal sealed record OptionCompletion(string Name, string Summary, ValueCompletion? Value, bool IsRepeatable);
 
-/// <summary>A command as a shell completes it.</summary>
-/// <param name="Path">The words that lead to it, starting with "fedactors".</param>
+/// <summary>The shell completion data for a command.</summary>
+/// <param name="Path">The full command name, starting with "fedactors".</param>
 internal sealed record CommandCompletion(string Path, Command Command)
 {
     public IReadOnlyList<OptionCompletion> Options =>
@@ -51,7 +51,7 @@ internal sealed record CommandCompletion(string Path, Command Command)
     public ValueCompletion? Argument =>
         Command.Arguments.SingleOrDefault(argument => !argument.Hidden) is { } only ? ValueCompletion.Of(only, only.Name) : null;
 
-    /// <summary>Returns the command and all commands below it.</summary>
+    /// <summary>Returns the command and all its subcommands, recursively.</summary>
     public static IEnumerable<CommandCompletion> All(Command command, string path = "fedactors") =>
         command.Subcommands.SelectMany(inner => All(inner, $"{path} {inner.Name}")).Prepend(new CommandCompletion(path, command));
 }

@@ -13,11 +13,13 @@ internal static class HoconText
     public static string PathFrom(string directory, string file) =>
         Quoted(Path.GetRelativePath(directory, file).Replace(Path.DirectorySeparatorChar, '/'));
 
-    /// <summary>Returns one line for each <c>path=value</c>.</summary>
+    /// <summary>Returns one configuration line for each <c>path=value</c> setting.</summary>
     public static string Lines(IEnumerable<string> settings) =>
         string.Concat(settings.Select(setting => setting.Split('=', 2)).Select(parts => $"{parts[0]} = {parts[1]}\n"));
 
-    /// <summary>Parses a configuration that is not written yet. Its relative paths start at the current directory.</summary>
+    /// <summary>
+    /// Parses a configuration that has not been written to disk yet. Relative paths are resolved against the current directory.
+    /// </summary>
     public static ConfigSection Parse(string text, string source, IReadOnlyList<string> settings) => new(HoconDocument.ParseText(
         text, source, new HoconParseOptions { Overrides = settings, Environment = Environment.GetEnvironmentVariable }));
 }

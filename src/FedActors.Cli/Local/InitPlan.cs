@@ -3,7 +3,7 @@ namespace FedActors.Cli.Local;
 /// <summary>The run and the nodes' settings that <c>fedactors init</c> will write, validated in memory.</summary>
 internal sealed class InitPlan
 {
-    /// <summary>The file in its kit that a site reads if no table is given for it.</summary>
+    /// <summary>The name of the table file in a site's kit. The site reads this file if no table is given for it.</summary>
     public const string DefaultTable = "data.csv";
 
     private static readonly string[] NodePrefixes = ["node.", "data.csv.", "trainer."];
@@ -15,7 +15,7 @@ internal sealed class InitPlan
     private readonly string? _runFile;
     private readonly string[] _defaults, _runSettings;
 
-    /// <param name="name">The run's name, unless the run file or a setting names it.</param>
+    /// <param name="name">The run's name, used unless the run file or a setting specifies another name.</param>
     /// <param name="runFile">The user's own run file, or null.</param>
     /// <param name="settings">The settings of the run and of the nodes, as <c>path=value</c>.</param>
     public InitPlan(string name, IReadOnlyList<InitSite> sites, string? runFile, IReadOnlyList<string> settings)
@@ -43,10 +43,12 @@ internal sealed class InitPlan
 
     public FederationOptions Run { get; }
 
-    /// <summary>Whether the nodes need the run file, because it describes their data or names their script.</summary>
+    /// <summary>
+    /// Whether the nodes need the run file, which is the case if it describes their data or names their training script.
+    /// </summary>
     public bool NodesIncludeRun => !UsesTables || Run.Model.IsOfScript;
 
-    /// <summary>Returns the text of run.conf in that directory.</summary>
+    /// <summary>Returns the text of run.conf for the given directory.</summary>
     public string RunText(string directory) =>
         "# The first run of this federation. `fedactors settings` explains every setting.\n"
         + "# A run that has begun keeps its settings. To try others, also change the name.\n"
@@ -54,7 +56,7 @@ internal sealed class InitPlan
         + (_runFile is null ? "" : $"include required({HoconText.PathFrom(directory, _runFile)})\n")
         + HoconText.Lines(_runSettings);
 
-    /// <summary>Returns the lines that describe a site's data and policy in the node.conf of that kit.</summary>
+    /// <summary>Returns the lines that describe a site's data and policy in the given kit's node.conf.</summary>
     public string NodeText(InitSite site, string kit) =>
         (!UsesTables ? "" : "\n# This site's table. `fedactors data show FILE` shows how it is read.\n"
             + TableText(site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable))
@@ -63,7 +65,7 @@ internal sealed class InitPlan
         + "rules.\n# node.policy.approval = manual\n"
         + HoconText.Lines(NodeSettings);
 
-    /// <summary>Returns a node's data settings for the table with that quoted path.</summary>
+    /// <summary>Returns a node's data settings for a table, given the table's quoted path.</summary>
     public string TableText(string path) =>
         $"data {{ source = csv, csv.file = {path}{(NodesIncludeRun ? ", centres = 1" : "")} }}\n";
 
@@ -120,7 +122,9 @@ internal sealed class InitPlan
         }
     }
 
-    /// <summary>Rejects a run that would wait for ever for other sites, or would leave parts of its data unused.</summary>
+    /// <summary>
+    /// Rejects a run that would wait indefinitely for additional sites, or would leave some data partitions unused.
+    /// </summary>
     private void RequireSites()
     {
         string count = Figures.Count(Sites.Count, "site");

@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Local;
 
-/// <summary>A site as <c>fedactors init</c> is given it.</summary>
-/// <param name="File">The site's table as typed, or null if none is given.</param>
+/// <summary>A site argument of <c>fedactors init</c>.</summary>
+/// <param name="File">The path of the site's table as typed on the command line, or null if none is given.</param>
 internal sealed record InitSite(string Name, string? File)
 {
     /// <summary>Parses arguments of the form <c>NAME</c> or <c>NAME=FILE</c>.</summary>

@@ -5,7 +5,9 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
 {
     private const string FirstModel = "first.safetensors";
 
-    /// <summary>Writes into the federation's directory, which must be new or empty. A failure restores that state.</summary>
+    /// <summary>
+    /// Writes into the federation's directory, which must be new or empty. On failure, everything written is removed.
+    /// </summary>
     public void Write(CancellationToken stop)
     {
         bool existed = Directory.Exists(federation.Root);

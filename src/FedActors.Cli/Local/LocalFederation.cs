@@ -40,7 +40,9 @@ internal sealed record LocalFederation(string Root)
 
     public string ResultsOf(string run) => Path.Combine(Root, "results", SiteNames.IsName(run) ? run : FileNames.Distinct(run));
 
-    /// <summary>Reads every process's configuration, and checks that none listens beyond this machine.</summary>
+    /// <summary>
+    /// Reads every process's configuration, and checks that no process accepts connections from other machines.
+    /// </summary>
     /// <returns>The seed node's port, and the nodes' options in the order of <see cref="Sites"/>.</returns>
     public (int Port, IReadOnlyList<NodeOptions> Nodes) Validate()
     {
@@ -55,7 +57,7 @@ internal sealed record LocalFederation(string Root)
         var address = new Regex($"""(?<=(127\.0\.0\.1|localhost):){from}(?=")""", RegexOptions.None, TimeSpan.FromSeconds(1));
         string operatorFile = Path.Combine(OperatorKit, KitDirectory.ConfigurationFile(PeerRole.Operator));
 
-        // The seed node's file is last, so that an interrupted change can be repeated.
+        // Rewrite the seed node's file last, so that an interrupted change can be repeated.
         foreach (string file in (string[])[.. Sites.Select(NodeFileOf), operatorFile, SeedFile])
         {
             DurableFile.Write(file, address.Replace(File.ReadAllText(file), $"{to}"));

@@ -3,7 +3,7 @@ namespace FedActors.Cli.Local;
 /// <summary>The child processes of <c>fedactors up</c>. Disposal stops all of them.</summary>
 internal sealed class LocalProcesses(LocalFederation federation, UpProgress progress) : IDisposable
 {
-    // A seed node or node ends itself at most 10 s after it is asked to stop.
+    // A seed node or node exits at most 10 s after it is asked to stop.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(12);
 
     private readonly List<ChildProcess> _nodes = [], _seeds = [];
@@ -18,7 +18,7 @@ internal sealed class LocalProcesses(LocalFederation federation, UpProgress prog
     }
 
     /// <summary>
-    /// Describes a process that has exited, or a seed node that cannot lead and has no standby; otherwise null.
+    /// Returns a failure message if a process has exited, or if the seed node cannot lead and has no standby; otherwise null.
     /// </summary>
     public string? FindFailure() => _seeds.Concat(_nodes).FirstOrDefault(process => !process.IsRunning) is { } exited
         ? exited.DescribeExit(federation.LogOf(exited.Name))

@@ -43,7 +43,8 @@ internal static class RunChoice
         parsed.GetValue(RunFile) is { } file ? ConfigurationFile.Require(file) : null;
 
     /// <summary>
-    /// Returns the run's settings as <c>path=value</c>; none if the options choose neither a label nor an analysis.
+    /// Returns the run's settings as <c>path=value</c>. The list is empty if the options choose neither a label nor an
+    /// analysis.
     /// </summary>
     /// <exception cref="UsageException">The options contradict each other or are incomplete.</exception>
     public static IReadOnlyList<string> SettingsOf(ParseResult parsed)

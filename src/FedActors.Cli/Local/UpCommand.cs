@@ -6,7 +6,7 @@ namespace FedActors.Cli.Local;
 /// <summary><c>fedactors up</c>: runs the seed node and the nodes of a local federation until it is stopped.</summary>
 internal static class UpCommand
 {
-    // Longer than LocalProcesses needs to stop the nodes and then the seed node.
+    // The shutdown timeout. It exceeds the time that LocalProcesses needs to stop the nodes and then the seed node.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(30);
 
     private static readonly Option<bool> Exits = Options.Flag("--exit-when-run-ends",
@@ -76,7 +76,9 @@ internal static class UpCommand
         }
     }
 
-    /// <summary>Keeps a second <c>up</c> from changing the kits or starting duplicate nodes.</summary>
+    /// <summary>
+    /// Takes a lock that prevents a second <c>fedactors up</c> from changing the kits or starting duplicate nodes.
+    /// </summary>
     private static FileStream Lock(LocalFederation federation)
     {
         if (!File.Exists(federation.SeedFile))

@@ -2,16 +2,18 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Local;
 
-/// <summary>Polls a local federation: reports why a run waits, saves the results of ended runs, and detects failures.</summary>
+/// <summary>
+/// Polls a local federation: reports why a run is waiting, saves the results of ended runs, and detects failures.
+/// </summary>
 internal sealed class UpMonitor(
     LocalFederation federation, ClusterConnection connection, LocalProcesses processes, CancellationToken stop)
 {
-    // The key of the seed node's own waits, which no run can have.
+    // The key under which waiting for the seed node itself is tracked. No run can have this name.
     private const string Seed = "";
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    // Shorter waits are normal while the processes start.
+    // A wait is reported only after these delays, because shorter waits are normal while the processes start.
     private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(10), QuietStart = TimeSpan.FromSeconds(30);
 
     private readonly UpResults _results = new(federation, connection, stop);
@@ -51,7 +53,7 @@ internal sealed class UpMonitor(
             }
             catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
             {
-                // The seed node is starting, or has exited, which the next poll reports.
+                // The seed node is starting or has exited. The next poll reports an exit.
                 ShowWait(Seed, $"the seed node is not responding yet: {error.Message}");
             }
         }
@@ -72,11 +74,11 @@ internal sealed class UpMonitor(
         Dictionary<string, RunStatus> led =
             (status.Runs ?? [current]).DistinctBy(run => run.RunId).ToDictionary(run => run.RunId);
 
-        // The leader gives no state for the internal runs that compute column sums and folds.
+        // The leader reports no state for the internal runs that compute column sums and folds.
         RunRow[] stored = [.. connection.Ask(client => client.RunsAsync()).Where(row => row.State is not null)];
         foreach (RunRow row in stored.Where(row => row.State is "ended" or "failed" && !led.ContainsKey(row.RunId)))
         {
-            // A short run of the queue can end between two polls. Runs of earlier sessions already have their results.
+            // A short queued run can end between two polls. Results of runs from earlier sessions have already been saved.
             bool isOld =
                 !_seen.Contains(row.RunId) && (row.State == "failed" || Directory.Exists(federation.ResultsOf(row.RunId)));
             if (!isOld && !_finished.Contains(row.RunId))
@@ -107,7 +109,9 @@ internal sealed class UpMonitor(
         }
     }
 
-    /// <summary>Prints a reason for waiting once, if it lasts. Null means that the run is not waiting.</summary>
+    /// <summary>
+    /// Prints why a run is waiting, once and only if the wait persists. A null reason means that the run is not waiting.
+    /// </summary>
     private void ShowWait(string run, string? reason)
     {
         if (reason is null)

@@ -29,7 +29,7 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
                 Resignation ??= Field(entry, "reason");
             }
 
-            // Ctrl-C also reaches the child processes, which then log the loss of each other.
+            // Ctrl-C also reaches the child processes, which then log that their connections were lost.
             if (!_isClosed && !stop.IsCancellationRequested && IsShown(entry, isOfSeed))
             {
                 string text = SkippedRounds().Replace(Message(entry), "");
@@ -55,7 +55,8 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
     private static string Field(JsonElement entry, string name) =>
         entry.TryGetProperty(name, out JsonElement value) ? $"{value}" : "";
 
-    // The seed node's count of skipped round lines would be wrong here, because this class skips more.
+    // Matches the seed node's count of skipped round lines. That count would be wrong here, because this class skips additional
+    // lines.
     [GeneratedRegex(@"  \(\d+ rounds? before it not shown\)$")]
     private static partial Regex SkippedRounds();
 
@@ -64,7 +65,7 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
         // A node that starts before the seed node retries by itself.
         "not-connected" => false,
 
-        // UpMonitor reports these, and a run's waits only if they last.
+        // UpMonitor reports these events. It reports a waiting run only if the wait persists.
         "waiting" or "waits" or "stepped-down" when isOfSeed => false,
 
         // The operator's own commands already report the requests that the seed node refuses.

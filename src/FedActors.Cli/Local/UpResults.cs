@@ -5,10 +5,11 @@ namespace FedActors.Cli.Local;
 /// <summary>Prints how a run of a local federation has ended, and saves its model, result and report.</summary>
 internal sealed class UpResults(LocalFederation federation, ClusterConnection connection, CancellationToken stop)
 {
-    // Sites evaluate the final model after the run has ended. A site's policy may keep its scores back for good.
+    // Sites evaluate the final model after the run has ended. A site's policy may withhold its scores permanently, so the wait
+    // has a timeout.
     private static readonly TimeSpan ScoresMax = TimeSpan.FromSeconds(5), Interval = TimeSpan.FromMilliseconds(250);
 
-    /// <param name="isStaying">Whether the federation stays up for further runs.</param>
+    /// <param name="isStaying">Whether the federation keeps running for further runs.</param>
     public void Show(RunStatus run, bool isStaying)
     {
         CentresSummary? scores = run is { IsStudy: false, Committed: > 0 } ? AwaitScores(run) : null;

@@ -29,8 +29,8 @@ internal static class ClusterCard
     }
 
     /// <summary>
-    /// Whether the scales were computed from the sites' sums. A column that is 0 in all or nearly all rows has mean 0 and
-    /// deviation 1 in either case.
+    /// Whether the column scales were computed from the sites' sums. A column that is 0 in all or nearly all rows has mean 0
+    /// and standard deviation 1 whether or not they were.
     /// </summary>
     private static bool IsAgreed(Schema schema) => schema.Columns.All(column => column.HasCategories || column.Limit is not null)
         && schema.Columns.Any(column => column is { HasCategories: false } and not { Mean: 0, Deviation: 1 });

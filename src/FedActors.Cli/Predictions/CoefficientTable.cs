@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Predictions;
 
-/// <summary>Prints the coefficients of a trained regression on a table.</summary>
+/// <summary>Prints the coefficients of a regression model that was trained on a table.</summary>
 internal static class CoefficientTable
 {
     public static void Print(string path, ModelCard card)

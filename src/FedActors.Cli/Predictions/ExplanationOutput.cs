@@ -3,7 +3,7 @@ namespace FedActors.Cli.Predictions;
 /// <summary>Formats the explanations of <c>predict --explain</c> as CSV cells and as JSON.</summary>
 internal static class ExplanationOutput
 {
-    /// <summary>Returns the headers of the reasons, followed by those of the contributions.</summary>
+    /// <summary>Returns the headers of the reason columns, followed by the headers of the contribution columns.</summary>
     public static IEnumerable<string> Headers(ExplanationNames names) => names.Outcomes.Select(outcome => $"reasons({outcome})").Concat(
         names.Classes.Count <= 1 ? names.Columns.Select(column => $"SHAP({column})").Append("bias")
         : names.Classes.SelectMany(name => names.Columns.Select(column => $"SHAP({name}: {column})").Append($"bias({name})")));

@@ -31,7 +31,8 @@ internal static partial class HostProgram
     }
 
     /// <summary>
-    /// Returns the start settings for a child that exits when its standard input closes, and therefore when this process exits.
+    /// Returns the start settings for a child process. The child exits when its standard input closes, and therefore when this
+    /// process exits.
     /// </summary>
     public static ProcessStartInfo Start(string name, params IEnumerable<string> arguments)
     {

@@ -6,11 +6,12 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250), QuietMax = TimeSpan.FromSeconds(3), AwayMax = TimeSpan.FromMinutes(2);
 
-    // The number of polls for the sites' scores of the final model. Some sites never report, so later trials wait only for as
-    // many sites as reported before.
+    // The maximum number of polls for the sites' scores of the final model. Some sites never report, so later trials wait only
+    // for the number of sites that reported before.
     private const int JudgedLooksMax = 80;
 
-    // A diverging model fails every attempt, with exponential backoff. The limit keeps it from delaying the next trial.
+    // A diverging model fails every attempt, with exponential backoff. Limiting the attempts keeps such a trial from delaying
+    // the next one.
     private const int AttemptsMax = 5;
 
     // A timestamp in the run names keeps a repeated sweep from finding the runs of an earlier one.

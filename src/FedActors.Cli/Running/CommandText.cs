@@ -3,8 +3,8 @@ namespace FedActors.Cli.Running;
 internal static class CommandText
 {
     /// <summary>
-    /// The program name for printed commands. The launcher sets it to the path it was called by, so that the commands can be
-    /// pasted.
+    /// The program name for printed commands. The launcher sets it to the launcher's own invocation path, so that the commands
+    /// can be pasted.
     /// </summary>
     private static string Program => Environment.GetEnvironmentVariable("FEDACTORS_COMMAND") is { Length: > 0 } called ? Quote(called) : "fedactors";
 

@@ -60,7 +60,9 @@ internal sealed class ConcurrentSession(ParseResult parsed)
         return failed.Length == 0 ? ExitCode.Done : ExitCode.Failed;
     });
 
-    /// <summary>Opens an export for each run from that index on, and runs the simulation inside all of them.</summary>
+    /// <summary>
+    /// Opens an export for each run, starting at the given index, and runs the simulation while all exports are open.
+    /// </summary>
     private static SimulationResult[] Exported(
         IReadOnlyList<Scenario> runs, RunLog[] logs, int index, Func<SimulationResult[]> simulate)
     {

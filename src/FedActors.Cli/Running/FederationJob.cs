@@ -9,7 +9,7 @@ internal static class FederationJob
         RunDirectory directory = RunDirectory.Prepare(request, options.Name);
         if (directory.EpochsBefore is { } epochs && epochs != options.Run.Local.Epochs && !root.Section("training").HasValue("epochs"))
         {
-            // The run was started by a release with another default. Keep the value that it started with.
+            // The run was started by a release with a different default number of epochs. Keep the run's original value.
             root = ConfigurationLoader.Load(request.File, [.. request.Settings, $"training.epochs={epochs}"]);
             options = FederationReader.ReadAlone(root);
         }
@@ -101,7 +101,7 @@ internal static class FederationJob
     }
 }
 
-/// <param name="OutputDirectory">The directory for the run and its last model, or null for <c>runs/NAME</c>.</param>
+/// <param name="OutputDirectory">The directory for the run's store and last model, or null for <c>runs/NAME</c>.</param>
 /// <param name="Store">The address of a store shared between runs, or null for a store in <see cref="OutputDirectory"/>.</param>
 /// <param name="IsResumed">Whether to continue after existing rounds. If false, existing rounds are an error.</param>
 /// <param name="ReportDirectory">

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace FedActors.Cli.Running;
 
 /// <summary>
-/// <c>--progress</c>: writes the lines of a report's rounds.jsonl during the run, each with the total number of rounds in
-/// <c>rounds</c>.
+/// Implements <c>--progress</c>: writes the lines of a report's rounds.jsonl during the run. Each line also has the total
+/// number of rounds in its <c>rounds</c> property.
 /// </summary>
 internal sealed class ProgressFile : IDisposable
 {
@@ -26,7 +26,7 @@ internal sealed class ProgressFile : IDisposable
         }
     });
 
-    /// <summary>Writes an iteration of boosted trees as a round, with the properties that apply to it.</summary>
+    /// <summary>Writes a boosting iteration in the format of a round, omitting the properties that do not apply.</summary>
     public void Write(IterationReport report)
     {
         Guarded(() => Write(new JsonObject
@@ -44,7 +44,7 @@ internal sealed class ProgressFile : IDisposable
         _file.Write(Encoding.UTF8.GetBytes($"{row.ToJsonString()}\n"));
     }
 
-    /// <summary>A failure to write progress must not stop training, so it only ends the file.</summary>
+    /// <summary>A failure to write progress must not stop training, so it only stops further writes to the file.</summary>
     private void Guarded(Action write)
     {
         try

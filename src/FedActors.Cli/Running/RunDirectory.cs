@@ -27,8 +27,8 @@ internal sealed class RunDirectory
     public Schema? ColumnsBefore { get; private init; }
 
     /// <summary>
-    /// The tensors that the run has exchanged since it started, or null for a new run. Earlier releases also sent frozen
-    /// tensors.
+    /// The layout of the tensors that the run has exchanged since it started, or null for a new run. Earlier releases also sent
+    /// frozen tensors.
     /// </summary>
     public ModelShape? LayoutBefore { get; private init; }
 
@@ -150,7 +150,7 @@ internal sealed class RunDirectory
         return ModelCard.Read(SafetensorsReader.ReadNotes(file, model), model).Schema;
     }
 
-    /// <summary>Rejects a directory that contains files which do not belong to a run.</summary>
+    /// <summary>Rejects a directory that contains files other than a run's output.</summary>
     private static void RequireUnused(string path)
     {
         string? foreign = !Directory.Exists(path) ? null : Directory.EnumerateFileSystemEntries(path)

@@ -3,7 +3,8 @@ namespace FedActors.Cli.Running;
 /// <summary>The base class of commands that train. They print text or one JSON object, and optionally write a report.</summary>
 internal abstract class Session
 {
-    // The process must exit within two seconds of a signal. The remainder is reserved for printing and shutdown.
+    // The time that the work is given to stop. The process must exit within two seconds of a signal; the rest of that time is
+    // reserved for printing and shutdown.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.4);
 
     /// <exception cref="UsageException">The report directory is not writable. This is checked before the work starts.</exception>

@@ -1,6 +1,8 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>Gives all sites of this process the aggregator's own copy of the newest model, instead of reading one for each.</summary>
+/// <summary>
+/// Shares the aggregator's copy of the newest model with all sites in this process, instead of reading a copy for each site.
+/// </summary>
 /// <remarks>This is safe because the in-process aggregator never modifies a model after storing it.</remarks>
 internal sealed class SharedModels(IModelStore store) : IModelStore
 {

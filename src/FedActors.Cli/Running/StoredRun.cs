@@ -6,7 +6,7 @@ namespace FedActors.Cli.Running;
 /// </summary>
 internal sealed class StoredRun : ILocalJournal, IDisposable
 {
-    // The duration is arbitrary, because no other process can claim the lease while this one holds the store.
+    // The lease duration is arbitrary, because no other process can claim the lease while this process holds the store.
     private static readonly TimeSpan LeaseTime = TimeSpan.FromMinutes(1);
 
     private readonly SeedIncarnation _self = new("one-process", Guid.NewGuid());

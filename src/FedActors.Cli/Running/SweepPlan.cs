@@ -13,7 +13,7 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
 
     public bool IsOfTrees => Options.Study is not null;
 
-    /// <summary>What the length of a trial counts.</summary>
+    /// <summary>The unit of a trial's length: trees or rounds.</summary>
     public string Unit => IsOfTrees ? "tree" : "round";
 
     /// <exception cref="UsageException">A setting cannot be swept, or the metric does not apply.</exception>
@@ -62,7 +62,7 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
         }
     }
 
-    /// <summary>Reads a run of trees as its trials will, without opening any table.</summary>
+    /// <summary>Reads the options of a run of boosted trees in the same way as its trials, without opening any table.</summary>
     public static FederationOptions ReadTrees(ConfigSection root, bool isOnCluster)
     {
         FederationOptions options = isOnCluster ? FederationReader.Read(root) : FederationReader.ReadLocalStudy(root);
@@ -107,7 +107,8 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
     }
 
     /// <summary>
-    /// Returns why the metric does not suit the label, or null. This cannot be checked if only the sites have the data.
+    /// Returns why the metric does not suit the label, or null if it does. The check is skipped if only the sites have the
+    /// data.
     /// </summary>
     private static string? Unmeasurable(ModelMeasure? by, DataOptions data) =>
         by is { } measure && data.Source != DataSource.Declared && Contradictions.OfOtherKind(measure, data) is { } why ? $"--by is {measure.Name()}, but {why}" : null;

@@ -7,7 +7,10 @@ internal sealed class NamedColumns(IEnumerable<IReadOnlyDictionary<string, doubl
         [.. rows.SelectMany(row => row?.Keys ?? []).Distinct().OrderBy(label => label.StartsWith("train_", StringComparison.Ordinal) ? 2
             : label is "test_loss" or "test_accuracy" ? 1 : 0)];
 
-    /// <summary>On a narrow terminal, columns are omitted from the right. The first always stays.</summary>
+    /// <summary>
+    /// The headings with their ranks. On a narrow terminal, columns are omitted from the right, but the first column is always
+    /// kept.
+    /// </summary>
     public IEnumerable<(string Head, int Rank)> Heads => _labels.Select((label, place) => (label, place == 0 ? 0 : Math.Max(2, place)));
 
     public IEnumerable<string> Cells(IReadOnlyDictionary<string, double>? row) =>

@@ -97,7 +97,7 @@ internal enum ProgressKind
     /// <summary>No progress is shown, because a program reads the output.</summary>
     None,
 
-    /// <summary>Occasional lines, for logs and pipes.</summary>
+    /// <summary>Progress is printed as occasional lines, for logs and pipes.</summary>
     Lines,
 
     /// <summary>A display that is redrawn in place.</summary>

@@ -95,7 +95,8 @@ internal static class SiteScoreText
 internal static class ClusterText
 {
     /// <summary>
-    /// Counts the cluster members and locates the aggregator. Returns null if the federation has only non-member nodes.
+    /// Describes the number of cluster members and the aggregator's location. Returns null if the federation has only
+    /// non-member nodes.
     /// </summary>
     public static string? Summary(SeedStatus status) => status.Cluster is not { } members ? null
         : "cluster: " + string.Join(", ", members.GroupBy(member => (member.Role, member.Status)).Select(group =>

@@ -31,9 +31,9 @@ internal sealed record TrainingJob
     /// <summary>Returns the command that repeats the run. Without a summary, it is the command as originally given.</summary>
     public required Func<RunSummary?, string> RepeatCommand { get; init; }
 
-    /// <summary>Returns how to resume after a stop, given the number of committed rounds.</summary>
+    /// <summary>Returns instructions for resuming the run after a stop, given the number of committed rounds.</summary>
     public required Func<int, string> HowToGoOn { get; init; }
 
-    /// <summary>Returns the suggested commands after the run has finished, one for each line.</summary>
+    /// <summary>Returns the commands to suggest after the run has finished, one per line.</summary>
     public required Func<RunSummary, IReadOnlyList<string>> NextSteps { get; init; }
 }

@@ -24,7 +24,7 @@ internal static class SiteCommand
         SiteResultsCommand.Build(),
     };
 
-    /// <summary>Adds the options that select the node, and sets an action on its records.</summary>
+    /// <summary>Adds the options that select the node, and sets an action that operates on the site's records.</summary>
     public static DocumentedCommand AtSite(this DocumentedCommand command, Action<SiteRecords, ParseResult> action)
     {
         command.Add([Kit, Config, Options.Set, Options.Json]);
@@ -41,7 +41,7 @@ internal static class SiteCommand
         });
     }
 
-    /// <summary>Returns the command line that decides a request at the same node.</summary>
+    /// <summary>Returns the command line that records a decision on a request at the selected node.</summary>
     public static string LineFor(ParseResult parsed, string verb, RequestStatus request) => CommandText.Of(
     [
         "site", verb, request.ShortDigest,

@@ -28,7 +28,7 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
         {
             if (isNew && outcome.End.Reason == RunEndReason.Failed && request.Store is null)
             {
-                // Delete the failed run, because its rounds would block the corrected one.
+                // Delete the failed run, because its stored rounds would prevent the corrected run from starting.
                 Directory.Delete(directory.Path, recursive: true);
             }
 

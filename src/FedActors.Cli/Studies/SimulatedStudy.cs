@@ -2,11 +2,11 @@ using FedActors.Computations.InProcess;
 
 namespace FedActors.Cli.Studies;
 
-/// <summary>Runs a study in the simulated world that its file describes.</summary>
+/// <summary>Runs a study with the simulated network and faults that its run file describes.</summary>
 internal static class SimulatedStudy
 {
-    /// <param name="path">The run file, to which the world's files are relative.</param>
-    /// <param name="say">Receives the progress of trees.</param>
+    /// <param name="path">The path of the run file. Files named in the simulation settings are relative to it.</param>
+    /// <param name="say">Receives progress messages while boosted trees are trained.</param>
     public static (LocalStudy Study, SimulatedOutcome Simulated) Run(StudyFile file, string path, Action<string> say,
         CancellationToken stop)
     {

@@ -88,7 +88,9 @@ internal sealed class StudyFile
         ? Root.Error(TreeRun.PathOf(Root, error.Setting), error.Message)
         : StudyReader.Place(StudyReader.SectionOf(Root, analysis), error);
 
-    /// <summary>Returns the number of sites that one table is divided into, or null for one site for each key.</summary>
+    /// <summary>
+    /// Returns the number of sites that a single table is divided among, or null to create one site for each key value.
+    /// </summary>
     private int? CountOf(FederationOptions options)
     {
         (CsvOptions csv, PartitionKind kind) = (options.Data.Csv, options.Partition.Kind);
@@ -106,7 +108,8 @@ internal sealed class StudyFile
     }
 
     /// <summary>
-    /// Returns the error located at the first setting that names the column, or null if no setting names it literally.
+    /// Returns an error that points to the first setting that names the column, or null if no setting names the column
+    /// literally.
     /// </summary>
     private HoconException? Place(StudyPlan plan, string column, string problem)
     {

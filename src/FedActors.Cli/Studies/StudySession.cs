@@ -67,7 +67,7 @@ internal abstract class StudySession : Session
         return stop.IsRequested ? ExitCode.Interrupted : ExitCode.Failed;
     }
 
-    /// <summary>Prints the result, and then writes its files, so that a full disk does not lose it.</summary>
+    /// <summary>Prints the result before writing its files, so that the result is not lost if the disk is full.</summary>
     /// <param name="write">Writes the files, and returns lines that name them.</param>
     /// <returns>The exit code.</returns>
     protected int Show(JsonObject summary, LocalStudy study, byte[] bytes, Func<StudyResult, IReadOnlyList<string>> write)

@@ -3,7 +3,9 @@ using FedActors.Computations.InProcess;
 
 namespace FedActors.Cli.Studies;
 
-/// <summary>Follows the training of trees in this process: on the screen, in the progress file and in the exporters.</summary>
+/// <summary>
+/// Reports the progress of boosted trees trained in this process to the screen, the progress file and the exporters.
+/// </summary>
 internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, Action<string> say) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
@@ -12,7 +14,7 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, Action<s
     private long _shownAt = Stopwatch.GetTimestamp();
     private int _iteration;
 
-    /// <summary>Starts to follow a study. Returns null if it does not train trees.</summary>
+    /// <summary>Starts reporting a study's progress. Returns null if the study does not train trees.</summary>
     /// <param name="say">Receives at most one line every few seconds.</param>
     public static TreeProgress? Follow(LocalStudy study, ExportedRun run, string? progressPath, Action<string> say)
     {
