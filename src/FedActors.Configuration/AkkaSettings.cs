@@ -1,8 +1,8 @@
 namespace FedActors.Configuration;
 
 /// <summary>
-/// The <c>akka</c> section of a seed node or node. It accepts any Akka.NET setting except those that trust between cluster
-/// members depends on.
+/// The <c>akka</c> section of a seed node or node. It accepts any Akka.NET setting except those that secure the communication
+/// between cluster members.
 /// </summary>
 internal static class AkkaSettings
 {

@@ -2,10 +2,10 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration;
 
-/// <summary>A data set that a node offers under a name.</summary>
+/// <summary>A named data set that a node offers to runs.</summary>
 internal sealed record NamedDataSet(string Name, DataOptions Data, DataSetRules Rules);
 
-/// <summary>The rules of a node's data sets, and the section <c>node.data-sets</c>.</summary>
+/// <summary>Declares the rules of a node's data sets and the <c>node.data-sets</c> section.</summary>
 internal static class DataSetSettings
 {
     private const string Name = "data-sets";
@@ -114,7 +114,8 @@ internal static class DataSetSettings
     }
 
     /// <summary>
-    /// Whether a policy that requires privacy also sets a limit on it. The node's example-level budget counts as such a limit.
+    /// Whether a policy that requires differential privacy also limits the privacy loss. The node's example-level budget counts
+    /// as such a limit.
     /// </summary>
     private static bool IsBounded(SitePolicy policy, ExampleBudget? budget) =>
         policy is { PrivacyRequired: PrivacyUnit.None } or { EpsilonMax: not null } or { TotalEpsilonMax: not null } or { NoiseMin: not null }

@@ -12,7 +12,7 @@ internal static class FederationReader
         ["cluster", "devices", "network", "membership", "faults", "concurrent", "table"];
 
     /// <summary>
-    /// Reads a configuration that has no other reader. Simulator sections are skipped and unknown settings are rejected.
+    /// Reads a configuration that contains only a run. Simulator sections are skipped and unknown settings are rejected.
     /// </summary>
     public static FederationOptions ReadAlone(ConfigSection root)
     {
@@ -47,7 +47,8 @@ internal static class FederationReader
 
     /// <summary>
     /// Reads the settings that a node shares with the run. The node uses all of its data unless <c>data.centres</c> partitions
-    /// it. Run settings that a node does not use are still read and validated, so that one file can serve both.
+    /// it. Run settings that a node does not use are still read and validated, so that one file can configure both the run and
+    /// the node.
     /// </summary>
     internal static FederationOptions ReadForNode(ConfigSection root) => Read(root, FederationSettings.Defaults with { Data = FederationSettings.Defaults.Data with { Centres = 1, RunMayNameLabel = true } }, isNode: true);
 
@@ -122,8 +123,8 @@ internal static class FederationReader
         root.Section("run").HasValue("cohort") || options.Data.Centres >= options.Run.CohortSize ? options : options with { Run = options.Run with { CohortSize = options.Data.Centres } };
 
     /// <summary>
-    /// Identifies the initial weights and adopts their schema, because the weights are valid only for the column scaling that
-    /// they were trained with.
+    /// Computes the digest of the initial weights and adopts their schema, because the weights are valid only for the column
+    /// scaling that they were trained with.
     /// </summary>
     private static FederationOptions StartedFrom(FederationOptions options)
     {

@@ -6,7 +6,9 @@ internal static class HostSettings
 {
     private const int SeedsMax = 100;
 
-    /// <summary>A directory, relative to the file that sets it. The default is relative to the configuration file.</summary>
+    /// <summary>
+    /// A directory path, relative to the file that sets it. The default path is relative to the main configuration file.
+    /// </summary>
     public static SettingType<string> Place { get; } = Text with
     {
         Words = "directory",
@@ -64,7 +66,7 @@ internal static class HostSettings
     {
         foreach (string section in FederationReader.SimulatorSections)
         {
-            // Querying a name marks it as known.
+            // Querying a section's name marks the section as known, so that it is not rejected.
             root.HasValue(section);
         }
 

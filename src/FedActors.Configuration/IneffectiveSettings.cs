@@ -21,7 +21,7 @@ internal static class IneffectiveSettings
     /// <summary>
     /// Finds the ineffective settings of a run file. <c>fedactors run</c> reports simulator sections separately.
     /// </summary>
-    /// <param name="more">The caller's settings in addition to those of a run.</param>
+    /// <param name="more">The settings that the caller reads in addition to the run's settings.</param>
     /// <exception cref="HoconException">A setting with a strict scope is used outside that scope.</exception>
     public static IneffectiveSetting[] In(SettingPlace place, ConfigSection root, FederationOptions options, SettingFile? more = null) =>
         [.. Find([.. OfRun, .. place == SettingPlace.Run ? [] : OfWorld, .. more?.Settings ?? []], root, _ => new SettingUse(place, options, root))];
@@ -105,8 +105,8 @@ internal static class IneffectiveSettings
                 continue;
             }
 
-            // Defaults are accepted, because some files list every setting. In a node's or region's file, however, even a
-            // default may contradict the run.
+            // Default values are accepted, because some files list every setting. In a node's or region's file, however, even a
+            // default value may contradict the run.
             bool contradictsRun = use.Place is SettingPlace.Node or SettingPlace.Region && !scope.Has(use.Place);
             if (contradictsRun || !IsDefault(path, entry, root))
             {

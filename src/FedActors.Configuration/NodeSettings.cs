@@ -35,13 +35,15 @@ internal sealed record NodeOptions
 
     public int TrainingSlots { get; init; } = 1;
 
-    /// <summary>The rules for the data in <see cref="Federation"/>, and the defaults for those of <see cref="DataSets"/>.</summary>
+    /// <summary>
+    /// The rules for the data in <see cref="Federation"/>. They are also the default rules of the <see cref="DataSets"/>.
+    /// </summary>
     public DataSetRules Rules { get; init; } = new();
 
     /// <summary>The data sets that runs can select by name.</summary>
     public IReadOnlyList<NamedDataSet> DataSets { get; init; } = [];
 
-    /// <summary>Whether the file has a <c>data</c> section. Runs that do not name a data set use it.</summary>
+    /// <summary>Whether the file has a <c>data</c> section, which is used by runs that do not name a data set.</summary>
     public bool HasDefaultDataSet { get; init; } = true;
 
     public int ReceiptsMax { get; init; } = 10_000;

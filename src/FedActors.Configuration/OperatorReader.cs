@@ -25,7 +25,7 @@ internal static class OperatorReader
         var options = new OperatorOptions(HostSettings.Place.Read(section, "kit", "."), HostSettings.Addresses.Read(section, "seeds", []), isSeed ? "environment" : HostSettings.Proxy.Read(section, "proxy", "environment"));
         if (name == OperatorSection)
         {
-            // In the file of a seed node or node, that process validates the other settings.
+            // If the file belongs to a seed node or node, that process validates the remaining settings.
             root.RejectUnknown();
         }
         else if (isSeed && HostSettings.AddressOrNull.Read(section, "advertise", null) is { } own)

@@ -15,8 +15,8 @@ internal sealed record SeedOptions
     public bool IsRehearsal { get; init; }
 
     /// <summary>
-    /// The same file read with the defaults of earlier releases, for resuming a run that started with them; null if the
-    /// defaults do not differ.
+    /// The same file read with the defaults of earlier releases, for resuming a run that started with those defaults; null if
+    /// the defaults do not differ.
     /// </summary>
     public FederationOptions? WithEarlierDefaults { get; init; }
 
@@ -71,8 +71,8 @@ internal static class SeedReader
     {
         SeedOptions options = SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults with { Akka = AkkaSettings.Read(root) });
 
-        // A region takes its training settings from the parent run. Newer defaults would only change the identity of its stored
-        // runs.
+        // A region takes its training settings from the parent run. Applying newer defaults would have no effect except to
+        // change the identity of the region's stored runs.
         if (root.HasValue("data.sql.query"))
         {
             throw root.Error("data.sql.query", SqlSettings.OnlyAtSites);

@@ -12,7 +12,8 @@ internal static class TableTraining
     public const int Epochs = 5;
 
     /// <summary>
-    /// The learning rate of classifiers without hidden layers. They cannot diverge, and a high rate learns rare classes sooner.
+    /// The learning rate of classifiers without hidden layers. Such models cannot diverge, and a high rate lets them learn rare
+    /// classes sooner.
     /// </summary>
     public const double LearningRate = 0.3;
 
@@ -21,7 +22,7 @@ internal static class TableTraining
 
     /// <summary>
     /// Returns the defaults for a run file. If only the sites know the kind of data, the table defaults apply until the sites
-    /// report it.
+    /// report the kind.
     /// </summary>
     public static FederationOptions Usual(ConfigSection root)
     {
@@ -42,7 +43,8 @@ internal static class TableTraining
     }
 
     /// <summary>
-    /// Returns the defaults that earlier releases applied to a seed node's file. Runs that started with them keep them.
+    /// Returns the defaults that earlier releases applied to a seed node's file. A run that started with these defaults keeps
+    /// them.
     /// </summary>
     public static FederationOptions EarlierForSeed(ConfigSection root) => MayHaveTables(root) ? ForTables(root) : FederationSettings.Defaults;
 
@@ -69,7 +71,8 @@ internal static class TableTraining
     }
 
     /// <summary>
-    /// Returns the run with the defaults under which it has committed rounds: either the table defaults or the general ones.
+    /// Returns the run's options with the defaults that were in effect for its committed rounds: either the table defaults or
+    /// the general defaults.
     /// </summary>
     public static FederationOptions AsBegun(FederationOptions run, RegisteredRun known)
     {
@@ -91,7 +94,8 @@ internal static class TableTraining
 
     /// <summary>
     /// Returns the table defaults. The general defaults apply instead if extra epochs would spend privacy budget or the
-    /// strategy has no epochs. They also apply if the file sets the epochs, so that runs of earlier releases resume unchanged.
+    /// strategy has no epochs. The general defaults also apply if the file sets the epochs, so that runs of earlier releases
+    /// resume unchanged.
     /// </summary>
     private static FederationOptions ForTables(ConfigSection root)
     {

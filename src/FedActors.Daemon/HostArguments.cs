@@ -7,7 +7,7 @@ internal sealed record HostArguments
     /// <summary>Overrides for the configuration file, as <c>path=value</c>.</summary>
     public IReadOnlyList<string> Settings { get; private init; } = [];
 
-    /// <summary>Whether the process exits when its standard input closes, which happens when its parent dies.</summary>
+    /// <summary>Whether the process exits when its standard input closes, which happens when its parent process exits.</summary>
     public bool EndsWithParent { get; private init; }
 
     public bool WantsHelp { get; private init; }

@@ -1,7 +1,8 @@
 namespace FedActors.Daemon;
 
 /// <summary>
-/// Explains to operators why a run is not progressing, or how it ended. Every kind must also state what they can do.
+/// Explains to operators why a run is not progressing, or how it ended. Every kind of notice must also state what operators can
+/// do.
 /// </summary>
 internal abstract record RunNotice
 {
@@ -82,7 +83,7 @@ internal abstract record RunNotice
         public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
-    /// <param name="Holder">The run that is currently using the privacy budget.</param>
+    /// <param name="Holder">The name of the run that is currently using the privacy budget.</param>
     public sealed record WaitsForTurn(string Holder, string Population) : RunNotice
     {
         public override string Cause => $"waiting for run {Holder}, which spends the same privacy budget (population "
@@ -93,8 +94,10 @@ internal abstract record RunNotice
     }
 
     /// <summary>Too few nodes can take part, and some connected nodes are configured for another model.</summary>
-    /// <param name="Missing">The cause that states how many nodes are missing.</param>
-    /// <param name="Site">One of the <paramref name="Count"/> sites that refuse; <paramref name="Reason"/> is its reason.</param>
+    /// <param name="Missing">The clause that states how many nodes are missing.</param>
+    /// <param name="Site">
+    /// One of the <paramref name="Count"/> sites that refuse the model; <paramref name="Reason"/> is that site's reason.
+    /// </param>
     public sealed record ModelRefused(string Missing, int Count, string Site, string Reason) : RunNotice
     {
         public override string Cause => $"{Missing}. {(Count == 1 ? "1 node refuses" : $"{Count} nodes refuse")} the run's "
@@ -127,7 +130,7 @@ internal abstract record RunNotice
             + "nodes" : $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
-    /// <summary>The run has enough sites to begin, but further sites have not yet decided on it.</summary>
+    /// <summary>The run has enough sites to begin, but other sites have not yet accepted or declined it.</summary>
     public sealed record DecisionsPending(int Here) : RunNotice
     {
         public override string Cause => "waiting for sites to approve or reject the run";
@@ -216,7 +219,7 @@ internal abstract record RunNotice
             + "`fedactors stop --run NAME` ends the run";
     }
 
-    /// <summary>A region whose parent run has no leader or is unreachable.</summary>
+    /// <summary>This federation is a region, and its parent run has no leader or is unreachable.</summary>
     public sealed record NothingAbove(string Reason) : RunNotice
     {
         public override string Cause => $"waiting for the parent run: {Reason}";
@@ -225,7 +228,7 @@ internal abstract record RunNotice
             + "joins automatically";
     }
 
-    /// <summary>A region between two rounds of its parent run.</summary>
+    /// <summary>This federation is a region, and is waiting for the next round of its parent run.</summary>
     public sealed record AboveIsBusy(int? HandedUp) : RunNotice
     {
         public override string Cause => HandedUp is { } round ? $"the region has sent the sum of round {round} to the parent "
@@ -267,7 +270,7 @@ internal abstract record RunNotice
         /// <summary>The advice for a run of analyses that has failed.</summary>
         public const string StudyAgain = "Correct the cause and start the run under a new name.";
 
-        /// <summary>The failure text for sites. It omits the reason, which may quote another site.</summary>
+        /// <summary>The failure message sent to sites. It omits the reason, which may quote another site's message.</summary>
         public const string FailureForSites = "it has failed; the operators can see the reason";
 
         public override string Cause => $"it has {(IsFailure ? "failed" : "ended")}: {End.Detail.TrimEnd('.')}";

@@ -15,7 +15,8 @@ internal sealed class StopRequest : IDisposable
     private int _count;
 
     /// <summary>
-    /// Creates a request for a member hosted in another program. It handles no signals and never ends the process.
+    /// Creates a stop request for a seed node or node hosted in another program. The request handles no signals and never ends
+    /// the process.
     /// </summary>
     public StopRequest()
     {
@@ -80,7 +81,7 @@ internal sealed class StopRequest : IDisposable
         return _requested.Task.Result;
     }
 
-    /// <returns>Whether a stop was requested within that time.</returns>
+    /// <returns>Whether a stop was requested before the timeout.</returns>
     public bool Wait(TimeSpan most) => ((IAsyncResult)_requested.Task).AsyncWaitHandle.WaitOne(most);
 
     public void Dispose()

@@ -10,7 +10,7 @@ public static class AkkaMessages
     /// Allows messages of these types to be sent between cluster members as JSON. Register the same types on both sides:
     /// unregistered types are neither sent nor deserialised.
     /// </summary>
-    /// <param name="akka">The actor system.</param>
+    /// <param name="akka">The actor system's configuration builder.</param>
     /// <param name="types">JSON-serialisable records with distinct type names.</param>
     public static AkkaConfigurationBuilder WithMessages(this AkkaConfigurationBuilder akka, params Type[] types)
     {

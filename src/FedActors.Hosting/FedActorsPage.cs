@@ -10,9 +10,9 @@ public static class FedActorsPage
 {
     /// <summary>
     /// Maps the dashboard. Its content depends on the member's certificate: a node shows its own site and the run's progress,
-    /// and a seed node shows all sites. A node also shows its requests and its disclosure log, read-only, at <c>site</c> below
-    /// the path. Control access with <c>RequireAuthorization</c> or <c>AllowAnonymous</c>; without either, only authenticated
-    /// users are served.
+    /// and a seed node shows all sites. A node also shows its requests and its disclosure log, read-only, at the subpath
+    /// <c>site</c>. Control access with <c>RequireAuthorization</c> or <c>AllowAnonymous</c>; without either, only
+    /// authenticated users are served.
     /// </summary>
     /// <param name="app">The web application, whose services must include a node or a seed node.</param>
     /// <param name="pattern">The dashboard's path.</param>

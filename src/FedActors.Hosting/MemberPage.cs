@@ -70,8 +70,8 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
     public void Dispose() => _transport?.Dispose();
 
     /// <summary>
-    /// Returns the dashboard's source. If the user is not authorised or the member has not started, writes an error response
-    /// and returns null.
+    /// Returns the dashboard's data source. If the user is not authorised or the member has not started, writes an error
+    /// response and returns null.
     /// </summary>
     private async Task<SeedPage?> AdmitAsync(HttpContext context)
     {

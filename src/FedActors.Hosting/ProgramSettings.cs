@@ -39,8 +39,8 @@ internal static partial class ProgramSettings
     private static string Letters(string name) => string.Concat(name.Where(letter => letter is not ('-' or '_')));
 
     /// <summary>
-    /// Converts the name of an undeclared setting, such as one of Akka's, from PascalCase to kebab-case. Lower-case names are
-    /// kept.
+    /// Converts the name of an undeclared setting, such as an Akka.NET setting, from PascalCase to kebab-case. Lower-case names
+    /// are unchanged.
     /// </summary>
     private static string Name(string key) => char.IsUpper(key[0]) ? Humps().Replace(key, "$1-$2").ToLowerInvariant() : key;
 

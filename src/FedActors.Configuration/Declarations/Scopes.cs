@@ -1,6 +1,6 @@
 namespace FedActors.Configuration.Declarations;
 
-/// <summary>The scopes that declarations combine with <c>&amp;</c> and <c>|</c>.</summary>
+/// <summary>The common setting scopes, which declarations combine with <c>&amp;</c> and <c>|</c>.</summary>
 internal static class Scopes
 {
     public static SettingScope Everywhere { get; } = SettingScope.Of(SettingPlace.AnyFile);
@@ -11,11 +11,11 @@ internal static class Scopes
     /// <summary>Settings that a region decides for its own rounds.</summary>
     public static SettingScope RunOrRegion { get; } = SettingScope.Of(SettingPlace.RunFile | SettingPlace.Region);
 
-    /// <summary>Settings about timeouts and lost connections, which cannot occur within one process.</summary>
+    /// <summary>Settings for timeouts and lost connections. They do not apply to a single-process run.</summary>
     public static SettingScope OverNetwork { get; } =
         SettingScope.Of(SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Start | SettingPlace.Region);
 
-    /// <summary>Settings of the processes that train.</summary>
+    /// <summary>Settings of the processes that train models.</summary>
     public static SettingScope Trainers { get; } = SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Node);
 
     public static SettingScope Nodes { get; } = SettingScope.Of(SettingPlace.Node);
@@ -34,7 +34,10 @@ internal static class Scopes
     public static SettingScope When<T>(string path, Func<FederationOptions, T?> get, params T[] values)
         where T : struct, Enum => When(Either(path, values), options => get(options) is { } value && values.Contains(value));
 
-    /// <summary>A scope that holds if a setting outside the run's options has one of the given values.</summary>
+    /// <summary>
+    /// A scope that holds if the setting at the given path, which is not part of the run's options, has one of the given
+    /// values.
+    /// </summary>
     public static SettingScope Written<T>(string path, T usual, params T[] values)
         where T : struct, Enum => SettingScope.When(Either(path, values), use => values.Contains(use.Root.Choice(path, usual)));
 

@@ -35,7 +35,9 @@ internal sealed record SettingFile(string Name, string Head, IReadOnlyList<Setti
 {
     public IEnumerable<(string Path, SettingEntry Entry)> Settings => Entries.SelectMany(entry => entry.Settings);
 
-    /// <summary>Wraps text at <paramref name="width"/> columns. Text that contains line breaks is split only at those.</summary>
+    /// <summary>
+    /// Wraps text at <paramref name="width"/> columns. Text that contains line breaks is split only at those line breaks.
+    /// </summary>
     public static IEnumerable<string> Lines(string text, int width)
     {
         if (text.Contains('\n', StringComparison.Ordinal))

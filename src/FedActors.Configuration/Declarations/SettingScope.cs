@@ -22,7 +22,7 @@ internal enum SettingPlace
 }
 
 /// <summary>
-/// A parsed configuration and the place where it is used. If several places are given, it may be used in any of them.
+/// A parsed configuration and the kind of file that it is used as. If several kinds are given, it may be used as any of them.
 /// </summary>
 internal sealed record SettingUse(SettingPlace Place, FederationOptions Options, ConfigSection Root);
 
@@ -44,12 +44,12 @@ internal sealed record SettingScope(IReadOnlyList<(SettingPlace Places, SettingC
     ];
 
     /// <summary>
-    /// Whether using the setting outside its scope is an error. Settings that earlier releases accepted there only cause a
+    /// Whether using the setting outside its scope is an error. If earlier releases accepted such use, it causes only a
     /// warning.
     /// </summary>
     public bool IsStrict { get; init; }
 
-    /// <summary>Returns a sentence that suggests what to do instead, or null if the scope is explanation enough.</summary>
+    /// <summary>Returns a sentence that suggests an alternative, or null if stating the scope is sufficient.</summary>
     public Func<SettingUse, string?>? Advice { get; init; }
 
     public SettingScope Strictly => this with { IsStrict = true };

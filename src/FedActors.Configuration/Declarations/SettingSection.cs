@@ -58,7 +58,9 @@ internal sealed class SettingSection<TOptions>
     /// <summary>Declares a list of sections, which is empty by default.</summary>
     /// <param name="item">The settings of each section.</param>
     /// <param name="usual">The default values of each section.</param>
-    /// <param name="brief">Reads a shorthand that uses one section instead of the list; null if there is no shorthand.</param>
+    /// <param name="brief">
+    /// Reads the shorthand form, which is a single section instead of a list; null if there is no shorthand.
+    /// </param>
     public SettingSection<TOptions> List<TItem>(
         string name, SettingSection<TItem> item, TItem usual, Func<TOptions, IReadOnlyList<TItem>> get, string sentence,
         Func<ConfigSection, string, IReadOnlyList<TItem>>? brief = null, [CallerArgumentExpression(nameof(get))] string property = "") => Add(new Step(
@@ -93,7 +95,7 @@ internal sealed class SettingSection<TOptions>
     public SettingSection<TOptions> Then(Func<ConfigSection, TOptions, TOptions> complete) => Add(new Step(null, complete, (_, _, _) => new JsonObject(), null));
 
     /// <summary>Declares settings whose names are known only at read time, such as those of strategies.</summary>
-    /// <param name="write">Writes all of the settings, or only those in the run identity.</param>
+    /// <param name="write">Writes all of the settings, or only those that are part of the run identity.</param>
     /// <param name="describe">Describes the settings that are known in advance.</param>
     public SettingSection<TOptions> Several(
         Func<ConfigSection, TOptions, TOptions> read, Func<TOptions, bool, JsonObject> write, Func<IReadOnlyList<SettingEntry>> describe) => Add(new Step(
@@ -104,18 +106,20 @@ internal sealed class SettingSection<TOptions>
         Add(new Step(name, (_, options) => options, (options, _, _) => write(options), null) { Counts = _ => true });
 
     /// <summary>
-    /// Includes the last setting in the run identity even at its default value. Use it only for settings that existing
-    /// identities already include that way.
+    /// Includes the most recently declared setting in the run identity even at its default value. Use it only for settings that
+    /// existing identities already include at their default.
     /// </summary>
     public SettingSection<TOptions> CountsAlways() => CountsWhen(_ => true);
 
     /// <summary>
-    /// Excludes the last setting from the run identity. It must not affect committed rounds, because a run can resume with a
-    /// different value.
+    /// Excludes the most recently declared setting from the run identity. The setting must not affect committed rounds, because
+    /// a run can resume with a different value.
     /// </summary>
     public SettingSection<TOptions> CountsNever() => CountsWhen(_ => false);
 
-    /// <summary>Includes the last setting or section in the run identity if <paramref name="counts"/> returns true.</summary>
+    /// <summary>
+    /// Includes the most recently declared setting or section in the run identity if <paramref name="counts"/> returns true.
+    /// </summary>
     public SettingSection<TOptions> CountsWhen(Func<TOptions, bool> counts)
     {
         _steps[^1] = _steps[^1] with { Counts = options => counts(options) };

@@ -22,7 +22,9 @@ internal sealed record DataSetRules
     /// <summary>The additional permissions granted to analyses. They also apply without a policy.</summary>
     public SitePermissions Permissions { get; init; }
 
-    /// <summary>The example-level privacy budget across all tasks. If null, the ledger is still kept but has no limit.</summary>
+    /// <summary>
+    /// The example-level privacy budget across all tasks. If null, privacy spending is still recorded but is not limited.
+    /// </summary>
     public ExampleBudget? ExampleBudget { get; init; }
 
     /// <summary>Whether losses are reported even if a task uses example-level privacy.</summary>
@@ -34,6 +36,6 @@ internal sealed record DataSetRules
 
 internal enum ApprovalMode { Automatic, Manual }
 
-/// <summary>A site's example-level privacy budget across all tasks that it ever accepts.</summary>
+/// <summary>A site's lifetime budget for example-level privacy, across all tasks.</summary>
 /// <param name="Delta">The delta at which epsilon is computed, in (0, 1). It is set by the site, not by the task.</param>
 internal sealed record ExampleBudget(double EpsilonMax, double Delta);

@@ -3,24 +3,25 @@ using FedActors.Analyses.TreeFiles;
 namespace FedActors.Configuration.Options;
 
 /// <summary>
-/// The trees of <c>model.from</c>. A store keeps them as a blob with the model's JSON, because the stored form of a model file
-/// omits the names of its columns.
+/// The trees loaded from <c>model.from</c>. A store keeps them as a blob of the model's JSON, because the stored form of a
+/// model file omits the column names.
 /// </summary>
 internal static class EarlierTrees
 {
-    /// <summary>Reads the file to obtain the digest of its blob.</summary>
+    /// <summary>Reads the model file to obtain the digest of the blob that stores it.</summary>
     /// <exception cref="MalformedInputException">The file is missing or has another kind of model.</exception>
     public static StartingModel Identify(StartingModel from) => from.Digest is null ? from.With(BlobOf(from).Digest()) : from;
 
     /// <summary>
-    /// Returns the name by which sites know the model. The blob's digest would let them download its node statistics.
+    /// Returns the model's name as sent to sites. It is not the blob's digest, which would let sites download the statistics of
+    /// the tree nodes.
     /// </summary>
     public static string PublicNameOf(StartingModel from) => Sha256Digest.Of(Encoding.UTF8.GetBytes($"{from}")).Short;
 
     /// <inheritdoc cref="Identify"/>
     public static TensorFile BlobOf(StartingModel from) => TensorFile.Of(QueryBlob.Pack(JsonOf(from)));
 
-    /// <summary>Creates the seed node's half of a study, with the trees that it continues from, if any.</summary>
+    /// <summary>Creates the seed node's side of a study, including any earlier trees that training continues from.</summary>
     /// <exception cref="MalformedInputException">
     /// The earlier model is unreadable, or the settings do not fit the columns.
     /// </exception>

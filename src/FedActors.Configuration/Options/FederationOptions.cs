@@ -4,8 +4,8 @@ namespace FedActors.Configuration.Options;
 internal sealed record FederationOptions
 {
     /// <summary>
-    /// Runs with <c>model.settings</c> require <see cref="ScriptKind"/>. This excludes nodes of earlier releases, which would
-    /// ignore those settings.
+    /// The trainer kinds of external processes. Runs with <c>model.settings</c> require <see cref="ScriptKind"/>, which
+    /// excludes nodes of earlier releases, because they would ignore those settings.
     /// </summary>
     public const string ProcessKind = "process", ScriptKind = "script-with-settings";
 
@@ -37,7 +37,8 @@ internal sealed record FederationOptions
     public ValidationPlan? Validation { get; init; }
 
     /// <summary>
-    /// Whether <see cref="ForStudyOf"/> decides on secure aggregation, because the analysis run's file does not set it.
+    /// Whether the analysis run's file leaves secure aggregation unset, so that <see cref="ForStudyOf"/> decides whether to
+    /// enable it.
     /// </summary>
     public bool MasksByDefault { get; init; }
 
@@ -53,10 +54,13 @@ internal sealed record FederationOptions
 
     public TrainerOptions Trainer { get; init; } = new();
 
-    /// <summary>Null if this process trains for all sites.</summary>
+    /// <summary>The site that this process trains for, or null if it trains for all sites.</summary>
     public LocalSite? Site { get; init; }
 
-    /// <summary>The training settings that the file sets explicitly, even to their defaults, named as in a task.</summary>
+    /// <summary>
+    /// The training settings that the file sets explicitly, even to their defaults. The names are those used in a training
+    /// task.
+    /// </summary>
     public IReadOnlyList<string> StatedTraining { get; init; } = [];
 
     public DataOptions Data { get; init; } = new();
@@ -78,7 +82,7 @@ internal sealed record FederationOptions
     /// <summary>The number of threads to use on this machine; at least 1.</summary>
     public int ThreadCount => Threads == 0 ? Environment.ProcessorCount : Threads;
 
-    /// <summary>The kind of trainer that the run's tasks require. Nodes announce the kind that they have.</summary>
+    /// <summary>The kind of trainer that the run's tasks require. Each node announces its own trainer kind.</summary>
     public string TrainerKind
     {
         get => field ?? (DrawsUpdates ? "synthetic" : !Model.IsOfProcess ? "managed" : Model.HasScriptInputs ? ScriptKind : ProcessKind);
@@ -88,8 +92,8 @@ internal sealed record FederationOptions
     public bool DrawsUpdates => SyntheticTraining || Model.Kind == ModelKind.None;
 
     /// <summary>
-    /// Whether the sites negotiate a schema. This requires that they hold the data, that the run has no complete schema, and
-    /// that it does not use differential privacy, which column sums would violate.
+    /// Whether the sites negotiate a schema. They do so only if they hold the data, the run has no complete schema, and the run
+    /// does not use differential privacy, which column sums would violate.
     /// </summary>
     public bool SitesAgreeOnColumns =>
         this is { Data: { Source: DataSource.Declared, Schema: null or { IsScaled: false } }, DrawsUpdates: false, Run: { Privacy: null, Local.ExamplePrivacy: null } };

@@ -24,11 +24,11 @@ internal sealed record ModelOptions
     public StartingModel? From { get; init; }
 
     /// <summary>
-    /// The settings of <c>model.trees</c>. The label and the other settings that all models share are not set here.
+    /// The settings of <c>model.trees</c>. They exclude the label and the other settings that are common to all models.
     /// </summary>
     public TreeOptions Trees { get; init; } = NoTrees;
 
-    /// <summary>The declared levels of categories and classes for trees, by column.</summary>
+    /// <summary>For boosted trees, the declared levels of each categorical column and of the label, by column name.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> TreeLevels { get; init; } =
         System.Collections.ObjectModel.ReadOnlyDictionary<string, IReadOnlyList<string>>.Empty;
 
@@ -120,7 +120,7 @@ internal sealed record TrainerOptions
 {
     public string Python { get; init; } = "python3";
 
-    /// <summary>This site's own settings for the script, as a JSON object. They override the run's.</summary>
+    /// <summary>This site's own settings for the script, as a JSON object. They override the run's script settings.</summary>
     public string Settings { get; init; } = ModelOptions.NoSettings;
 
     public IReadOnlyList<string> Arguments { get; init; } = [];

@@ -50,10 +50,10 @@ internal enum PartitionKind { Iid, Dirichlet, InnerDirichlet, Pathological, Shar
 /// <summary>The distribution of site sizes for <c>partition.kind = quantity</c>.</summary>
 internal enum SizeDistribution
 {
-    /// <summary>Sizes proportional to exp(sigma z), where z is standard normal.</summary>
+    /// <summary>Site sizes are proportional to exp(sigma * z), where z is standard normal.</summary>
     LogNormal,
 
-    /// <summary>Sizes proportional to rank^-exponent: a few large sites and a long tail of small ones.</summary>
+    /// <summary>Site sizes are proportional to rank^-exponent: a few large sites and a long tail of small ones.</summary>
     PowerLaw,
 
     /// <summary>Site i is i + 1 times as large as site 0.</summary>
@@ -62,6 +62,6 @@ internal enum SizeDistribution
     /// <summary>Site i is (i + 1)^2 times as large as site 0.</summary>
     Square,
 
-    /// <summary>Each site is e times as large as the previous one.</summary>
+    /// <summary>Each site is e (about 2.718) times as large as the previous one.</summary>
     Exponential,
 }

@@ -10,7 +10,7 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
 {
     private const string DigestMark = "sha256:";
 
-    /// <summary>The digest of the weights; null until the file has been read. Nodes never read it.</summary>
+    /// <summary>The digest of the weights; null until the file has been read. Nodes never read the file.</summary>
     public Sha256Digest? Digest { get; private init; } = Name.StartsWith(DigestMark, StringComparison.Ordinal) ? Sha256Digest.Parse(Name[DigestMark.Length..]) : null;
 
     /// <summary>The path of the weights in a store; null if they exist only in the configured file.</summary>

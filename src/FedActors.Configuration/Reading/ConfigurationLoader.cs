@@ -33,7 +33,7 @@ internal static class ConfigurationLoader
         path, new HoconParseOptions { Overrides = settings, Environment = Environment.GetEnvironmentVariable, KeepsUndefined = true }));
 
     /// <summary>Checks that a value read after <see cref="LoadPart"/> has no unresolved substitution.</summary>
-    /// <exception cref="HoconException">The value depends on a variable that is not set.</exception>
+    /// <exception cref="HoconException">The value depends on an environment variable that is not set.</exception>
     public static string Resolved(ConfigSection section, string name, string text) => text.IndexOf("${", StringComparison.Ordinal) is >= 0 and var at
         ? throw section.Error(name, $"found {text[at..]}, but no setting or environment variable has that name; set the variable.")
         : text;

@@ -81,8 +81,8 @@ internal static class SettingType
     };
 
     /// <summary>
-    /// Returns a test of whether a section sets the named setting to <paramref name="value"/>. Directories are compared as
-    /// written.
+    /// Returns a predicate that tests whether a section sets the named setting to <paramref name="value"/>. Directory paths are
+    /// compared literally.
     /// </summary>
     public static Func<ConfigSection, bool> Matcher<T>(this SettingType<T> type, string name, T value) =>
         section => type.Text(type.Read(section, name, value)) == type.Text(value)

@@ -60,5 +60,5 @@ internal static class CompressionSettings
     public static bool IsRounded(UpdateCompression compression) => compression == UpdateCompression.None with { Values = ValueCode.Float16 };
 }
 
-/// <summary>What a node downloads if it already has the previous round's model.</summary>
+/// <summary>The format in which a node downloads a model if it already has the previous round's model.</summary>
 internal enum DownloadKind { Whole, Int8, Int4 }

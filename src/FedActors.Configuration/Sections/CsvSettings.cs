@@ -121,7 +121,7 @@ internal static class CsvSettings
         .With(Format, o => o.Table).In(Source(DataSource.Csv))
         .With(Examples, o => o, (_, v) => v);
 
-    /// <summary>The subset of the settings that also applies to the result of a SQL query.</summary>
+    /// <summary>The subset of the CSV settings that also applies to the result of a SQL query.</summary>
     public static SettingSection<CsvOptions> OfQuery { get; } = new SettingSection<CsvOptions>().With(Table, o => o.Table).With(Examples, o => o, (_, v) => v);
 
     private static bool HasEnding(FederationOptions options, params string[] endings) =>
@@ -138,7 +138,9 @@ internal static class CsvSettings
     private static string NameOf(char delimiter) => delimiter switch { '\t' => "tab", ' ' => "space", _ => $"{delimiter}" };
 }
 
-/// <summary>Reads the shorthand for spellings, which maps each word in the file to the run's word.</summary>
+/// <summary>
+/// Reads the shorthand form of the spellings setting, which maps each name or value in the site's file to the run's spelling.
+/// </summary>
 internal static class SpellingsSetting
 {
     /// <summary>Reads <c>{ died = dead, outcome { "2" = "1" } }</c>.</summary>

@@ -5,8 +5,8 @@ using static FedActors.Configuration.Reading.SettingType;
 namespace FedActors.Configuration.Sections;
 
 /// <summary>
-/// The <c>data</c> section. The settings of all sources are always read, so that a file can keep those of one source while it
-/// uses another.
+/// The <c>data</c> section. The settings of all sources are always read, so that a file can keep one source's settings while it
+/// uses another source.
 /// </summary>
 internal static class DataSettings
 {
@@ -219,7 +219,7 @@ internal static class TextSettings
 
 internal static class SchemaSetting
 {
-    /// <summary>A section that <see cref="SchemaJson"/> reads, or null.</summary>
+    /// <summary>The type of a schema setting: a section that <see cref="SchemaJson"/> reads, or null.</summary>
     public static SettingType<Schema?> Type { get; } = new(
         "schema or null",
         (section, name, usual) =>

@@ -5,10 +5,10 @@ namespace FedActors.Configuration.Sections;
 
 internal static class FederationSettings
 {
-    // A region acts as a client of its parent run, so it also retries.
+    // The scope of the retry settings. It includes regions, because a region acts as a client of its parent run.
     private static readonly SettingScope Retries = Trainers | SettingScope.Of(SettingPlace.Region);
 
-    // A seed node scales its test rows by the sites' training rows, so it needs the partition.
+    // A seed node scales its test rows with statistics of the sites' training rows, so it needs the partition settings.
     private static readonly SettingScope SeedsWithTable = SettingScope.Of(SettingPlace.Seed | SettingPlace.Region) & OwnTable;
 
     private static readonly SettingSection<ClientOptions> Clients = new SettingSection<ClientOptions>()
@@ -29,7 +29,7 @@ internal static class FederationSettings
 
     public static FederationOptions Defaults { get; } = new() { Run = RunSettings.Defaults };
 
-    /// <summary>The top level of a file.</summary>
+    /// <summary>The top-level settings of a configuration file.</summary>
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
         .Set("name", Text.Unless(v => v.Length is > 0 and <= 200 ? null : $"found {v.Length} characters; expected 1 to 200, for "
             + "example name = quickstart."),

@@ -3,12 +3,12 @@ using static FedActors.Configuration.Reading.SettingType;
 namespace FedActors.Configuration.Sections;
 
 /// <summary>
-/// <c>aggregation.rule</c> and the settings of all rules. All are always read, so that a file can keep those of one rule while
-/// it uses another.
+/// <c>aggregation.rule</c> and the settings of all aggregation rules. All settings are always read, so that a file can keep one
+/// rule's settings while it uses another rule.
 /// </summary>
 internal static class RuleSettings
 {
-    // By default one fifth of the cohort is assumed to attack, as in most papers.
+    // By default, one fifth of the cohort is assumed to be malicious, as in most papers.
     private const int UsualShare = 5;
 
     private static readonly SettingType<int> Attackers = Whole(1, 1_000_000);

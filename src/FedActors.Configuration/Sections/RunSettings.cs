@@ -15,7 +15,7 @@ internal static class RunSettings
 
     private static readonly TimeSpan Millisecond = TimeSpan.FromMilliseconds(1);
 
-    // Timers store milliseconds in 32 bits, which is enough for 30 days.
+    // The maximum duration. Timers store milliseconds in 32 bits, which is enough for 30 days.
     private static readonly TimeSpan DurationMax = TimeSpan.FromDays(30);
 
     public static readonly SettingType<TimeSpan> Wait = Duration(Millisecond, DurationMax);
@@ -145,7 +145,7 @@ internal static class RunSettings
             "The minimum number of available sites needed to start a round. Raise it to make the first rounds of a cluster "
             + "wait for all sites.")
             .CountsAlways().In(RunOrRegion)
-        // Written only if it is set, so that earlier releases can read the settings of training runs.
+        // These settings are written only if set, so that earlier releases can read the settings of training runs.
         .Several(
             (section, o) => section.Strings("sites") is var sites && sites.Distinct().Count() == sites.Count
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),

@@ -136,7 +136,7 @@ internal sealed class SectionSettings(ConfigSection strategies, string name) : I
     public double ServerRate(double fallback) => fallback;
 }
 
-/// <summary>Returns the defaults to a strategy and records the settings that it reads, for the documentation.</summary>
+/// <summary>Supplies default values to a strategy and records which settings the strategy reads, for the documentation.</summary>
 internal sealed class DescribedSettings : IStrategySettings
 {
     private readonly List<SettingEntry> _entries = [];

@@ -4,8 +4,8 @@ using static FedActors.Configuration.Declarations.Scopes;
 namespace FedActors.Configuration.Sections;
 
 /// <summary>
-/// The <c>analysis</c> and <c>analyses</c> sections, whose settings each method declares. They are written only if set, so that
-/// other runs keep their identity and earlier releases can read them.
+/// The <c>analysis</c> and <c>analyses</c> sections, whose settings are declared by each method. The sections are written only
+/// if set, so that other runs keep their identity and remain readable by earlier releases.
 /// </summary>
 internal static class StudySettings
 {
@@ -52,7 +52,8 @@ internal static class StudySettings
 
     private static JsonObject Write(FederationOptions options, bool isIdentity)
     {
-        // The plan of trees is derived from other settings. The identity includes it, because it has the stopping criteria.
+        // For boosted trees, the study plan is derived from other settings. The run identity still includes the plan, because
+        // it contains the stopping criteria.
         if (options.Study is not { } plan || (plan.TrainsTrees && !isIdentity))
         {
             return [];

@@ -6,13 +6,14 @@ namespace FedActors.Configuration.Sections;
 
 internal static class TrainingSettings
 {
-    // 0 means all examples, and is written as <c>full</c> in a file.
+    // The type of the batch size setting. A size of 0 means all examples, and is written as <c>full</c> in a file.
     private static readonly SettingType<int> BatchSize = new(
         "whole number, 1 or more, or full",
         (section, name, usual) => section.String(name, $"{usual}") switch
         {
             "full" => 0,
-            // For text, the error mentions both accepted forms. A number out of range gets the standard error.
+            // For a non-numeric value, the error message mentions both accepted forms. A number out of range gets the standard
+            // message.
             var text when text.Length == 0 || char.IsLetter(text[0]) =>
                 throw section.Error(name,
                     $"found the text \"{text}\"; expected a whole number of at least 1, or full, for example {name} = 10."),

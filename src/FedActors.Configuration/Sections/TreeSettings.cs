@@ -5,7 +5,10 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration.Sections;
 
-/// <summary>The <c>model.trees</c> section. It is written only for trees, so that earlier releases can read other runs.</summary>
+/// <summary>
+/// The <c>model.trees</c> section. It is written only for runs of boosted trees, so that earlier releases can read the settings
+/// of other runs.
+/// </summary>
 internal static class TreeSettings
 {
     public const string Name = "trees", Levels = "levels";
@@ -56,7 +59,9 @@ internal static class TreeSettings
 
     public static bool AreIn(ConfigSection root) => root.Choice("model.kind", ModelKind.Softmax) == ModelKind.Trees;
 
-    /// <summary>Returns the settings as the method reads them, including those at their defaults.</summary>
+    /// <summary>
+    /// Returns the tree settings in the form that the analysis method reads, including settings at their default values.
+    /// </summary>
     public static IEnumerable<(string Name, IReadOnlyList<string> Values)> ValuesOf(TreeOptions trees) =>
         Growth.Write(trees, Usual.Trees, isIdentity: false).SelectMany(setting => setting.Value is JsonObject byColumn
             ? byColumn.Select(column => ($"{setting.Key}.{column.Key}", TextsOf(column.Value!)))

@@ -4,7 +4,10 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration.Sections;
 
-/// <summary>The <c>validation</c> section. It is written only if set, so that earlier releases can read other runs.</summary>
+/// <summary>
+/// The <c>validation</c> section. It is written only if set, so that earlier releases can read the settings of runs without
+/// validation.
+/// </summary>
 internal static class ValidationSettings
 {
     private const string Name = "validation";

@@ -1,8 +1,8 @@
 namespace FedActors.Configuration.Validation;
 
 /// <summary>
-/// Rejects combinations of settings that are individually valid. Each error points to the setting that the user is most likely
-/// to change.
+/// Rejects invalid combinations of settings that are individually valid. Each error points to the setting that the user is most
+/// likely to change.
 /// </summary>
 internal static partial class Contradictions
 {
@@ -143,7 +143,7 @@ internal static partial class Contradictions
             + "training.synthetic = true) and have no loss; set selection.name = uniform or fedcs.");
     }
 
-    /// <summary>Masks cancel only if all sites send the same coordinates in the same ring.</summary>
+    /// <summary>Secure aggregation masks cancel only if all sites send the same coordinates in the same integer ring.</summary>
     private static void RefuseMaskedCompression(ConfigSection root, UpdateCompression compression, string with)
     {
         Refuse(root, compression.TopShare < 1, "compression.top-k",

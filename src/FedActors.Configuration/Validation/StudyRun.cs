@@ -1,7 +1,8 @@
 namespace FedActors.Configuration.Validation;
 
 /// <summary>
-/// The rules of a run of analyses or trees: its defaults, the settings that it rejects, and those that have no effect in it.
+/// The configuration rules for a run of analyses or trees: the defaults, the rejected settings, and the settings that have no
+/// effect.
 /// </summary>
 internal static class StudyRun
 {
@@ -34,7 +35,8 @@ internal static class StudyRun
         {
             Name = TreeSettings.AreIn(root) ? StudyPlan.TreesKind : "study",
 
-            // Each receipt is a file at its site, and trees take hundreds of rounds.
+            // Receipts are off by default for boosted trees, because they take hundreds of rounds and a site stores each
+            // receipt as a file.
             Run = TreeSettings.AreIn(root) ? usual.Run with { Receipts = ReceiptDemand.Off } : usual.Run,
             Partition = usual.Partition with { Kind = isLocal && hasKey ? PartitionKind.Natural : usual.Partition.Kind },
             Data = usual.Data with
@@ -110,7 +112,9 @@ internal static class StudyRun
         }
     }
 
-    /// <summary>Explains why a setting has no effect in an analysis run, or returns null if it may have one.</summary>
+    /// <summary>
+    /// Explains why a setting has no effect in an analysis run, or returns null if the setting may have an effect.
+    /// </summary>
     public static string? WhyIgnored(string path, StudyPlan plan)
     {
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);

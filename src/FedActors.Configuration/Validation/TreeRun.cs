@@ -3,8 +3,8 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Configuration.Validation;
 
 /// <summary>
-/// The rules of a run with <c>model.kind = trees</c>. Hosts execute it as a study with one analysis, whose settings are derived
-/// from the settings that all models share.
+/// The configuration rules for a run with <c>model.kind = trees</c>. The run is executed as a study with one analysis, whose
+/// settings are derived from the settings common to all models.
 /// </summary>
 internal static class TreeRun
 {
@@ -18,7 +18,7 @@ internal static class TreeRun
             .SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
     ];
 
-    /// <summary>Completes the options that <see cref="StudyRun"/> has reset with the settings that trees use.</summary>
+    /// <summary>Adds the settings that trees use to the options that <see cref="StudyRun"/> has reset.</summary>
     /// <param name="stated">The options as the file states them.</param>
     /// <exception cref="HoconException">A setting is not supported for trees.</exception>
     public static FederationOptions Of(ConfigSection root, FederationOptions stated, FederationOptions study)
@@ -46,7 +46,7 @@ internal static class TreeRun
         }
     }
 
-    /// <summary>Returns the path in the run file of one of the method's settings.</summary>
+    /// <summary>Returns the run file path of one of the tree method's settings.</summary>
     public static string PathOf(ConfigSection root, string? setting) => setting switch
     {
         null => "model.kind",
@@ -60,7 +60,7 @@ internal static class TreeRun
     };
 
     /// <summary>
-    /// Explains why a setting that analyses ignore has no effect on trees either, or returns null if it has one.
+    /// Explains why a setting that analyses ignore has no effect on trees either, or returns null if it does affect trees.
     /// </summary>
     public static string? WhyIgnored(string path)
     {
@@ -82,7 +82,7 @@ internal static class TreeRun
     {
         (DataOptions data, RunOptions run) = (options.Data, options.Run);
 
-        // If the sites hold the tables, their own settings decide whatever the run leaves open.
+        // If the sites hold the tables, each site's own settings supply the values that the run does not specify.
         DataRequest request = !data.IsTable ? data.RequestForSites
             : new DataRequest { Label = data.Label, Regression = data.IsRegression, TestShare = data.TestShare };
         static IReadOnlyList<string> One(object? value) =>

@@ -16,7 +16,8 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
 
     private readonly Dictionary<string, (Instant SaidAt, TimeSpan Wait, int Unsaid)> _told = [];
 
-    // Tracked here because a round's record lists lost sites and declining sites together.
+    // The declined tasks. They are tracked here because a round's record does not distinguish lost sites from sites that
+    // declined.
     private readonly HashSet<TaskKey> _declined = [];
     private readonly HashSet<string> _metricProblems = [];
     private string? _storeTrouble;
@@ -107,7 +108,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
 
     private void OnTrouble(Instant now, RunEvent.JournalTrouble trouble)
     {
-        // Most reasons already end with the next step, so nothing is appended.
+        // Most reasons already end with the recommended action, so no advice is appended.
         _storeTrouble = trouble.Reason;
         if (News(now, trouble.Reason) is not null)
         {

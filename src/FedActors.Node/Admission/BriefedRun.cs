@@ -1,6 +1,9 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>Maps a brief to the run that it belongs to. The steps that sum columns and scores have their own run names.</summary>
+/// <summary>
+/// Maps a <c>RunBrief</c> from the seed node to the run that it belongs to. The steps that sum columns and scores have their
+/// own run names.
+/// </summary>
 internal static class BriefedRun
 {
     /// <summary>Returns the description that the site must accept, or null if the seed nodes send none for this step.</summary>
@@ -11,7 +14,9 @@ internal static class BriefedRun
 
     public static string NameOf(RunBrief brief) => DescriptionOf(brief)?.Run ?? FromStepName(brief) ?? brief.Run;
 
-    /// <summary>Derives the run's name from the step's name, which is all that seed nodes of earlier releases send.</summary>
+    /// <summary>
+    /// Derives the run's name from the step's name, because seed nodes of earlier releases send only the step's name.
+    /// </summary>
     private static string? FromStepName(RunBrief brief) => brief.Stage switch
     {
         RunStage.Sum => SumsRun.RunOf(brief.Run),

@@ -1,7 +1,8 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Holds the site's decision on the run of one lane, reviews it again when necessary, and logs each change. Not thread-safe.
+/// Holds the site's decision on the current run of one lane (the run queue or a concurrent run). Reviews the run again when
+/// necessary, and logs each change of the decision. Not thread-safe.
 /// </summary>
 /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
 internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, TimeProvider time) : IDisposable
@@ -13,12 +14,14 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
     private (string Run, Sha256Digest? Digest)? _requested;
     private (SiteDecision Decision, string? Why)? _decided;
 
-    /// <summary>Returns the site's decision on a run. It reads the site's data if the run is new, so it can be slow.</summary>
+    /// <summary>
+    /// Returns the site's decision on a run. This method reads the site's data if the run is new, so it can be slow.
+    /// </summary>
     public SiteRun Consider(string run, RunDescription? description)
     {
         if (_present is not null && _present.Run != run)
         {
-            // Give up the place in line, so that waiting concurrent runs go before the next queued run.
+            // Release this run's place under the run limit, so that waiting concurrent runs start before the next queued run.
             site.Limit.Leave(lane);
         }
 
@@ -50,7 +53,7 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
         site.Approvals.ClearCurrent(lane);
     }
 
-    /// <summary>The next call of <see cref="Consider"/> reads the site's data again.</summary>
+    /// <summary>Discards the loaded data, so that the next call of <see cref="Consider"/> reads the site's data again.</summary>
     public void ForgetData()
     {
         _present?.Dispose();

@@ -1,6 +1,6 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>A site's table or images as used by one run. They are read again for every run.</summary>
+/// <summary>A site's table or images as used by one run. The data are read again for every run.</summary>
 internal sealed class RunData : IDisposable
 {
     private SiteRows? _opened;

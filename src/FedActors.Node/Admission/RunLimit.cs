@@ -1,14 +1,16 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Enforces <c>node.runs-max</c>. Lanes are admitted in arrival order, so nodes with the same limit join the same runs and do
+/// Enforces <c>node.runs-max</c>. Runs are admitted in arrival order, so nodes with the same limit join the same runs and do
 /// not deadlock. Thread-safe.
 /// </summary>
 internal sealed class RunLimit(int runsMax)
 {
     private readonly List<string> _line = [];
 
-    /// <summary>Adds a lane to the waiting line if necessary. Returns true if the lane is within the limit.</summary>
+    /// <summary>
+    /// Adds a run to the waiting list, unless it is already listed. Returns true if the run is within the limit.
+    /// </summary>
     public bool TryEnter(string lane)
     {
         lock (_line)
@@ -22,7 +24,7 @@ internal sealed class RunLimit(int runsMax)
         }
     }
 
-    /// <summary>Removes a lane from the line because its run has ended or the site is not taking part.</summary>
+    /// <summary>Removes a run from the waiting list because the run has ended or the site is not taking part.</summary>
     public void Leave(string lane)
     {
         lock (_line)

@@ -7,8 +7,8 @@ namespace FedActors.Node.Admission;
 /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
 internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 {
-    // One message covers no rows, too few rows and too small a difference, because distinguishing them would disclose
-    // information about a few rows.
+    // The same message is used if the filter selects no rows, too few rows, or rows too similar to an earlier selection.
+    // Distinguishing these cases would disclose information about a few rows.
     private const string FilterRefused =
         "the run selects too few rows at that site, or its rows differ by too few from those of an earlier run "
         + "(node.policy.cell-min); change data.where";
@@ -84,7 +84,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     }
 
     /// <param name="ofRows">
-    /// The reason why the filter failed. It depends on the rows, so a site with manual approval discloses it only after
+    /// The reason why the filter failed. The reason depends on the rows, so a site with manual approval discloses it only after
     /// approval.
     /// </param>
     private RunData Read(NodeOptions options, RunDescription? description, out RunRefusal? ofRows)

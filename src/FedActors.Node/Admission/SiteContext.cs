@@ -1,6 +1,6 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>The state that the admissions of all of a node's lanes share.</summary>
+/// <summary>The site state that is shared by the admission checks of all of a node's runs.</summary>
 /// <param name="HasTrainer">Whether the default data set is read by the host program's own trainer.</param>
 internal sealed record SiteContext(NodeOptions Options, string Federation, SiteLog Record, SiteLedgers Ledgers, bool HasTrainer)
 {
@@ -8,7 +8,7 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 
     public RunLimit Limit { get; } = new(Options.RunsMax);
 
-    /// <summary>Stores and logs a result that stays at the site. A failure to store it does not affect the run.</summary>
+    /// <summary>Stores and logs a result that stays at the site. A failure to store the result does not affect the run.</summary>
     public void Keep(string run, AnalysisResult result, ILogger log)
     {
         try

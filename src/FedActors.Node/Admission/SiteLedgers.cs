@@ -1,8 +1,8 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// The ledgers that protect a site across all its runs. Active runs share one instance of each per data set, so that together
-/// they cannot exceed a limit. Thread-safe.
+/// The ledgers that protect a site across all its runs. Active runs share one instance of each ledger per data set, so that
+/// together they cannot exceed a limit. Thread-safe.
 /// </summary>
 internal sealed class SiteLedgers(ILogger log)
 {

@@ -43,14 +43,17 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
 
     public SiteRequest? Request { get; init; }
 
-    /// <summary>The reason why the site does not take part; null if at most a manual approval is outstanding.</summary>
+    /// <summary>
+    /// The reason why the site does not take part; null if the run is accepted or is only awaiting manual approval.
+    /// </summary>
     public RunRefusal? Refusal { get; init; }
 
     /// <summary>Returns the current manual decision; null if the site does not require approval.</summary>
     public Func<Verdict?>? Approval { get; init; }
 
     /// <summary>
-    /// Whether the data are prepared for the run. A run that waited for approval reads them again once it is approved.
+    /// Whether the data are prepared for the run. If the run had to wait for approval, the data are read again once it is
+    /// approved.
     /// </summary>
     public bool IsReady { get; init; }
 

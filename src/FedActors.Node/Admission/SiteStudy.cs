@@ -1,6 +1,6 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>The rows that a run of analyses uses at this site, and its entry for the study history.</summary>
+/// <summary>The rows that a run of analyses uses at this site, and the run's entry in the study history.</summary>
 internal sealed record SiteStudy(StudyTable Table, AnsweredStudy Entry)
 {
     /// <summary>Restricts the study to the complete rows with these fingerprints.</summary>

@@ -62,7 +62,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     }
 
     /// <summary>Adds the site-specific details of the analyses to a request.</summary>
-    /// <param name="hasRows">False if the filter failed and the study was read without it.</param>
+    /// <param name="hasRows">False if the row filter failed and the study's rows were read unfiltered.</param>
     public SiteRequest Complete(SiteRequest request, SiteStudy study, StudyHistory history, bool hasRows)
     {
         string[] columns = [.. study.Table.Columns.Select(column => column.Name).Order(StringComparer.Ordinal)];

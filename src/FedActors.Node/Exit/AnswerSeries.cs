@@ -1,8 +1,8 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// Logs the histograms of boosted trees in blocks, because a run sends thousands. One entry announces a block before its first
-/// answer is sent, and another gives its totals afterwards. Thread-safe.
+/// Logs the histograms of boosted trees in blocks, because a run sends thousands. One log entry announces a block before its
+/// first answer is sent, and another entry gives the block's totals afterwards. Thread-safe.
 /// </summary>
 internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
 {
@@ -11,7 +11,7 @@ internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
     private readonly Lock _gate = new();
     private readonly List<SiteLogEntry> _block = [];
 
-    /// <summary>Adds the entry of an answer to the open block, or announces a new block with it.</summary>
+    /// <summary>Adds an answer's log entry to the open block, or starts and announces a new block.</summary>
     /// <param name="write">Writes an entry and returns whether that succeeded.</param>
     /// <returns>Whether the answer may be sent.</returns>
     public bool Record(SiteLogEntry answer, Func<SiteLogEntry, bool> write)
@@ -34,7 +34,10 @@ internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
         }
     }
 
-    /// <summary>Queues the totals of the open block. Its digest is that of the answers' digests, one per line.</summary>
+    /// <summary>
+    /// Queues a log entry with the totals of the open block. The block's digest is computed over the answers' digests, one per
+    /// line.
+    /// </summary>
     public void Close()
     {
         lock (_gate)

@@ -1,8 +1,8 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// The gate of a node that needs no schema. The node connects immediately and reviews whichever run the seed node's welcome
-/// names.
+/// The session gate of a node that needs no schema. The node connects immediately and reviews whichever run the seed node names
+/// in its welcome message.
 /// </summary>
 /// <param name="rereads">Whether the gate closes when the next run starts, so that the node reads its data again.</param>
 /// <param name="ended">Called if a run ends while the site is not taking part in it.</param>
@@ -17,7 +17,7 @@ internal sealed class EveryRunGate(
     private SiteRun? _examined;
 
     /// <summary>
-    /// Whether the gate closed because the run's settings or arguments differ from those that the script was started with.
+    /// Whether the gate closed because the script was started with other settings or arguments than the run requires.
     /// </summary>
     public bool NeedsOtherScript { get; private set; }
 
@@ -29,7 +29,7 @@ internal sealed class EveryRunGate(
             : (await exit.TellAsync(new SiteDecision { Decision = Acceptance.Considering }, null, cancellation))?.Description;
         if (description?.Digest() != terms.Description || (description is not null && description.Run != terms.RunId))
         {
-            // The run has changed since the welcome, or no seed node responds.
+            // The run has changed since the welcome message, or no seed node responded.
             _examined = null;
             return false;
         }

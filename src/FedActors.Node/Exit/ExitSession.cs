@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// The part of the <see cref="SiteExit"/> between a client and its session. It validates each task against what the site
-/// accepted, filters each outgoing message, and logs both.
+/// The part of the <see cref="SiteExit"/> between a client and its session. It validates each task against the run that the
+/// site accepted, filters each outgoing message, and logs tasks and messages.
 /// </summary>
 internal sealed class ExitSession(
     NodeLink link, RunGate gate, MetricsPolicy metrics, SumRelease? sum, SiteExit exit, TimeProvider time)
@@ -79,7 +79,7 @@ internal sealed class ExitSession(
 
     public void Cancel(TaskKey key) => link.Cancel(key);
 
-    /// <summary>Returns a model that is still cached from the last task, or null if it is not.</summary>
+    /// <summary>Returns the model if it is still cached from the last task; otherwise null.</summary>
     public ModelVector? Held(Sha256Digest model) => link.Held(model);
 
     public Task<ModelVector> ModelAsync(Sha256Digest model, CancellationToken cancellation) =>
@@ -89,7 +89,7 @@ internal sealed class ExitSession(
     public Task<ModelPlace> PlaceAsync(string run, CancellationToken cancellation) =>
         exit.ModelAsync(run, link.Seeds, cancellation);
 
-    /// <summary>Reports this site's evaluation of a model of the task's run.</summary>
+    /// <summary>Reports this site's evaluation of a model from the run that the task belongs to.</summary>
     public Task ReportAsync(ClientMessage.TrainTask asked, CentreReport found, CancellationToken cancellation) =>
         gate.Part is { } part && part.Run == asked.Terms?.RunId
             ? exit.ReportAsync(part, metrics.Within(asked.MayBeTold), found, link.Seeds, cancellation) : Task.CompletedTask;
@@ -120,8 +120,8 @@ internal sealed class ExitSession(
     }
 
     /// <summary>
-    /// Returns how a task violates the accepted run, or null. The description is binding if it has analyses or was approved
-    /// manually. The policy checks every task separately.
+    /// Describes how a task deviates from the accepted run, or returns null if it does not. The run description is binding if
+    /// it has analyses or was approved manually. The policy checks every task separately.
     /// </summary>
     private string? Violation(SiteRun part, ClientMessage.TrainTask task) =>
         exit.IsConcurrent && link.Terms is { } session && task.Terms is { } terms && terms.RunId != session.RunId
@@ -137,7 +137,7 @@ internal sealed class ExitSession(
         exit.Record(Request(part, task.Key, "declined", $"the task is outside what the site has accepted: {violation}"));
         link.Send(new AggregatorMessage.TaskDeclined(task.Key, Reason));
 
-        // Reconnect: if the run's description has changed, the next welcome carries the new digest.
+        // Reconnect. If the run's description has changed, the next welcome message carries the new digest.
         if (link.Interrupt())
         {
             Client!.Tell(
@@ -184,7 +184,9 @@ internal sealed class ExitSession(
         }
     }
 
-    /// <param name="update">Null for an offer, whose body was already sent or is being kept at the site.</param>
+    /// <param name="update">
+    /// The update, or null if the message only offers an update whose body was already sent or is being kept at the site.
+    /// </param>
     private bool Record(SiteRun part, TaskKey key, UpdateNote note, LocalUpdate.Ready? update)
     {
         if (_uploaded == (part, key, note.Body))

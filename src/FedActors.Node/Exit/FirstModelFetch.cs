@@ -2,7 +2,7 @@ namespace FedActors.Node.Exit;
 
 /// <summary>
 /// Downloads the initial model from the seed nodes if the file in <c>model.from</c> is missing. A run that trains only some
-/// tensors needs it for the remaining tensors.
+/// tensors takes the remaining tensors from that model.
 /// </summary>
 internal static class FirstModelFetch
 {

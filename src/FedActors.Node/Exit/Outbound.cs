@@ -23,8 +23,8 @@ internal static partial class Outbound
     };
 
     /// <summary>
-    /// Filters an update's note. The client has already bounded the values and added noise under the same policy, because its
-    /// receipt signs them.
+    /// Filters an update's metadata. The client has already bounded the values and added noise under the same policy, because
+    /// its receipt signs those values.
     /// </summary>
     public static UpdateNote Of(UpdateNote note, MetricsPolicy metrics) => new(
         note.Body,

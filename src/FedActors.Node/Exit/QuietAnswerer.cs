@@ -1,7 +1,7 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// Logs why a query was not answered. Only the text of a refusal is sent, because an exception can quote a row.
+/// Logs why a query was not answered. Refusal messages are sent, but exception messages are not, because they can quote a row.
 /// </summary>
 internal sealed class QuietAnswerer(IQueryAnswerer answerer, ILogger log) : IQueryAnswerer
 {

@@ -20,7 +20,7 @@ internal abstract class RunGate : ISessionGate
     protected void Close() => _closed.TrySetResult();
 }
 
-/// <summary>The gate of a node that has prepared for one run and polls the seed nodes for the next step.</summary>
+/// <summary>The session gate of a node that has prepared for one run and polls the seed nodes for the next step.</summary>
 internal sealed class SingleRunGate : RunGate
 {
     /// <param name="part">The run to admit; null to admit none.</param>

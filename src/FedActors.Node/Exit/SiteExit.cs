@@ -6,7 +6,8 @@ namespace FedActors.Node.Exit;
 /// <summary>
 /// The only path from a node to the seed nodes. It discloses nothing about the site's data until the site has accepted the run,
 /// applies the policy and the disclosure threshold, and logs each disclosure before sending it. Sessions use its
-/// <see cref="ExitSession"/>s. Each lane has its own instance, and all write to the same log.
+/// <see cref="ExitSession"/>s. The run queue and each concurrent run have their own instance, and all instances write to the
+/// same log.
 /// </summary>
 /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
 internal sealed class SiteExit(
@@ -18,7 +19,7 @@ internal sealed class SiteExit(
     private (string? Text, long At) _trouble;
     private (string Run, SiteDecision Decision)? _told;
 
-    /// <summary>Creates the exit for a concurrent run. It contacts the current leader first.</summary>
+    /// <summary>Creates the instance for a concurrent run. The new instance contacts the current leader first.</summary>
     public SiteExit ForLane(string run, ILogger runLog)
     {
         Uri[] known = _seeds.Leader is { } leader ? [.. _seeds.Seeds.Prepend(leader).Distinct()] : [.. _seeds.Seeds];
@@ -34,24 +35,28 @@ internal sealed class SiteExit(
 
     public bool IsConcurrent => lane.Length > 0;
 
-    /// <summary>Changes when the leader was unreachable or was replaced, in which case it may now run another release.</summary>
+    /// <summary>
+    /// A value that changes when the leader has been unreachable or replaced. The leader may then be running another release.
+    /// </summary>
     public (int Misses, Uri? Leader) SeedsSeen => (transport.Contact.Misses, _seeds.Leader);
 
     /// <summary>Requests the list of concurrent runs.</summary>
     /// <param name="known">
-    /// The version of the last response, which makes the seed node wait briefly for a change; -1 for none.
+    /// The version of the last response, or -1 if there was none. Given a version, the seed node waits briefly for a change.
     /// </param>
     /// <exception cref="NoSeedException">No seed node responded.</exception>
     /// <exception cref="ProblemException">A seed node refused the request.</exception>
     public Task<ConcurrentRunList> ConcurrentRunsAsync(int known, CancellationToken cancellation) =>
         _seeds.ConcurrentRunsAsync(known, cancellation);
 
-    /// <summary>Requests the current brief from the leader. Returns null if no seed node responds.</summary>
+    /// <summary>Requests the current <c>RunBrief</c> from the leader. Returns null if no seed node responds.</summary>
     /// <param name="known">The version of the last response; -1 for none.</param>
-    /// <exception cref="ProblemException">The seed nodes refuse this node, or their release does not support briefs.</exception>
+    /// <exception cref="ProblemException">
+    /// The seed nodes refuse this node, or their release does not support <c>RunBrief</c> requests.
+    /// </exception>
     public Task<RunBrief?> AskAsync(int known, CancellationToken cancellation) => BriefAsync(null, known, cancellation);
 
-    /// <summary>Sends the site's decision on a run that it has not joined yet, and returns the next brief.</summary>
+    /// <summary>Sends the site's decision on a run that it has not joined yet, and returns the next <c>RunBrief</c>.</summary>
     public Task<RunBrief?> TellAsync(SiteDecision decision, SiteRun? part, CancellationToken cancellation)
     {
         var told = new SiteDecision { Decision = decision.Decision, Run = part?.Description?.Run, Flaw = decision.Flaw };
@@ -65,7 +70,8 @@ internal sealed class SiteExit(
     }
 
     /// <summary>
-    /// Sends the site's columns, categories and classes, or a notice that it withholds them, and returns the next brief.
+    /// Sends the site's columns, categories and classes, or a notice that the site withholds them. Returns the next
+    /// <c>RunBrief</c>.
     /// </summary>
     /// <param name="withSums">False if the site has declined to contribute column statistics to this run.</param>
     public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation)
@@ -127,7 +133,7 @@ internal sealed class SiteExit(
         (SiteRows rows, int cellMin) = (part.Data!.Rows!, part.Rules.CellMin);
         Table table = rows.Table.By(draft.Schema, isReadNext: false);
 
-        // A site that could not train afterwards must not influence the scaling of the other sites.
+        // A site that would be unable to train with this schema must not influence the column scaling of the other sites.
         table.RequireFits(draft.Schema);
         TableProfile profile = table.ProfileBy(draft.Schema);
         var sums = new ColumnSums(layout, cellMin == 1 ? profile : history.Steady(rows.Fingerprints, profile), cellMin, isMasked);
@@ -300,6 +306,9 @@ internal sealed class SiteExit(
         }
     }
 
-    /// <summary>Records the seed node that welcomed this node as the leader. It need not be in the node's own settings.</summary>
+    /// <summary>
+    /// Records the seed node that accepted this node's session as the leader. That seed node need not be listed in the node's
+    /// settings.
+    /// </summary>
     internal void WelcomedBy(Uri seed) => _seeds.Leader = seed;
 }

@@ -22,8 +22,8 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     private bool MayChangeSites => part.Approval is not null || part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
 
     /// <summary>
-    /// The approved terms for the client. The client counts the signed cohorts per subject, which protects the site even if the
-    /// seed node misreports the sites.
+    /// The approved terms for the client. The client counts the signed cohorts for each query subject, which protects the site
+    /// even if the seed node misreports the participating sites.
     /// </summary>
     public QuerySite Approved => new(Entry.IsMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(
         string.Join('\n', [Entry.Rows, .. Entry.Columns, .. MayChangeSites ? sites : []]))));

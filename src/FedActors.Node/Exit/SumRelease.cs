@@ -2,9 +2,11 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Node.Exit;
 
-/// <summary>Marks a session's updates as sums of statistics, whose values are written to the site's log.</summary>
+/// <summary>Identifies a session's updates as sums of statistics, whose values are written to the site's log.</summary>
 /// <param name="kind">See <see cref="SiteLogEntry.Kind"/>.</param>
-/// <param name="needsMasks">Whether the values can contain small cells and may therefore be sent only masked.</param>
+/// <param name="needsMasks">
+/// Whether the values can contain small counts and may therefore be sent only with secure aggregation.
+/// </param>
 internal sealed class SumRelease(string kind, string summary, bool needsMasks)
 {
     /// <summary>The log entry kind for answers to analysis queries.</summary>
@@ -22,7 +24,7 @@ internal sealed class SumRelease(string kind, string summary, bool needsMasks)
     /// <summary>The values of the most recently computed contribution.</summary>
     public JsonNode? Values { get => _values; set => _values = value; }
 
-    /// <summary>Whether that contribution is one of the many histograms of boosted trees, which are logged in blocks.</summary>
+    /// <summary>Whether the most recent contribution is a histogram of boosted trees. Histograms are logged in blocks.</summary>
     public bool IsHistogram { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Completes if the site's policy declines a task of the session.</summary>

@@ -19,8 +19,8 @@ internal static class NodeCluster
     }
 
     /// <summary>
-    /// Creates the node's link to the cluster without starting it. As in a run, a newer process of the same site supersedes
-    /// this one.
+    /// Creates the node's link to the cluster without starting it. As with a run's sessions, a newer process of the same site
+    /// supersedes this process.
     /// </summary>
     public static MemberLink Link(IClusterMembership membership, NodeOptions options, ILogger log, StopRequest stop)
     {

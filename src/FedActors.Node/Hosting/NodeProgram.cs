@@ -27,10 +27,10 @@ internal static class NodeProgram
         3 invalid kit or data, or refused by the seed nodes.
         """;
 
-    // Each lane can hold a connection while it long-polls for a brief, and transfers must not queue behind these.
+    // Each run can hold a connection while it long-polls the seed node, and transfers must not queue behind those connections.
     private const int ConnectionsMax = 4 * ConcurrentLanes.LanesMax;
 
-    // The shutdown timeout. Leaving the cluster can take half of it.
+    // The shutdown timeout. Leaving the cluster can take up to half of this time.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
 
     public static HostExit Run(string[] arguments)
@@ -136,7 +136,7 @@ internal static class NodeProgram
         }
     }
 
-    /// <summary>Checks the node's data, and prepares its work unless that depends on the run.</summary>
+    /// <summary>Checks the node's data, and prepares the node's task unless the task depends on the run.</summary>
     private static NodeTask? Prepare(NodeOptions options, ClientId number, ProgramTrainer? trainer, ILogger log)
     {
         if (RunData.DependsOnRun(options, hasTrainer: trainer is not null))

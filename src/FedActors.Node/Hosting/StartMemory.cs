@@ -1,11 +1,12 @@
 namespace FedActors.Node.Hosting;
 
 /// <summary>
-/// Returns memory to the operating system that was needed only at startup, for reading settings and JIT compilation.
+/// Returns memory to the operating system after startup. The memory was needed only for reading settings and for JIT
+/// compilation.
 /// </summary>
 internal static partial class StartMemory
 {
-    // A larger heap is mostly the site's data, so a compacting collection would cost more than it frees.
+    // A heap above this size consists mostly of the site's data, so a compacting collection would be expensive and free little.
     private const int HeapBytesMax = 1 << 26;
 
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(15);

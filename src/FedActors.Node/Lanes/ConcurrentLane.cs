@@ -1,14 +1,14 @@
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// A node's participation in one concurrent run, from creating its directory to removing it. Failures do not affect other
-/// lanes.
+/// A node's participation in one concurrent run, from creating the run's directory to removing it. Failures do not affect other
+/// runs.
 /// </summary>
 internal sealed class ConcurrentLane
 {
     private readonly NodeContext _node;
 
-    /// <param name="queue">The run queue's lane, which supplies the node's shared state.</param>
+    /// <param name="queue">The context of the run queue, which supplies the node's shared state.</param>
     public ConcurrentLane(NodeContext queue, string run)
     {
         ILogger log = queue.Log.ForRun(run);
@@ -19,8 +19,10 @@ internal sealed class ConcurrentLane
         };
     }
 
-    /// <summary>Takes part until the run ends or the node stops. After a failure, it returns following a short delay.</summary>
-    /// <param name="closing">Cancelled when the node stops. The lane then leaves the run and keeps its files.</param>
+    /// <summary>
+    /// Takes part until the run ends or the node stops. After a failure, the method returns after a short delay.
+    /// </summary>
+    /// <param name="closing">Cancelled when the node stops. The node then leaves the run and keeps the run's files.</param>
     public void Follow(CancellationToken closing)
     {
         using CancellationTokenRegistration link = closing.Register(() => _node.Stop.Ask("the node is stopping", HostExit.Done));

@@ -1,7 +1,7 @@
 namespace FedActors.Node.Lanes;
 
 /// <summary>Polls the seed nodes for concurrent runs and follows each on its own thread. Thread-safe.</summary>
-/// <param name="queue">The run queue's lane, which supplies the node's shared state.</param>
+/// <param name="queue">The context of the run queue, which supplies the node's shared state.</param>
 internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
 {
     // Declined and waiting runs also need a thread, so this limit is higher than node.runs-max.
@@ -16,7 +16,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     private volatile bool _hasFoundRuns;
 
     // Seed nodes of earlier releases log every unknown request, so they are polled again only after the leader changes or
-    // reconnects.
+    // becomes reachable again.
     private (int Misses, Uri? Leader)? _olderSeeds;
 
     /// <summary>Whether this process has ever followed a concurrent run.</summary>
@@ -46,7 +46,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
     }
 
-    /// <summary>Signals all lanes to leave their runs and keep their state. Does not wait for them.</summary>
+    /// <summary>Signals the node to leave all concurrent runs and keep their state. Does not wait for completion.</summary>
     public void Stop() => _closing.Cancel();
 
     public void Dispose()
@@ -77,7 +77,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
                 continue;
             }
 
-            // If the run limit does not fit all runs, let the queued run go first, as it does on nodes that started earlier.
+            // If the run limit does not allow all runs, give the queued run priority, as it has on nodes that started earlier.
             await PauseAsync(isFirst && list.Runs.Count >= queue.Options.RunsMax ? QueueHeadStart : TimeSpan.Zero);
             Start(list.Runs);
             if (isFirst)
@@ -110,7 +110,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
         catch (Exception error)
         {
-            // The run queue's lane encounters the same failure and reports it.
+            // The thread that follows the run queue encounters the same failure and reports it.
             queue.Log.Event(LogLevel.Debug, "runs-unknown", $"the list of concurrent runs is unavailable: {error.Message}");
             lock (_lanes)
             {
@@ -122,8 +122,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     }
 
     /// <summary>
-    /// Starts a lane for each new run. A lane is never stopped because the list omits its run: a new leader may not know all
-    /// runs yet.
+    /// Starts following each new run. A run is never abandoned because the list omits it: a new leader may not know all runs
+    /// yet.
     /// </summary>
     private void Start(IReadOnlyList<string> runs)
     {
@@ -144,7 +144,9 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
     }
 
-    /// <summary>Follows a run. After a failure, the next list restarts the lane if the run is still active.</summary>
+    /// <summary>
+    /// Follows a run. After a failure, the run is followed again if the next list shows that it is still active.
+    /// </summary>
     private void Follow(string run)
     {
         new ConcurrentLane(queue, run).Follow(_closing.Token);

@@ -6,7 +6,7 @@ namespace FedActors.Node.Lanes;
 internal static class FoldStep
 {
     /// <summary>Takes part until the seed node moves on to another step.</summary>
-    /// <param name="over">Completes when the seed node moves on.</param>
+    /// <param name="over">A task that completes when the seed node proceeds to another step.</param>
     /// <returns>The exit code if a stop was requested; otherwise null.</returns>
     public static HostExit? Run(NodeContext node, RunBrief brief, SiteRun part, Task over)
     {
@@ -47,7 +47,7 @@ internal static class FoldStep
                     ("run", part.Run));
         }
 
-        // A masked run guarantees that no per-site figures are disclosed.
+        // A run with secure aggregation guarantees that no per-site statistics are disclosed.
         var site = new SiteData(0, new Dictionary<string, double[]>())
         {
             CellMin = rules.CellMin, IsMasked = isMasked,

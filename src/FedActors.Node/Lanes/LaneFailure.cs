@@ -1,11 +1,11 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>Handles a lane failure that does not stop the node.</summary>
+/// <summary>Handles a failure in one run that does not stop the node.</summary>
 internal static class LaneFailure
 {
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(10);
 
-    /// <summary>Logs the failure and waits until the lane may be retried or the node stops.</summary>
+    /// <summary>Logs the failure and waits until the run may be retried or the node stops.</summary>
     public static void LogAndRest(NodeContext node, string reason, CancellationToken stopping)
     {
         node.Log.Event(LogLevel.Error, "run-trouble",

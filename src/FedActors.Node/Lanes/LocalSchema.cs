@@ -1,6 +1,6 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>Applies the schema and model of a run's brief to this site's data.</summary>
+/// <summary>Applies the schema and model from the seed node's <c>RunBrief</c> to this site's data.</summary>
 internal static class LocalSchema
 {
     private const int NamedMax = 5;
@@ -31,7 +31,7 @@ internal static class LocalSchema
     }
 
     /// <summary>Returns the node's options for training in the run.</summary>
-    /// <exception cref="DataRequestException">The brief requests more than was approved.</exception>
+    /// <exception cref="DataRequestException">The seed node requests more than the site approved.</exception>
     public static NodeOptions ForTraining(RunBrief brief, SiteRun part, ILogger log)
     {
         if (part.Approval is not null && brief.Model is { } asked && TextOf(asked) != TextOf(part.Description!.Method.Model))

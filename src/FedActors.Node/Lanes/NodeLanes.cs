@@ -1,6 +1,9 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>Runs all lanes of a node and decides when the node exits. The run queue's lane uses the caller's thread.</summary>
+/// <summary>
+/// Follows the run queue and all concurrent runs of a node, and decides when the node exits. The run queue is followed on the
+/// caller's thread.
+/// </summary>
 internal sealed class NodeLanes(NodeContext node)
 {
     private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(1);

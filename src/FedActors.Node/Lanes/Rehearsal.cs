@@ -8,7 +8,7 @@ namespace FedActors.Node.Lanes;
 /// Otherwise, nodes that share a machine would all compile when the run starts. The warm-up has no side effects, and a failure
 /// costs only time.
 /// </summary>
-/// <param name="isMasked">Whether the run masks updates.</param>
+/// <param name="isMasked">Whether the run uses secure aggregation.</param>
 internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
 {
     // No run has this name, so no seed node admits the warm-up session.

@@ -3,8 +3,9 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// Follows the briefs of one lane: decides on the run, describes the site's data, sums column statistics, trains with the run's
-/// schema, and sums test scores. Seed nodes of the first release send no briefs, in which case columns are matched by position.
+/// Follows the steps of the run queue or of one concurrent run: decides on the run, describes the site's data, sums column
+/// statistics, trains with the run's schema, and sums test scores. Seed nodes of the first release announce no steps, in which
+/// case columns are matched by position.
 /// </summary>
 internal sealed class RunFollower(
     NodeContext node, RunAdmission admission, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) evaluated = default)
@@ -12,8 +13,8 @@ internal sealed class RunFollower(
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10),
         MisfitPatience = TimeSpan.FromSeconds(3);
 
-    // A site that takes longer to read its data notifies the seed node. Otherwise, a run with enough other sites would start
-    // without it.
+    // If reading its data takes longer than this, a site notifies the seed node. Otherwise, a run with enough other sites would
+    // start without the site.
     private static readonly TimeSpan ReadQuietly = TimeSpan.FromMilliseconds(40);
 
     private readonly SiteExit _exit = node.Exit;
@@ -57,7 +58,10 @@ internal sealed class RunFollower(
         return _end ?? _stop.Wait().Exit;
     }
 
-    /// <summary>Executes a brief and returns the next one, or null if no seed node responds.</summary>
+    /// <summary>
+    /// Executes the step that a <c>RunBrief</c> describes and returns the next <c>RunBrief</c>, or null if no seed node
+    /// responds.
+    /// </summary>
     private RunBrief? Follow(RunBrief brief)
     {
         // The end of the run is not logged here, because the session has already logged it.
@@ -140,8 +144,8 @@ internal sealed class RunFollower(
     {
         switch (brief.Stage)
         {
-            // Seed nodes of earlier releases may still have the description from this node's previous process, so send it
-            // again.
+            // Seed nodes of earlier releases may still have the description from this node's previous process, so send the
+            // current description.
             case RunStage.Describe:
             case RunStage.Wait when _described != part:
                 return Describe(part);
@@ -297,8 +301,8 @@ internal sealed class RunFollower(
     }
 
     /// <summary>
-    /// Handles data that do not fit a run. The node exits if its own configuration can fit no run. It stays for the next run if
-    /// it has served one before or if this run selected the data.
+    /// Handles data that do not fit a run. The node exits if no run can match its configuration. It waits for the next run if
+    /// it has already taken part in a run or if this run selected the data.
     /// </summary>
     private void Misfit(RunBrief brief, SiteRun part, MalformedInputException error)
     {
@@ -327,12 +331,12 @@ internal sealed class RunFollower(
         _exit.Warn("passed-over", $"run {part.Run} is skipped: {error.Message}");
     }
 
-    /// <summary>Long-polls for a brief that differs from the given one.</summary>
+    /// <summary>Long-polls for a <c>RunBrief</c> that differs from the given one.</summary>
     private RunBrief? Next(RunBrief brief) => _end is null ? Await(token => _exit.AskAsync(brief.Version, token)) : null;
 
     /// <summary>
-    /// Requests the current brief without waiting. No brief has version 0, whereas -1 would signal that this process has just
-    /// started.
+    /// Requests the current <c>RunBrief</c> without waiting. Version 0 is sent because it is never current, whereas -1 would
+    /// signal that this process has just started.
     /// </summary>
     private RunBrief? Now() => _end is null ? Await(token => _exit.AskAsync(0, token)) : null;
 

@@ -6,7 +6,7 @@ internal static class SessionFollower
     /// <param name="first">The task for the first run.</param>
     public static HostExit Run(NodeContext node, RunAdmission admission, NodeTask first)
     {
-        // Generated data never change, and a host program's trainer decides for itself when to read its data.
+        // Generated data never change, and a host program's trainer controls when its data are read.
         FederationOptions own = node.Options.Federation;
         bool hasScript = node.Trainer is null && own.Model.IsOfScript;
         bool rereads = node.Trainer is null && !own.DrawsUpdates && (own.Model.IsOfScript || own.Data.IsOfFiles);

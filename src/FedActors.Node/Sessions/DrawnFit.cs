@@ -1,13 +1,15 @@
 namespace FedActors.Node.Sessions;
 
-/// <summary>A node's model that can adopt the tensors of a run instead of its own.</summary>
+/// <summary>A model compatibility check that lets the node adopt a run's model shape instead of its configured shape.</summary>
 internal interface IFollowingFit : IModelFit
 {
     /// <summary>Completes with the run's model shape if the node must prepare again for that shape.</summary>
     Task<ModelShape> Wanted { get; }
 }
 
-/// <summary>The fit of a node that generates synthetic updates, which works for a model of any size.</summary>
+/// <summary>
+/// The model compatibility check of a node that generates synthetic updates. Such a node supports a model of any size.
+/// </summary>
 internal sealed class DrawnFit : IFollowingFit
 {
     private readonly TaskCompletionSource<ModelShape> _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -22,7 +22,7 @@ internal sealed record HostedRun(string? Name)
     /// </summary>
     public bool EndsForScores { get; init; }
 
-    /// <summary>Whether rounds are so many and so short that the log shows only some of them.</summary>
+    /// <summary>Whether the run has so many short rounds that only some of them are logged.</summary>
     public bool HasManyRounds { get; init; }
 
     /// <summary>Whether this process has taken part in a run before.</summary>

@@ -6,7 +6,7 @@ namespace FedActors.Node.Sessions;
 /// </summary>
 internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger log, TimeProvider time) : IDisposable
 {
-    // Pause nine times as long as the evaluation took, so that evaluation uses at most a tenth of the time.
+    // Pause for nine times the duration of the evaluation, so that evaluation uses at most a tenth of the time.
     private const int PauseOverWork = 9;
 
     // The pause doubles each time, because a run's early models improve fastest and are watched most closely.
@@ -78,7 +78,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         }
         catch (Exception error)
         {
-            // The seed nodes may exit when the run ends. The previous model is usually still cached here.
+            // The seed nodes may exit when the run ends. The previous model is usually still cached on this node.
             LogFailure(run,
                 $"its last model could not be downloaded: {error.Message.TrimEnd('.')}. An earlier model is evaluated "
                 + "instead", error);
@@ -118,7 +118,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         }
     }
 
-    /// <summary>Logs a failure, at debug level only if it was caused by the node stopping.</summary>
+    /// <summary>Logs a failure. A failure caused by the node's shutdown is logged at debug level.</summary>
     private void LogFailure(string run, string what, Exception error) => log.Event(
         _stopping.IsCancellationRequested ? LogLevel.Debug : LogLevel.Warning, "model-trouble", $"run {run}: {what}",
         ("run", run), ("reason", error.Message));

@@ -34,7 +34,8 @@ internal static class NodeClient
     }
 
     /// <summary>
-    /// Returns null if the kit cannot sign for secure aggregation. The node then declines masked tasks but serves all others.
+    /// Returns the certificate trust for secure aggregation, or null if the kit cannot sign. Without it, the node declines
+    /// tasks with secure aggregation but accepts all others.
     /// </summary>
     private static CertificateTrust? TrustOf(NodeContext node)
     {

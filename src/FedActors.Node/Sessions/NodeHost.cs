@@ -12,7 +12,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly RunGate _gate;
     private readonly HostedRun _run;
 
-    // The first three fields are null if the step answers queries. The last is null if it trains.
+    // The first three fields are null if the step answers queries. The last field is null if the step trains a model.
     private readonly RunTraining? _training;
     private readonly ModelReview? _review;
     private readonly FileFinishedUpdates? _finished;
@@ -55,7 +55,7 @@ internal sealed class NodeHost : IAsyncDisposable
         _client.Tell(new ClientInput.Start(LoadFinished()));
     }
 
-    /// <summary>Takes part until the step is over for this node, its gate closes, or its lane is asked to stop.</summary>
+    /// <summary>Takes part until the step is over for this node, the session gate closes, or a stop is requested.</summary>
     /// <param name="task">Null if the step answers <see cref="HostedRun.Queries"/>.</param>
     /// <returns>
     /// The exit code if a stop was requested (otherwise null), and the last model's scores on the site's test rows.
@@ -126,8 +126,8 @@ internal sealed class NodeHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Chooses how the node adapts to the run's model. In the run queue's lane, a node with synthetic updates keeps its
-    /// configured size.
+    /// Chooses how the node adapts to the run's model. For queued runs, a node with synthetic updates keeps its configured
+    /// model size.
     /// </summary>
     private static IFollowingFit? FitOf(NodeContext node, NodeTask? task) => task switch
     {
@@ -224,7 +224,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
         if (effect is ClientEffect.Stop stop)
         {
-            // Unless this node is leaving, the stop means that a newer process of the same site has taken over.
+            // Unless this node is leaving, the actor has stopped because a newer process of the same site has taken over.
             if (!_isLeaving)
             {
                 _node.Process.Ask(stop.Reason, HostExit.Refused);

@@ -28,7 +28,7 @@ internal sealed record NodeLane(string Name, string NodeState)
             .Select(file => new NodeLane(File.ReadAllText(file), nodeState)).Where(lane => !lane.IsQueue)]
         : [];
 
-    /// <summary>Returns the path of this lane's working files of the given kind.</summary>
+    /// <summary>Returns the path of the working files of the given kind, for the run queue or for this concurrent run.</summary>
     /// <param name="options">The node's options for the run's data set, or for a step that sums statistics.</param>
     public string PathOf(string kind, NodeOptions options) => IsQueue ? Path.Combine(options.State, kind)
         : Path.GetFullPath(Path.Combine(Root, kind, Path.GetRelativePath(NodeState, options.State)));

@@ -3,8 +3,8 @@ namespace FedActors.Node.Sessions;
 /// <summary>Logs a node's activity: one line per task, and connection changes.</summary>
 /// <param name="trainer">Null if the node answers queries.</param>
 /// <param name="omitsEnd">
-/// Whether to omit the end of the run from the log, because this is only a preparatory step or a concurrent lane logs the end
-/// itself.
+/// Whether to omit the end of the run from the log, because this is only a preparatory step or the end of a concurrent run is
+/// logged elsewhere.
 /// </param>
 internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider time, bool omitsEnd)
 {

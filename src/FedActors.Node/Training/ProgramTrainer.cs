@@ -3,7 +3,7 @@ namespace FedActors.Node.Training;
 /// <summary>Wraps the trainer of the program that hosts the node. All runs share one instance, so calls are serialised.</summary>
 internal sealed class ProgramTrainer(ITrainer trainer) : ITrainer
 {
-    // Never disposed: it has no wait handle, and a cancelled task may still release it.
+    // The semaphore is never disposed: it has no wait handle, and a cancelled task may still release it.
     private readonly SemaphoreSlim _turn = new(1);
 
     public long Examples => trainer.Examples;

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace FedActors.Node.Training;
 
 /// <summary>
-/// A trainer that records the result of its last training for the log. It logs every training at debug level, which exposes
+/// A trainer that records the result of its last training task for the log. It logs every task at debug level, which exposes
 /// accidental repeats.
 /// </summary>
 /// <param name="metrics">The metrics that may be sent to a telemetry collector.</param>
@@ -15,7 +15,7 @@ internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider t
 
     public double LearningRateMax(LocalTraining local) => trainer.LearningRateMax(local);
 
-    /// <summary>The last training that produced an update; null before the first.</summary>
+    /// <summary>The last training task that produced an update; null if there is none yet.</summary>
     public LastTraining? Last => _last;
 
     /// <summary>Reports the training to a telemetry collector as part of the seed node's trace.</summary>

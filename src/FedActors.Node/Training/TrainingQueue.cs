@@ -39,7 +39,7 @@ internal sealed class TrainingQueue(int slots, TimeProvider time)
         return turn;
     }
 
-    /// <summary>Removes a lane whose run has ended.</summary>
+    /// <summary>Removes the scheduling state of a run that has ended.</summary>
     public void Forget(string lane)
     {
         lock (_queue)

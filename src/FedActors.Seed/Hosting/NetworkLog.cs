@@ -16,7 +16,7 @@ internal sealed class NetworkLog(ILogger log) : ILoggerFactory
 
     public void Dispose()
     {
-        // The host owns the log.
+        // The log is not disposed, because the host owns it.
     }
 
     private static LogLevel LevelOf(LogLevel level) => level >= LogLevel.Error ? LogLevel.Error : level == LogLevel.Warning ? level : LogLevel.Debug;

@@ -5,7 +5,7 @@ namespace FedActors.Seed.Hosting;
 /// <summary>A seed node: its server, its part in leader election, and the runs while it is the leader.</summary>
 internal sealed class SeedHost : ILeadershipHost
 {
-    // Together with the server's own timeout, these stay below the timeout for the whole shutdown.
+    // These timeouts and the web server's timeout add up to less than the timeout for the whole shutdown.
     private static readonly TimeSpan ReleaseMax = TimeSpan.FromSeconds(2), StoreWorkMax = TimeSpan.FromSeconds(4), SuccessorMax = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan WarmUpEndMax = TimeSpan.FromSeconds(1);
 
@@ -214,7 +214,7 @@ internal sealed class SeedHost : ILeadershipHost
         // Leaving the cluster takes a while, so do it in parallel: nodes should not wait for it.
         var leaving = Task.Run(() => _cluster?.Leave());
 
-        // Naming the successor lets nodes reconnect in time for the next round instead of trying each seed node.
+        // Naming the successor lets nodes reconnect in time for the next round, without trying each seed node.
         _network.Stop(isReleased && wasLeading && _network.PartFromSeeds() ? _leadership.Successor(SuccessorMax) : null);
         leaving.GetAwaiter().GetResult();
         _leadership.Dispose();

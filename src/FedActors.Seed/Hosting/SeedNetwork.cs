@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Seed.Hosting;
 
-/// <summary>A seed node's web server and the lanes to which it routes nodes.</summary>
+/// <summary>A seed node's web server, and the lanes (the run queue and concurrent runs) to which it routes nodes.</summary>
 internal sealed class SeedNetwork : IDisposable
 {
     private readonly SeedServer _server;
@@ -60,7 +60,9 @@ internal sealed class SeedNetwork : IDisposable
         return network;
     }
 
-    /// <summary>Notifies the seed nodes that watch this one that it is stopping. Returns whether there were any.</summary>
+    /// <summary>
+    /// Notifies the watching seed nodes that this seed node is stopping. Returns whether any seed node was watching.
+    /// </summary>
     public bool PartFromSeeds() => _server.PartFromSeeds();
 
     /// <summary>

@@ -36,7 +36,7 @@ internal static class SeedProgram
         ["--tensorboard"] = "export.tensorboard",
     };
 
-    // The timeout for shutdown. The separate timeouts for running requests and for the store add up to much less.
+    // The timeout for shutdown. The separate timeouts for requests in progress and for the store add up to much less than this.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
 
     public static HostExit Run(string[] arguments)

@@ -1,6 +1,9 @@
 namespace FedActors.Seed.Lanes;
 
-/// <summary>Creates a seed node's lanes and keeps their spools across leadership terms. Thread-safe.</summary>
+/// <summary>
+/// Creates a seed node's lanes (one for the run queue and one for each concurrent run) and keeps their upload spools across
+/// leadership terms. Thread-safe.
+/// </summary>
 internal sealed class LaneFactory
 {
     private const string ConcurrentPrefix = "concurrent-";
@@ -28,7 +31,7 @@ internal sealed class LaneFactory
         _state.AddConcurrent(run), _log.ForRun(run.RunId));
 
     /// <summary>
-    /// Deletes the spools of all concurrent runs except the given ones, including spools left by an earlier process.
+    /// Deletes the upload spools of all concurrent runs except the given ones, including spools left by an earlier process.
     /// </summary>
     public void KeepSpoolsOf(IReadOnlyCollection<string> runs)
     {

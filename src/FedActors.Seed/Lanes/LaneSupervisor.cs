@@ -1,13 +1,13 @@
 namespace FedActors.Seed.Lanes;
 
 /// <summary>
-/// Leads all runs during one leadership term: queued runs in sequence, and each concurrent run in its own lane. The runs share
-/// only the lease and the store.
+/// Leads all runs during one leadership term: queued runs in sequence, and concurrent runs in parallel. The runs share only the
+/// lease and the store.
 /// </summary>
-/// <param name="region">Leads the queue's lane if this federation is a region.</param>
+/// <param name="region">Leads the run queue if this federation is a region.</param>
 internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlanner planner, RegionLane? region, StopRequest stop)
 {
-    // How long the lane of an ended run stays open to notify nodes of the end and to accept their evaluations.
+    // How long an ended run keeps accepting nodes, to notify them of the end and to receive their evaluations.
     private static readonly TimeSpan LaneAfterEnd = TimeSpan.FromMinutes(1);
 
     private readonly SeedServices _seed = term.Seed;
@@ -59,7 +59,7 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         {
             IReadOnlyList<string> active = region is null ? _seed.Store.ConcurrentRuns.Active() : [];
 
-            // A concurrent run that is also the run in the seed node's own file is led by the queue.
+            // If a concurrent run is also the run in the seed node's own file, it is led as a queued run.
             IEnumerable<string> names = active.Except(_concurrent.Keys).Where(name => name != _seed.Options.Federation.Name);
             PlannedRun[] due = [.. names.Select(_seed.Store.Runs.Find).OfType<RegisteredRun>().Select(planner.Started)];
             PlannedRun? next = _queue is null && region is null ? planner.NextInQueue() : null;
@@ -68,7 +68,8 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
                 lanes.KeepSpoolsOf([.. active, .. _concurrent.Keys]);
             }
 
-            // Open lanes in store order. Start resumed runs first, so that they keep their turn in their privacy population.
+            // Open the runs in store order. Start resumed runs first, so that they keep their turn among the runs that share a
+            // privacy budget.
             List<(PlannedRun Plan, Lane Lane)> starting = [.. due.Select(plan => (plan, OpenLane(plan)))];
             starting.InsertRange(0, next is null ? [] : [(next, lanes.Queue)]);
             foreach ((PlannedRun plan, Lane lane) in starting.OrderBy(run => !run.Plan.HasBegun))
@@ -88,12 +89,12 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         }
         catch (StoreException)
         {
-            // The lease reports an unresponsive store. The next pass retries.
+            // An unresponsive store is reported by the lease renewal. The next pass retries.
             return true;
         }
     }
 
-    /// <summary>Removes completed lanes and rethrows their exceptions.</summary>
+    /// <summary>Removes the tasks of ended runs and rethrows their exceptions.</summary>
     private bool ForgetEndedRuns()
     {
         if (_queue is { IsCompleted: true } queue)

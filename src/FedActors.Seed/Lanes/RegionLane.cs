@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Lanes;
 
 /// <summary>
-/// The queue's lane in a region, which takes part in the parent's runs in sequence. A region does not request a lane from its
-/// parent, so it joins the parent's queued run or, if the queue is idle, the oldest concurrent run.
+/// The run queue of a region, which takes part in the parent federation's runs in sequence. A region does not request a
+/// specific run, so it joins the parent's queued run or, if the parent's queue is idle, the oldest concurrent run.
 /// </summary>
 internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, StopRequest stop)
 {
@@ -145,7 +145,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         }
         catch (IOException)
         {
-            // The lease reports an unresponsive store, which is not a reason to exit.
+            // An unresponsive store is reported by the lease renewal and is not a reason to exit.
             return true;
         }
     }

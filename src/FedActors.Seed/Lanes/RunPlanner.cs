@@ -8,7 +8,7 @@ namespace FedActors.Seed.Lanes;
 /// </param>
 internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
 {
-    // The queued runs that this term has already led or found finished.
+    // The queued runs that have already been led in this term or were found to be finished.
     private readonly HashSet<string> _passed = [];
     private bool _hasPlanned;
 

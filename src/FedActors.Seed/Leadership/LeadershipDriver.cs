@@ -17,11 +17,11 @@ internal interface ILeadershipHost
 
 /// <summary>
 /// Drives a <see cref="LeadershipMachine"/> in real time on two dedicated threads: one steps the machine and runs its timers,
-/// and the other calls the store, which may block. Dedicated threads let a busy seed node still renew its lease.
+/// and the other calls the store, which may block. Dedicated threads ensure that a busy seed node can still renew its lease.
 /// </summary>
 internal sealed class LeadershipDriver : IDisposable
 {
-    // Only one claim is in flight at a time and leader notifications are rare, so a longer queue indicates a bug.
+    // Only one lease claim is in flight at a time and leader notifications are rare, so a longer queue indicates a bug.
     private const int WaitingMax = 4096;
 
     private readonly LeadershipMachine _machine;
@@ -60,7 +60,8 @@ internal sealed class LeadershipDriver : IDisposable
         using var done = new ManualResetEventSlim();
         Tell(new LeadershipInput.Stop());
 
-        // Pass through both queues twice: wait for a claim in flight, step its response, then wait for the resulting release.
+        // Pass through both queues twice: wait for any lease claim in flight, process its response, then wait for the resulting
+        // release.
         Do(() => _asker.Ask(() => Do(() => _asker.Ask(done.Set))));
         return done.Wait(patience);
     }

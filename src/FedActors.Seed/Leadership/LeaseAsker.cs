@@ -3,7 +3,7 @@ namespace FedActors.Seed.Leadership;
 /// <summary>Runs lease operations against the store one at a time on a dedicated thread.</summary>
 internal sealed class LeaseAsker : IDisposable
 {
-    // The machine has at most one claim in flight, and releases are rare.
+    // The queue's capacity. The state machine has at most one lease claim in flight, and lease releases are rare.
     private const int WaitingMax = 64;
 
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(5);
@@ -68,7 +68,7 @@ internal sealed class LeaseAsker : IDisposable
         }
         catch (Exception error)
         {
-            // After any exception the outcome is unknown; the next claim resolves it.
+            // After any exception the outcome is unknown; the next lease claim resolves it.
             answer = new LeadershipInput.StoreFailed(
                 error is IOException or MalformedInputException ? error.Message : $"{doing} failed: {error.Message}", askedAt);
         }

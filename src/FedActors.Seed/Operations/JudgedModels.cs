@@ -32,7 +32,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         Finish(run);
     }
 
-    /// <summary>Makes any scheduled report now. Called when all sites have evaluated the model.</summary>
+    /// <summary>Issues any scheduled report immediately. Called when all sites have evaluated the model.</summary>
     public void Finish(string run)
     {
         if (Interlocked.Exchange(ref _isDue, 0) == 0)

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Explains which committed models the store still has when a requested one is gone.</summary>
+/// <summary>Describes which committed models the store still has, for requests for a model that has been deleted.</summary>
 internal static class KeptModels
 {
     // The number of most recent rounds to check.

@@ -3,7 +3,7 @@ using FedActors.Learning.Models;
 namespace FedActors.Seed.Operations;
 
 /// <summary>
-/// Finds a <see cref="LeakWarning"/> for a run using only data in the store, so sites disclose nothing more. Thread-safe.
+/// Finds a <see cref="LeakWarning"/> for a run using only data in the store, so sites disclose nothing further. Thread-safe.
 /// </summary>
 internal sealed class LeakWatch(ILogger log)
 {
@@ -13,7 +13,7 @@ internal sealed class LeakWatch(ILogger log)
 
     /// <param name="last">The run's last committed round.</param>
     /// <param name="pooled">The metrics pooled over the sites' test rows, or null if there are none.</param>
-    /// <param name="round">The round of the model that those metrics refer to.</param>
+    /// <param name="round">The round of the model that the pooled metrics refer to.</param>
     public LeakWarning? Of(RegisteredRun run, RoundRecord last, ModelMetrics? pooled, int? round, FederationStore store)
     {
         lock (_gate)
@@ -35,7 +35,7 @@ internal sealed class LeakWatch(ILogger log)
         }
     }
 
-    /// <summary>Logs a warning, unless the same columns were named for this run before.</summary>
+    /// <summary>Logs a warning, unless an earlier warning for this run named the same columns.</summary>
     public void Log(string run, LeakWarning warning)
     {
         lock (_gate)

@@ -7,7 +7,7 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
 {
     /// <param name="run">The run, or null for the queue's current run.</param>
     /// <param name="cluster">The members of the Akka.NET cluster.</param>
-    /// <returns>Null if there is no such run.</returns>
+    /// <returns>The sites, or null if the run does not exist.</returns>
     public IReadOnlyList<MemberRow>? Of(string? run, IEnumerable<ClusterRow> cluster)
     {
         run ??= state.Queue.RunId;
@@ -66,7 +66,7 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
     /// <summary>An active run with a snapshot of its sessions.</summary>
     private sealed record Lane(RunProgress Progress, Dictionary<ClientId, SessionRow> Sessions)
     {
-        /// <summary>Null if the site has no session in this run.</summary>
+        /// <summary>Returns the site's session state, or null if the site has no session in this run.</summary>
         public string? StateOf(ClientId client) =>
             Sessions.TryGetValue(client, out SessionRow? session) ? Progress.StateOf(client, session.Incarnation) : null;
     }

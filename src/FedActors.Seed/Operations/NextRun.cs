@@ -7,8 +7,8 @@ internal static class NextRun
     private const int StemMax = 188;
 
     /// <summary>
-    /// Returns the current run's settings under an unused name, without those that seed nodes generate or take from their own
-    /// file.
+    /// Returns the current run's settings under an unused run name. Settings that seed nodes generate or take from their own
+    /// file are omitted.
     /// </summary>
     public static string Settings(FederationOptions present, IReadOnlySet<string> taken) => ChangedSettings.AsText(present with
     {

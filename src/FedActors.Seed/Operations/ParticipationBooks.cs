@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Tracks which sites took part in each run, unless its sampling is secret. Thread-safe.</summary>
+/// <summary>Tracks which sites took part in each run, except for runs whose site sampling is secret. Thread-safe.</summary>
 internal sealed class ParticipationBooks(SeedState state, RunCatalog runs)
 {
     private readonly Lock _gate = new();
@@ -10,7 +10,9 @@ internal sealed class ParticipationBooks(SeedState state, RunCatalog runs)
     public bool IsOpen(string run) =>
         state.Find(run) is { } led ? led.OpenlySampledRun == run : runs.Journal().Last(run)?.Privacy is null;
 
-    /// <summary>Reads a run's participation while it cannot change. The book is empty if sampling is secret.</summary>
+    /// <summary>
+    /// Reads a run's participation records while they cannot change. The records are empty if site sampling is secret.
+    /// </summary>
     public TResult Read<TResult>(string run, Func<ParticipationBook, TResult> read)
     {
         IRoundJournal journal = runs.Journal();

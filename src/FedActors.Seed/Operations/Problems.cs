@@ -6,7 +6,9 @@ internal static class Problems
     public static Problem BadSettings(string detail) =>
         new(Reasons.StatusOf(Reasons.BadSettings), Reasons.BadSettings, detail, Retryable: false);
 
-    /// <summary>Returns the error for a leader-only request, or null if this seed node is the leader.</summary>
+    /// <summary>
+    /// Returns the error response for a request that only the leader can serve, or null if this seed node is the leader.
+    /// </summary>
     public static Problem? NotLeading(SeedState state) => state.IsLeading ? null : new Problem(
         Reasons.StatusOf(Reasons.NotLeader), Reasons.NotLeader,
         "Only the leader accepts this request, and this seed node is not the leader. `fedactors status` shows the leader; if "
