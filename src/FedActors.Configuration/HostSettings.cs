@@ -7,7 +7,7 @@ internal static class HostSettings
     private const int SeedsMax = 100;
 
     /// <summary>
-    /// A directory path, relative to the file that sets it. The default path is relative to the main configuration file.
+    /// A directory path, relative to the file that sets it. The default path is relative to the configuration file.
     /// </summary>
     public static SettingType<string> Place { get; } = Text with
     {

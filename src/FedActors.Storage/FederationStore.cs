@@ -44,7 +44,8 @@ internal abstract class FederationStore : IDisposable
     public IRoundJournal OpenJournal(SeedIncarnation holder) => new SqlJournal(Database, _memory, holder);
 
     /// <summary>
-    /// Opens the last closed round that a region sent to its parent run. Writes are made as the given lease holder.
+    /// Opens the record of the last closed round that a region sent to its parent run. Writes are made as the given lease
+    /// holder.
     /// </summary>
     public IClosedRounds OpenClosedRounds(SeedIncarnation holder) => new SqlClosedRounds(Database, holder);
 
@@ -116,7 +117,7 @@ internal abstract class FederationStore : IDisposable
     /// <summary>Returns the digests of all stored blobs.</summary>
     public abstract IReadOnlyList<Sha256Digest> ListBlobs();
 
-    /// <summary>Whether a blob exists and matches its digest. It reads the stored blob, bypassing any cache.</summary>
+    /// <summary>Whether a blob exists and matches its digest. This method reads the stored blob, bypassing any cache.</summary>
     public abstract bool IsWhole(Sha256Digest blob);
 
     private protected abstract ISqlDatabase Database { get; }

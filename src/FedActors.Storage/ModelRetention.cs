@@ -1,6 +1,6 @@
 namespace FedActors.Storage;
 
-/// <summary>Decides which models a store retains while several runs add and delete theirs. Thread-safe.</summary>
+/// <summary>Decides which models a store retains while several runs add and delete models. Thread-safe.</summary>
 internal sealed class ModelRetention(FederationStore store)
 {
     // Only the committed strategy state and its successor are kept, because only the next round reads them.
@@ -65,7 +65,7 @@ internal sealed class ModelRetention(FederationStore store)
     }
 
     /// <summary>
-    /// Returns the epoch's blob owners. The first call in an epoch surveys the store and deletes unreferenced blobs, before any
+    /// Returns the epoch's blob owners. The first call in an epoch scans the store and deletes unreferenced blobs, before any
     /// run commits in that epoch.
     /// </summary>
     private BlobOwners SurveyedOwnersIn(Epoch epoch, IBlobStore blobs, int keptMax)
@@ -116,7 +116,7 @@ internal sealed class ModelRetention(FederationStore store)
     private RoundRecord[] LastRecords(string runId, int count) => store.LastEntry(runId) is not { } last ? []
         : [.. store.ReadEntries(runId, Math.Max(1, last.Round.Value - count + 1), count).Select(entry => entry.Open(store.Name))];
 
-    /// <summary>Returns the digests of the strategy state after the last of these rounds, oldest first.</summary>
+    /// <summary>Returns the digests of the strategy state after the last few of the given rounds, oldest first.</summary>
     private static IEnumerable<Sha256Digest> ServerVectorsOf(IEnumerable<RoundRecord> last) =>
         last.TakeLast(ServerVectorsKept).Select(record => record.ServerVectors).OfType<Sha256Digest>();
 

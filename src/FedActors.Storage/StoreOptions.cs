@@ -30,6 +30,6 @@ internal sealed record StoreOptions
     /// <summary>The clock for an embedded store's lease. PostgreSQL uses its own clock.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>Called with the error message when a method can only report an unknown outcome. It must not block.</summary>
+    /// <summary>Called with the error message when an operation's outcome is unknown. The callback must not block.</summary>
     public Action<string>? Trouble { get; init; }
 }

@@ -1,15 +1,15 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>
-/// Handles operators' commands: start, pause, resume, stop and change the quorum. It writes to the store, from which the leader
-/// reads them.
+/// Handles operators' commands: start, pause, resume, stop and change the quorum. The commands are written to the store, from
+/// which the leader reads them.
 /// </summary>
-/// <param name="parent">The address of the parent federation if this one is a region; otherwise null.</param>
+/// <param name="parent">The address of the parent federation if this federation is a region; otherwise null.</param>
 /// <param name="changed">Called after each change, so that a leader in this process need not wait for its next poll.</param>
 internal sealed class RunControl(
     SeedState state, RunCatalog runs, RunStarter starter, string? parent, Action changed, ILogger log)
 {
-    /// <summary>The registry to which desired states are written; the store's by default.</summary>
+    /// <summary>The registry to which desired states are written. The default is the store's registry.</summary>
     public IRunRegistry? Registry { get; init; }
 
     /// <inheritdoc cref="RunStarter.Start"/>
@@ -45,7 +45,7 @@ internal sealed class RunControl(
         {
             string settings = new StudyStart(state, runs).Without(known, without);
 
-            // Stop the current run only after the new one is accepted.
+            // Stop the current run only after the new run is accepted.
             bool isConcurrent = runs.Store.ConcurrentRuns.All().Contains(run);
             RunRow? started = Start(settings, by, isConcurrent, out problem);
             if (started is not null && !(runs.Journal().Last(run) is { } last && QueryBlob.IsResult(last)))
@@ -130,8 +130,8 @@ internal sealed class RunControl(
     }
 
     /// <summary>
-    /// Whether the request restarts a failed concurrent run. A failed queued run resumes when the leader restarts, but a
-    /// restart would disturb other runs.
+    /// Whether the request restarts a failed concurrent run. A failed queued run resumes when the leader restarts, but
+    /// restarting the leader for a concurrent run would disturb other runs.
     /// </summary>
     private bool Restarts(RegisteredRun run, RunWish wish) =>
         wish == RunWish.Run && run.Wish != RunWish.Stop
@@ -165,8 +165,8 @@ internal sealed class RunControl(
     }
 
     /// <summary>
-    /// Finds a run. The run in this seed node's own file is not stored while it waits for sites, so this registers it if
-    /// necessary.
+    /// Finds a run, registering it if necessary. The run in this seed node's own file is not stored while it is waiting for
+    /// sites.
     /// </summary>
     private RegisteredRun? FindOrRegister(string? run) => run is null ? null : runs.Find(run)
         ?? (parent is null && runs.OwnRun is { } own && own.Name == run

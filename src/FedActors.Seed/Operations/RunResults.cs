@@ -6,7 +6,7 @@ namespace FedActors.Seed.Operations;
 /// <summary>The results of runs: their rounds, their columns, and the sites' evaluations of their models.</summary>
 internal sealed class RunResults(SeedState state, RunCatalog runs, ParticipationBooks participation, ILogger log)
 {
-    // Sites usually evaluate a run's last model within this time of each other.
+    // Sites usually finish evaluating a run's last model within this interval of one another.
     private static readonly TimeSpan OthersMax = TimeSpan.FromSeconds(1);
 
     private readonly LeakWatch _leaks = new(log);
@@ -19,7 +19,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             return null;
         }
 
-        // Sites evaluate a round's model in the next round, or after the last one.
+        // Sites evaluate a round's model during the next round, or after the run's last round.
         IReadOnlyList<RoundRecord> records = runs.Journal().Read(run, from, countMax + 1);
         return [.. records.Take(countMax).Select((record, at) => RoundRow.Of(record) with
         {
@@ -113,7 +113,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             return false;
         }
 
-        // Reject future rounds: a report replaces only those of earlier rounds, so this one could never be replaced.
+        // Reject reports for future rounds. A report is replaced only by a report for a later round, so such a report could
+        // never be replaced.
         RoundRecord? last = runs.Journal().Last(run);
         int committed = last?.Round.Value ?? 0;
         if (report.Round > committed)
@@ -141,7 +142,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         return true;
     }
 
-    /// <summary>Logs the quality of a run's last model now. Called when all sites have evaluated it.</summary>
+    /// <summary>Logs the quality of a run's last model immediately. Called when all sites have evaluated the model.</summary>
     public void SayJudged(string run)
     {
         if (state.Find(run) is { } led && _judged.TryGetValue(led, out JudgedModels? judged))
@@ -150,7 +151,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         }
     }
 
-    /// <summary>Logs a warning if a finished run's model is nearly perfect.</summary>
+    /// <summary>Logs a label leakage warning if a finished run's model scores almost perfectly.</summary>
     public void WarnOfLeak(string run)
     {
         if (Centres(run)?.Leak is { } leak)

@@ -1,10 +1,12 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>Registers the queued and concurrent runs that operators start, within the limit on active runs.</summary>
-/// <param name="runsMax">The maximum number of active runs. Each concurrent run counts as one, and so does a busy queue.</param>
+/// <param name="runsMax">
+/// The maximum number of active runs. Each concurrent run counts as one, and so does the queue's current run.
+/// </param>
 internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, ILogger log)
 {
-    // Queued and concurrent starts compete for the last free slot, and the store serialises only the concurrent ones.
+    // Queued and concurrent runs compete for the last free slot, and the store serialises only the starts of concurrent runs.
     private readonly Lock _gate = new();
 
     /// <summary>Registers a run, or returns null if it is rejected.</summary>
@@ -67,12 +69,12 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
         }
     }
 
-    // Starts a concurrent run. Leader only: no other seed node knows whether the queue is busy, and a leader of an earlier
-    // release would queue the run.
+    // Starts a concurrent run. Only the leader may do so: no other seed node knows whether the queue is busy, and a leader of
+    // an earlier release would queue the run.
     private Problem? StartBeside(RegisteredRun run) =>
         Problems.NotLeading(state) ?? ProblemOf(runs.Store.ConcurrentRuns.Start(run, ConcurrentMax()), run.RunId);
 
-    // Queues a run. In an idle queue it begins at once, so it also needs a free slot.
+    // Queues a run. If the queue is idle, the run begins immediately, so it also needs a free slot.
     private Problem? Enqueue(RegisteredRun run) => ProblemOf(
         runs.Store.ConcurrentRuns.Active().Count >= runsMax && !IsQueueBusy() ? StartOutcome.TooMany
         : runs.Store.Runs.TryAdd(run) ? StartOutcome.Started

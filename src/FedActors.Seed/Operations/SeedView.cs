@@ -42,7 +42,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     /// <summary>The maximum number of active runs.</summary>
     public int RunsMax { get; init; } = new ServerLimits().RunsMax;
 
-    /// <summary>Returns the names of the standbys.</summary>
+    /// <summary>Returns the names of the standby seed nodes.</summary>
     public Func<IReadOnlyList<string>>? Watchers { get; set; }
 
     /// <summary>The members of the Akka.NET cluster; null if no node is a member.</summary>

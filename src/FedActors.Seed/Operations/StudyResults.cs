@@ -38,7 +38,7 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             return null;
         }
 
-        // If the seed node's file was edited, do not present the earlier result as that of the new settings.
+        // If the seed node's file was edited, do not present the earlier result as the result of the new settings.
         if (runs.OwnRun is { Study: not null } own && own.Name == run && BegunRun.Conflict(runs.Store, own) is { } conflict)
         {
             problem = Problems.BadSettings($"Run {run}: {conflict}");
@@ -57,7 +57,10 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         return null;
     }
 
-    /// <summary>Whether a blob is a query or state of a computation. These hold totals before the disclosure threshold.</summary>
+    /// <summary>
+    /// Whether a blob is a query or an intermediate state of a computation. Such blobs hold totals to which the disclosure
+    /// threshold has not been applied.
+    /// </summary>
     public bool IsIntermediate(Sha256Digest blob)
     {
         IRoundJournal journal = runs.Journal();
@@ -67,8 +70,8 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
     }
 
     /// <summary>
-    /// Whether a blob is the result or a checkpoint of a computation, or the trees that one continues from. These describe the
-    /// rows of other sites, and a commit message tells every site the digest of the result.
+    /// Whether a blob is a computation's result or checkpoint, or the earlier trees that a computation continues from. Such
+    /// blobs describe the rows of other sites, and every site learns the result's digest from the commit message.
     /// </summary>
     public bool IsWithheldFromSites(Sha256Digest blob)
     {
@@ -85,7 +88,7 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
 
     /// <summary>
     /// Returns the newest run with results. The seed node's own run is stored only when it begins; until then it counts as
-    /// newer than the runs of earlier processes.
+    /// newer than the runs stored by earlier processes.
     /// </summary>
     private string? Newest()
     {

@@ -4,7 +4,8 @@ namespace FedActors.Seed.Operations;
 internal sealed class StudyStart(SeedState state, RunCatalog runs)
 {
     /// <summary>
-    /// Adds this seed node's methods to the run. A run that specifies neither its sites nor their number gets all known sites.
+    /// Adds this seed node's analysis methods to the run. A run that specifies neither its sites nor their number uses all
+    /// known sites.
     /// </summary>
     /// <exception cref="MalformedInputException">The run is invalid.</exception>
     public FederationOptions Complete(FederationOptions run)

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Page;
 
 /// <summary>
-/// The queued and finished runs that exist only in the store. Each is loaded into a <see cref="RunProgress"/> without a lane, so
-/// that the dashboard can show it like an active run. Thread-safe.
+/// The queued and finished runs that exist only in the store. Each is loaded into a <see cref="RunProgress"/> without sessions,
+/// so that the dashboard can show it like an active run. Thread-safe.
 /// </summary>
 internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
 {
@@ -23,7 +23,7 @@ internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
             return _last = Snapshot.Empty;
         }
 
-        // A run is stored when it begins, which shows in its first committed round at the latest.
+        // A run is stored when it begins. The key reflects this no later than the run's first committed round.
         string key = string.Join('\n', [
             $"{status.Epoch}", .. active.Select(run => $"{run.RunId} {run.Phase == "ended"} {run.Committed > 0}"), .. queued]);
         return _last is var last && last.Key == key ? last : _last = Read(key, active, queued);
@@ -44,7 +44,7 @@ internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
             key, runs, byWaiting.Sum(group => group.Count()) - runs.Length, all.ToDictionary(run => run.RunId, run => run.CreatedAt));
     }
 
-    /// <returns>Null if this release cannot read the run's settings.</returns>
+    /// <returns>The run's progress, or null if this release cannot read the run's settings.</returns>
     private RunProgress? Load(RegisteredRun known, bool isWaiting)
     {
         if (StoredColumns.OptionsOf(known) is not { } options)
@@ -58,7 +58,8 @@ internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
         run.Resume(default, catalog.Journal().Last(known.RunId), known.Wish);
         if (!isWaiting)
         {
-            // The store does not record the failure of a queued training run, or that a seed node's file now names another run.
+            // The store records neither the failure of a queued training run nor the replacement of a run in a seed node's
+            // file.
             run.End(catalog.Store.ConcurrentRuns.EndOf(known.RunId)
                 ?? StoredEnds.Of(catalog.Store, known, options.Run, _clock.Now())
                 ?? StoredEnds.AtLastRound(catalog.Store, known.RunId, RunEndReason.Stopped, "it did not complete its rounds"));
@@ -67,7 +68,9 @@ internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
         return run;
     }
 
-    /// <summary>Returns the status of one of these runs, without advice: its commands would act on the current run.</summary>
+    /// <summary>
+    /// Returns the status of an inactive run. Advice is omitted, because the suggested commands would act on the current run.
+    /// </summary>
     public static RunStatus StatusOf(RunProgress run) =>
         run.Status()! with { Phase = run.HasEnded ? "ended" : "queued", Next = null };
 

@@ -11,7 +11,7 @@ internal sealed class PageBeat
     // The minimum wait keeps a dashboard whose timer fires early from polling twice in one interval.
     private const int EveryMillis = 2000, WaitMillisMin = 500;
 
-    // Every request has a fixed cost, so with this many dashboards open the interval doubles.
+    // Every request has a fixed cost, so the polling interval doubles when at least this many dashboards are open.
     private const int CrowdMin = 50, CrowdEveryMillis = 2 * EveryMillis;
 
     private readonly Lock _gate = new();

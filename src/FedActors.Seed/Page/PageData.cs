@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>A snapshot of the dashboard's data for one kind of reader.</summary>
+/// <summary>A snapshot of the dashboard's data for one kind of viewer: an operator or a site.</summary>
 internal sealed record PageData
 {
     /// <summary>The federation's name.</summary>
@@ -11,12 +11,12 @@ internal sealed record PageData
     /// <summary>The name of the site that is viewing the dashboard; empty for an operator.</summary>
     public required string Reader { get; init; }
 
-    /// <summary>Whether the reader may start, pause and stop runs.</summary>
+    /// <summary>Whether the viewer may start, pause and stop runs.</summary>
     public required bool MayWish { get; init; }
 
     public required DateTimeOffset Now { get; init; }
 
-    /// <summary>leading, following or no-leader.</summary>
+    /// <summary>The seed node's leadership state: leading, following or no-leader.</summary>
     public required string Standing { get; init; }
 
     /// <summary>The leader's https address, if another seed node is the leader.</summary>
@@ -25,10 +25,10 @@ internal sealed record PageData
     /// <summary>The run that is shown, if there is one.</summary>
     public RunStatus? Run { get; init; }
 
-    /// <summary>Whether <see cref="Run"/> is queued, or finished and no longer in a lane.</summary>
+    /// <summary>Whether <see cref="Run"/> is queued, or has finished and is no longer served to nodes.</summary>
     public bool IsInactive { get; init; }
 
-    /// <summary>The runs that the reader may select. A site sees only the active ones.</summary>
+    /// <summary>The runs that the viewer may select. A site sees only the active runs.</summary>
     public IReadOnlyList<PageRun> Runs { get; init; } = [];
 
     /// <summary>The number of stored runs that are not in <see cref="Runs"/>. Operators only.</summary>
@@ -43,13 +43,13 @@ internal sealed record PageData
     /// <summary>Recent log lines, newest last. Operators only.</summary>
     public IReadOnlyList<PageNews> News { get; init; } = [];
 
-    /// <summary>The metrics that the run has, most relevant first.</summary>
+    /// <summary>The metrics available for the run, most relevant first.</summary>
     public required IReadOnlyList<string> Measures { get; init; }
 
     /// <summary>The metric that the chart shows, or null if there is none.</summary>
     public string? Measure { get; init; }
 
-    /// <summary>That metric pooled over the sites' test rows, as pairs of round and value.</summary>
+    /// <summary>The chart's metric, pooled over the sites' test rows, as pairs of round and value.</summary>
     public IReadOnlyList<double[]> Judged { get; init; } = [];
 
     /// <summary>Whether <see cref="Judged"/> is a script's metric that is pooled over the sites in every round.</summary>
@@ -65,16 +65,19 @@ internal sealed record PageData
     /// <summary>The final score; null until the run has ended. Operators only.</summary>
     public PageResult? Result { get; init; }
 
-    /// <summary>Whether the sites' values of this metric come from merged bins.</summary>
+    /// <summary>Whether the sites' values of the chart's metric are approximate because histogram bins were merged.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsApproximate { get; init; }
 
     /// <summary>
-    /// The largest example-level privacy spending among the sites that the reader may see, or null without such privacy.
+    /// The largest example-level privacy spending among the sites that the viewer may see, or null if the run does not use
+    /// example-level privacy.
     /// </summary>
     public PageSpending? Spent { get; init; }
 
-    /// <summary>Why sites report no individual metrics (<c>masked</c> or <c>private</c>), or null if they may.</summary>
+    /// <summary>
+    /// The reason why sites report no individual metrics (<c>masked</c> or <c>private</c>), or null if sites may report them.
+    /// </summary>
     public string? SitesHidden { get; init; }
 
     /// <summary>The https address of a parent seed node, if this federation is a region.</summary>
@@ -83,7 +86,7 @@ internal sealed record PageData
     /// <summary>The best model so far, if the run tracks one.</summary>
     public PageBest? Best { get; init; }
 
-    /// <summary>The cursor into the sites' history. The dashboard sends it back to get only newer entries.</summary>
+    /// <summary>The cursor into the sites' history. The dashboard sends the cursor back to receive only newer entries.</summary>
     public long Heard { get; init; }
 
     /// <summary>The rounds that the dashboard does not have yet.</summary>
@@ -98,6 +101,6 @@ internal sealed record PageData
     /// <summary>The number of sites that are disconnected or unresponsive.</summary>
     public int SilentCount { get; init; }
 
-    /// <summary>The sites that the reader may see. If there are very many, only the most active.</summary>
+    /// <summary>The sites that the viewer may see. In a very large federation, only the most active sites are listed.</summary>
     public required IReadOnlyList<PageSite> Sites { get; init; }
 }

@@ -3,7 +3,7 @@ namespace FedActors.Seed.Page;
 /// <summary>The dashboard's HTML and the content security policy that allows only its own script and styles.</summary>
 internal sealed record PageFile(byte[] Html, string Policy)
 {
-    // The files share one scope and run in this order.
+    // The script files share one JavaScript scope and run in this order.
     private static readonly string[] Scripts =
         ["format.js", "state.js", "summary.js", "chart.js", "sites.js", "rounds.js", "report.js", "controls.js", "poll.js"];
 
@@ -15,7 +15,7 @@ internal sealed record PageFile(byte[] Html, string Policy)
             .Replace("<style></style>", $"<style>{style}</style>", StringComparison.Ordinal)
             .Replace("<script></script>", $"<script>{script}</script>", StringComparison.Ordinal);
 
-        // The frame that shows a study's report inherits the policy.
+        // The frame that shows a study's report inherits the content security policy.
         return new PageFile(
             Encoding.UTF8.GetBytes(html),
             $"default-src 'none'; script-src {Hash(script)}; style-src {Hash(style)} {Hash(StudyStyle.Css)}; "

@@ -17,6 +17,6 @@ internal sealed record PageRounds
     /// <summary>The number of counted updates. Operators only.</summary>
     public IReadOnlyList<int>? Counted { get; init; }
 
-    /// <summary>The value of the chart's metric for each round that measured it. Null if the run has no metric.</summary>
+    /// <summary>The value of the chart's metric for each round in which it was measured. Null if the run has no metric.</summary>
     public IReadOnlyList<double?>? Values { get; init; }
 }

@@ -4,16 +4,20 @@ namespace FedActors.Seed.Page;
 /// <param name="State">The site's state, as printed by <c>fedactors members</c>.</param>
 /// <param name="Since">The time at which the site connected or disconnected.</param>
 /// <param name="Asked">The number of rounds in which the site was selected; null if sampling is secret.</param>
-/// <param name="Counted">The number of its updates that were counted; null if sampling is secret.</param>
-/// <param name="Tasks">Its recent tasks as round, seconds and outcome: 0 counted, 1 late, 2 lost, 3 declined, 4 refused.</param>
-/// <param name="Judged">Its values of the chart's metric, as pairs of round and value.</param>
+/// <param name="Counted">The number of the site's updates that were counted; null if sampling is secret.</param>
+/// <param name="Tasks">
+/// The site's recent tasks, each as round, duration in seconds and outcome (0 counted, 1 late, 2 lost, 3 declined, 4 refused).
+/// </param>
+/// <param name="Judged">The site's values of the chart's metric, as pairs of round and value.</param>
 internal sealed record PageSite(
     int Client, string Name, string State, DateTimeOffset? Since, long? Examples, int? Asked, int? Counted, IReadOnlyList<double[]> Tasks, IReadOnlyList<double[]> Judged)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRegion { get; init; }
 
-    /// <summary>The number of test rows in the site's latest evaluation, or null if it has not disclosed it.</summary>
+    /// <summary>
+    /// The number of test rows in the site's latest evaluation, or null if the site has not disclosed that number.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? TestRows { get; init; }
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace FedActors.Seed.Page;
 
-/// <summary>Serves the dashboard and the data of the run that the reader has selected. Thread-safe.</summary>
+/// <summary>Serves the dashboard and the data of the run that the viewer has selected. Thread-safe.</summary>
 internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) : IPageSource
 {
     private readonly PageFile _file = PageFile.Load();
@@ -25,7 +25,9 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
         return _beat.AddTo(await page.ReadAsync(who, query, cancellation), time.GetUtcNow());
     }
 
-    /// <summary>Finds the requested run, or falls back to the queue's. Only operators may see inactive runs.</summary>
+    /// <summary>
+    /// Finds the requested run, or falls back to the queue's current run. Only operators may see inactive runs.
+    /// </summary>
     private async Task<RunPage> PageOfAsync(string? name, bool isOperator, CancellationToken cancellation)
     {
         RunPage queue = PageOf(view.State.Queue, isInactive: false);

@@ -3,7 +3,7 @@ namespace FedActors.Seed.Page;
 /// <summary>An in-memory copy of a run's committed rounds for the dashboard's charts. Not thread-safe.</summary>
 internal sealed class RoundHistory
 {
-    // Long runs are downsampled to about the width of a large screen, except for the most recent rounds.
+    // Long runs are downsampled to about one point per pixel of a large screen. The most recent rounds are not downsampled.
     private const int PointsMax = 900, WholeMin = 100, ReadMax = 1000;
 
     private readonly List<Round> _rounds = [];
@@ -12,7 +12,7 @@ internal sealed class RoundHistory
     /// <summary>The run's name; null before the first <see cref="CatchUp"/>.</summary>
     public string? Run { get; private set; }
 
-    /// <summary>The run's best model so far, if it tracks one.</summary>
+    /// <summary>The run's best model so far, or null if the run does not track a best model.</summary>
     public PageBest? Best { get; private set; }
 
     /// <summary>Reads the rounds committed since the last call.</summary>
@@ -44,13 +44,14 @@ internal sealed class RoundHistory
         while (read.Count == ReadMax);
     }
 
-    /// <summary>Returns the metrics that the rounds have.</summary>
+    /// <summary>Returns the names of the metrics recorded in the rounds.</summary>
     /// <param name="run">The requested run. The result is empty if it is not <see cref="Run"/>.</param>
     /// <param name="isOfOperator">True for all metrics; false for only those that the seed node measured itself.</param>
     public IEnumerable<string> Measures(string? run, bool isOfOperator) => run != Run ? [] : isOfOperator ? _measures.Concat(_tested) : _measuresOfSeed;
 
     /// <summary>
-    /// Returns a script's pooled test metric after the given round, as pairs of round and value. Null if no round has it.
+    /// Returns the pooled values of a script's test metric after the given round, as pairs of round and value. Null if no round
+    /// has that metric.
     /// </summary>
     public IReadOnlyList<double[]>? Tested(string? run, int after, string name) => run != Run || !_tested.Contains(name) ? null
         : [.. Thinned(after).Where(round => round.Number > 1 && round.Named.ValueOf(name) is not null)
@@ -60,7 +61,7 @@ internal sealed class RoundHistory
     public bool IsBestBy(string measure) => Best?.By == measure;
 
     /// <summary>
-    /// Returns the sites' pooled values of the best-model metric after the given round, as pairs of round and value.
+    /// Returns the pooled values of the metric that selects the best model, after the given round, as pairs of round and value.
     /// </summary>
     public IReadOnlyList<double[]> Judged(string? run, int after, string measure) => run != Run ? []
         : [.. Thinned(after).Where(round => !round.IsOfSeed && round.By?.Name() == measure && round.Measure is not null).Select(round => new[] { round.Number - 1, Math.Round(round.Measure!.Value, 4) })];

@@ -75,7 +75,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     private Look Stale() =>
         new(Status(), _last?.Members ?? [], _last?.Result) { Inactive = _last?.Inactive ?? InactiveRuns.Snapshot.Empty };
 
-    /// <summary>Returns the seed node's status, with the shown run instead of the queue's.</summary>
+    /// <summary>Returns the seed node's status, with the displayed run instead of the queue's current run.</summary>
     private SeedStatus Status() => IsInactive ? view.Status() with { Run = InactiveRuns.StatusOf(shown) }
         : shown.IsConcurrent ? view.Status() with { Run = shown.Status() } : view.Status();
 
@@ -95,7 +95,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             {
                 CatchUp(run.RunId);
 
-                // Fast rounds commit meanwhile. Read the status again so that the round count covers every listed round.
+                // More rounds may have been committed in the meantime. Read the status again so that the round count covers
+                // every listed round.
                 status = Status() is { Run: { } later } now && later.RunId == run.RunId ? now : status;
             }
 
@@ -150,7 +151,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     }
 
     /// <summary>
-    /// Returns the exported model's metrics from the final masked sum, for runs in which sites report no individual metrics.
+    /// Returns the exported model's metrics from the final secure aggregation of scores, for runs in which sites report no
+    /// individual metrics.
     /// </summary>
     private (ModelMetrics Metrics, int Round)? SummedOf(Look look) =>
         shown.SitesHidden is not null && look.Result is { Metrics: { } metrics, MetricsRound: { } round } ? (metrics, round) : null;
@@ -200,14 +202,14 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
 
         lock (_rounds)
         {
-            // The best-model metric is in every round's record, including the rounds of earlier leaders.
+            // The metric that selects the best model is in every round's record, including the rounds of earlier leaders.
             return _rounds.IsBestBy(measure) ? _rounds.Judged(run, after.Round, measure) : _sites.Together(run, measure, after.Heard, look.Heard);
         }
     }
 
     /// <summary>
-    /// Returns the run's metrics and the one to draw: the requested one, or else the best-model metric, or else the most
-    /// common.
+    /// Returns the run's metrics and the metric to chart: the requested metric, else the one that selects the best model, else
+    /// the most common one.
     /// </summary>
     private (IReadOnlyList<string> All, string? Drawn) MeasuresOf(Look look, string? wanted, ClientId? reader)
     {
@@ -293,7 +295,10 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         };
     }
 
-    /// <summary>Returns a site's state at the moment when the round's updates were counted, so that both agree.</summary>
+    /// <summary>
+    /// Returns a site's state at the time when the round's updates were counted, so that the state is consistent with the
+    /// count.
+    /// </summary>
     internal static string StateOf(MemberRow member, OpenRound? round) =>
         round is null || member.State is not ("working" or "idle") ? member.State : round.Working.Contains(new ClientId(member.Client)) ? "working" : "idle";
 

@@ -4,12 +4,12 @@ namespace FedActors.Seed.Regions;
 /// <param name="Rounds">The number of rounds that the region has committed.</param>
 internal sealed record LastRun(FederationOptions Run, int Rounds)
 {
-    /// <summary>The run's brief for the region's sites.</summary>
+    /// <summary>The <c>RunBrief</c> that describes this run to the region's sites.</summary>
     public RunBrief Brief => new(Run.Name, RunStage.Train) { Schema = Run.Data.SchemaInForce, Model = ModelTerms.Of(Run.Model), Rounds = Run.Run.RoundsMax };
 
     /// <summary>
-    /// Reads the last run. Returns null if there is none, if another release wrote it, or if it computes analyses, which leave
-    /// no model in a region.
+    /// Reads the last run. Returns null if there is none, if another release wrote it, or if it computes analyses, because
+    /// analyses leave no model in a region.
     /// </summary>
     public static LastRun? Of(FederationStore store)
     {

@@ -25,8 +25,8 @@ internal static class RegionCentres
         : null;
 
     /// <summary>
-    /// Returns the brief for sites with tables. They wait until the parent run has a schema, because without one each would
-    /// match columns by position.
+    /// Returns the <c>RunBrief</c> for sites with tables. These sites must wait until the parent run has a schema, because they
+    /// would otherwise match columns by position.
     /// </summary>
     public static RunBrief ForCentres(RunBrief brief, FederationOptions own) => brief.Schema is not null || !own.SitesAgreeOnColumns ? brief : brief with
     {

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Regions;
 
 /// <summary>Fetches the parent run's final model, which is the result of the region's last round.</summary>
-/// <param name="misfit">Receives the reason if that model's tensors differ from the region's.</param>
+/// <param name="misfit">Receives the reason if the tensors of the parent's model differ from those of the region's model.</param>
 internal sealed class RegionEnd(string run, RegionBridge bridge, PeerTransport transport, Action<string> misfit, ILogger log, CancellationToken leaving)
 {
     private static readonly TimeSpan Again = TimeSpan.FromSeconds(10);

@@ -3,8 +3,8 @@ using FedActors.Actors;
 namespace FedActors.Seed.Regions;
 
 /// <summary>
-/// A region's connection to one parent run while this seed node leads the region. The parent sees the region as one site, whose
-/// training is one round of the region.
+/// A region's connection to one parent run while this seed node leads the region. The parent treats the region as one site, and
+/// each training task as one round of the region.
 /// </summary>
 internal sealed class RegionLink : IAsyncDisposable
 {
@@ -69,7 +69,7 @@ internal sealed class RegionLink : IAsyncDisposable
         Join();
     }
 
-    /// <summary>Disconnects without leaving the parent run, so that the region's next leader can continue it.</summary>
+    /// <summary>Disconnects without leaving the parent run, so that the region's next leader can resume participation.</summary>
     public async ValueTask DisposeAsync()
     {
         await _leaving.CancelAsync();

@@ -3,8 +3,8 @@ using FedActors.Actors;
 namespace FedActors.Seed.Regions;
 
 /// <summary>
-/// A region's view of its parent federation: which run is active there, and how to join it. The region's current leader takes
-/// part on its behalf.
+/// A region's view of its parent federation: which run is active there, and how to join that run. The region's current leader
+/// takes part on the region's behalf.
 /// </summary>
 internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, StopRequest stop) : IDisposable
 {
@@ -81,15 +81,17 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         }
     }
 
-    /// <summary>Skips the run: <see cref="NextAsync"/> then waits for another.</summary>
+    /// <summary>Skips the given run. <see cref="NextAsync"/> then waits for a different run.</summary>
     public void PassOver(string run, string reason)
     {
         (_passedOver, _withoutSchema, _trouble) = (new Alarm.PassedOver(run, reason), null, null);
         log.Event(LogLevel.Warning, "passed-over", $"skipping run {run}: {reason}", ("run", run), ("reason", reason));
     }
 
-    /// <summary>Waits for the next parent run that the region has to act on, and returns its brief.</summary>
-    /// <param name="last">The region's last run, whose end is also returned. Null if its end is already known.</param>
+    /// <summary>Waits for the next parent run that the region has to act on, and returns that run's <c>RunBrief</c>.</summary>
+    /// <param name="last">
+    /// The name of the region's last run, whose end this method also reports. Null if the end is already known.
+    /// </param>
     /// <param name="waits">Receives the reason for waiting, as a clause.</param>
     public async Task<RunBrief> NextAsync(string? last, Action<string> waits, CancellationToken cancellation)
     {
@@ -128,8 +130,8 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         }
     }
 
-    /// <summary>Sends a message to the parent run, or waits for a brief that is newer than the known one.</summary>
-    /// <returns>The brief, or null after a delay if no parent seed node responded.</returns>
+    /// <summary>Sends a message to the parent run, or waits for a <c>RunBrief</c> that is newer than the known version.</summary>
+    /// <returns>The parent's <c>RunBrief</c>, or null after a delay if no parent seed node responded.</returns>
     public async Task<RunBrief?> TryAskAsync(byte[]? telling, int known, Action<string>? waits, CancellationToken cancellation)
     {
         try
@@ -149,8 +151,8 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     }
 
     /// <summary>
-    /// Returns a decision to decline after a delay. The parent responds to decisions at once and they must be repeated, so the
-    /// delay prevents a busy loop.
+    /// Waits briefly and then returns a decision to decline the run. Decisions must be repeated and the parent responds
+    /// immediately, so the delay prevents a busy loop.
     /// </summary>
     private static async Task<byte[]> DeclineLaterAsync(Alarm.PassedOver passed, CancellationToken cancellation)
     {
@@ -159,8 +161,8 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         return JsonSerializer.SerializeToUtf8Bytes(decision, AgreementJson.Default.SiteDecision);
     }
 
-    /// <summary>Whether the region's last run continued in the parent and has ended there.</summary>
-    /// <param name="brief">The parent's current brief.</param>
+    /// <summary>Whether the region's last run continued in the parent federation and has ended there.</summary>
+    /// <param name="brief">The parent's description of its current run and step.</param>
     public async Task<bool> HasEndedAsync(LastRun last, RunBrief brief, CancellationToken cancellation)
     {
         if (brief.Run == last.Run.Name)
@@ -177,7 +179,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
             }
             catch (ProblemException error) when (!error.Problem.Retryable)
             {
-                // The parent does not know the run: this federation was not a region at the time.
+                // The parent does not know the run, so this federation was not a region when it led that run.
                 return false;
             }
             catch (Exception error) when (error is ProblemException or NoSeedException or OperationCanceledException && !cancellation.IsCancellationRequested)
@@ -225,7 +227,9 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         };
     }
 
-    /// <summary>The parent of the region's client actor; set once the seed node's cluster membership exists.</summary>
+    /// <summary>
+    /// The actor tree that hosts the region's client actor. It is set once the seed node's cluster membership exists.
+    /// </summary>
     public ActorTree Tree { get; set; } = null!;
 
     /// <summary>Joins the parent run.</summary>

@@ -6,11 +6,13 @@ namespace FedActors.Seed.Regions;
 internal static class SettingsAbove
 {
     // The inherited settings, which control how updates are computed and weighted. Encryption, privacy and receipts protect the
-    // region's sites, so only its own operators may change them.
+    // region's sites, so only the region's operators may change those settings.
     private static readonly string[] Taken = ["strategy.", "compression.", "run.examples-max"];
 
     /// <param name="above"><see cref="RunBrief.Settings"/>. Names that this release does not compare are ignored.</param>
-    /// <exception cref="MalformedInputException">A setting differs that the region may not or cannot inherit.</exception>
+    /// <exception cref="MalformedInputException">
+    /// A setting differs from the parent's, and the region may not or cannot inherit it.
+    /// </exception>
     public static FederationOptions Apply(IReadOnlyDictionary<string, string> above, FederationOptions own)
     {
         if (ChangedSettings.InRegion(above.Where(setting => !IsTaken(setting.Key)).ToDictionary(), own) is { } kept)
@@ -25,7 +27,7 @@ internal static class SettingsAbove
 
         try
         {
-            // The reader checks ranges and contradictions, and derives what depends on the strategy.
+            // The configuration reader checks ranges and contradictions, and derives the values that depend on the strategy.
             JsonNode settings = JsonNode.Parse(EffectiveConfiguration.Json(own))!;
             foreach (string name in ChangedSettings.ForRegions(own).Keys.Where(above.ContainsKey))
             {

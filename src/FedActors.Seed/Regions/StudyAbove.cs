@@ -1,13 +1,14 @@
 namespace FedActors.Seed.Regions;
 
 /// <summary>
-/// A parent's analysis run before its first query: the region describes its sites to the parent and waits for the cohort.
+/// Handles a parent's analysis run before its first query: the region describes its sites to the parent and waits for the
+/// cohort to be fixed.
 /// </summary>
 internal sealed class StudyAbove(RunAbove above, RunDescription description)
 {
     private static readonly TimeSpan TellAgain = TimeSpan.FromMilliseconds(500);
 
-    // After this time, a region that is not ready declines, so that the parent run can begin without it.
+    // If the region is not ready after this time, it declines the run, so that the parent run can begin without it.
     private static readonly TimeSpan PrepareMax = TimeSpan.FromSeconds(3);
 
     private readonly long _began = TimeProvider.System.GetTimestamp();
@@ -15,8 +16,8 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
     public RunDescription Description => description;
 
     /// <summary>
-    /// Returns the options of the region's run. The name, rows, analyses and masks come from the parent; the rest comes from
-    /// the region's file.
+    /// Returns the options of the region's run. The name, row selection, analyses and secure aggregation settings come from the
+    /// parent; the rest comes from the region's file.
     /// </summary>
     /// <exception cref="MalformedInputException">
     /// The region's file requires more protection than the parent run provides.
@@ -56,7 +57,7 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
     }
 
     /// <summary>Reports the region's readiness to the parent run until the parent has fixed its cohort.</summary>
-    /// <param name="gathering">Completes when the region has fixed its own sites.</param>
+    /// <param name="gathering">Completes when the region has fixed its own set of sites.</param>
     /// <param name="table">Returns the description of the sites' tables, or null if it is not ready.</param>
     /// <param name="waitsFor">Returns the reason why the description is not ready, as a clause.</param>
     /// <returns>The parent run's sites, or null if that run has ended, changed, or begun without this region.</returns>
@@ -89,7 +90,8 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
     }
 
     /// <summary>
-    /// Returns the approval for the region's client. It answers queries only among the announced sites, or one other set.
+    /// Returns the approval for the region's client. The client answers queries only for the announced set of sites, or for at
+    /// most one other set.
     /// </summary>
     public QuerySite Approved(IReadOnlyList<string> sites) => new(
         description.Protection.IsMasked,

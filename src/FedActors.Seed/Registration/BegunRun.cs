@@ -7,10 +7,12 @@ internal static class BegunRun
 {
     /// <summary>
     /// Returns the options with which the run began, if the file differs only in its quorum or in defaults that a release has
-    /// changed. The file's quorum is then stored like an operator's change, so that it applies to the other seed nodes too.
+    /// changed. The file's quorum is then stored in the same way as an operator's change, so that it also applies to the other
+    /// seed nodes.
     /// </summary>
     /// <returns>
-    /// In all other cases, the file's options unchanged; <see cref="RunInStore.Open"/> corrects or rejects those.
+    /// The run's original options if they can be restored; otherwise the file's options, which <see cref="RunInStore.Open"/>
+    /// corrects or rejects.
     /// </returns>
     public static SeedOptions Resume(SeedOptions options, FederationStore store, ILogger log)
     {

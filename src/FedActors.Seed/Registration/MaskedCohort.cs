@@ -1,11 +1,14 @@
 namespace FedActors.Seed.Registration;
 
-/// <summary>The limits that message sizes put on a masked cohort. They do not apply within one process.</summary>
+/// <summary>
+/// The limits that message sizes impose on the cohort size under secure aggregation. The limits do not apply to a
+/// single-process run.
+/// </summary>
 internal static class MaskedCohort
 {
     /// <summary>
-    /// Returns the largest cohort that can be masked, found by halving the protocol's maximum. It is at least the run's cohort
-    /// size.
+    /// Returns the largest cohort size that secure aggregation supports, found by repeatedly halving the protocol's maximum.
+    /// The result is at least the run's cohort size.
     /// </summary>
     public static int Widest(RunOptions run, SecAggOptions encryption)
     {

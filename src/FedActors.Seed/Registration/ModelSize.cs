@@ -10,8 +10,8 @@ internal static class ModelSize
     {
         run.ForModel(task.Shape.Dimension);
 
-        // Count the model, its sum (32 bits if masked, otherwise 64), and two copies of each server vector while a round
-        // closes.
+        // Count the model, the sum of updates (32 bits per value with secure aggregation, otherwise 64), and two copies of each
+        // server vector while a round closes.
         long each = sizeof(float) * (1 + (run.Encryption is null ? 2L : 1) + (2 * task.Strategy.ServerVectors.Count));
         long needed = each * task.Shape.Dimension, available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         if (needed > available)

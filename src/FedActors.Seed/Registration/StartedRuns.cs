@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Registration;
 
-/// <summary>Runs that operators have started by command. They are kept in the store, so that any leader finds them.</summary>
+/// <summary>Runs that operators have started by command. They are kept in the store, so that any leader can find them.</summary>
 internal static class StartedRuns
 {
     /// <summary>Validates the settings of a run that an operator starts, and returns the run to be stored.</summary>
@@ -14,7 +14,8 @@ internal static class StartedRuns
             // The command sends an effective configuration, which includes the store's settings.
             IneffectiveSetting[] ineffective = IneffectiveSettings.In(SettingPlace.Start | SettingPlace.Store, root, read);
 
-            // It also includes each rule's attacker count, which is derived from the cohort and was not written by the user.
+            // The effective configuration also includes each rule's attacker count, which is derived from the cohort and was
+            // not written by the user.
             log?.Warn(ineffective.Where(setting => !setting.Path.EndsWith(".attackers", StringComparison.Ordinal)));
         });
         string? flaw = options.Data.IsOfFiles
@@ -33,7 +34,7 @@ internal static class StartedRuns
 
         options = options with { Run = options.Run with { StartedBy = by } };
 
-        // Reject invalid settings now instead of when the run's turn comes.
+        // Reject invalid settings now instead of when the run reaches the front of the queue.
         if (options.Study is null)
         {
             ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
@@ -50,7 +51,7 @@ internal static class StartedRuns
     public static IEnumerable<RegisteredRun> After(FederationStore store, string after) => Behind(store, after).Where(run => run.Wish != RunWish.Stop);
 
     /// <summary>The options of a started run.</summary>
-    /// <exception cref="MalformedInputException">This release cannot read its settings.</exception>
+    /// <exception cref="MalformedInputException">This release cannot read the run's settings.</exception>
     public static FederationOptions OptionsOf(FederationStore store, string run) =>
         Read(store.Runs.Find(run)?.Settings ?? throw new MalformedInputException($"run {run}",
             "the run is not in the store."), $"settings of run {run}", store.Blobs);
@@ -82,7 +83,7 @@ internal static class StartedRuns
     /// <summary>Returns the queued runs after the given one.</summary>
     public static IEnumerable<RegisteredRun> Behind(FederationStore store, string after)
     {
-        // The order of the reads matters: a concurrent run that starts between them is then in the second list only.
+        // The order of the two reads matters: a concurrent run that starts between them then appears only in the second list.
         IReadOnlyList<RegisteredRun> all = store.Runs.All();
         IReadOnlySet<string> concurrent = store.ConcurrentRuns.All();
         return all.Skip(all.Index().FirstOrDefault(run => run.Item.RunId == after, (-1, null!)).Index + 1)

@@ -5,7 +5,8 @@ namespace FedActors.Seed.Runs;
 /// <summary>Hosts one aggregator: its actor, its threads and its shutdown.</summary>
 internal sealed class AggregatorHost
 {
-    // Room for a heartbeat from each of 11,000 nodes, many times over. A longer backlog means that the actor cannot keep up.
+    // The mailbox capacity allows many heartbeats from each of 11,000 nodes. A longer backlog means that the actor cannot keep
+    // up.
     private const int MailboxCapacity = 1 << 17;
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(30);
 
@@ -37,11 +38,12 @@ internal sealed class AggregatorHost
 
     public IInbox<RunInput> Actor => _actor;
 
-    /// <summary>Validates the receipts of incoming offers; null if the run keeps no receipts.</summary>
+    /// <summary>Validates the receipts of incoming update offers; null if the run keeps no receipts.</summary>
     public OfferedReceipts? Receipts { get; }
 
     /// <summary>
-    /// The outcome of the rounds, or the exception that crashed the aggregator. It never completes after a step-down.
+    /// The outcome of the rounds, or the exception that crashed the aggregator. The task never completes if the aggregator has
+    /// stepped down.
     /// </summary>
     public Task<RunEnd> Result => _result.Task;
 
@@ -90,8 +92,8 @@ internal sealed class AggregatorHost
     {
         await _actor.StopAsync(EndMax);
 
-        // The actor has stopped, but a record or model may still be being written. Wait for that; work queued behind it is not
-        // started.
+        // The actor has stopped, but a record or model may still be being written. Wait for that write; work queued behind it
+        // is not started.
         var last = new LastWork();
         _work.Queue(last);
         await last.Done;
@@ -210,7 +212,7 @@ internal sealed record AggregatorHostOptions
 
     public required IUpdateStore UpdateStore { get; init; }
 
-    /// <summary>The directory in which a robust rule spills updates that do not fit in memory.</summary>
+    /// <summary>The directory to which a robust aggregation rule spills updates that do not fit in memory.</summary>
     public required string StackDirectory { get; init; }
 
     public required IClientLinks Links { get; init; }
@@ -230,7 +232,7 @@ internal sealed record AggregatorHostOptions
     /// <summary>Reads the operators' change to the run's quorum from the store.</summary>
     public Func<QuorumChange> Quorum { get; init; } = () => QuorumChange.None;
 
-    /// <summary>Opens the directory of site certificates for a masked cohort.</summary>
+    /// <summary>Opens the lookup of site certificates that secure aggregation uses.</summary>
     public required Func<ISiteBook> OpenBook { get; init; }
 
     /// <summary>The identity that countersigns receipts; null if the kit cannot sign.</summary>
@@ -250,7 +252,7 @@ internal sealed record AggregatorHostOptions
     public Action<Epoch, RoundRecord?, RunWish> Opened { get; init; } = (_, _, _) => { };
 
     /// <summary>
-    /// Called with the changed settings when a run without committed rounds takes on this seed node's configuration.
+    /// Called with the changed settings when a run without committed rounds adopts this seed node's configuration.
     /// </summary>
     public Action<string> Corrected { get; init; } = _ => { };
 

@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>A leadership epoch and whether it has ended. Written by the leadership thread and read by the aggregator's.</summary>
+/// <summary>
+/// A leadership epoch and whether it has ended. Written by the leadership thread and read by the aggregator's thread.
+/// </summary>
 internal sealed class LeaderEpoch(Epoch epoch)
 {
     private volatile bool _isOver;
@@ -12,7 +14,9 @@ internal sealed class LeaderEpoch(Epoch epoch)
     public void End() => _isOver = true;
 }
 
-/// <summary>An aggregator's view of the sessions, which drops its messages once its epoch has ended.</summary>
+/// <summary>
+/// An aggregator's view of the sessions. It drops the aggregator's messages once the aggregator's epoch has ended.
+/// </summary>
 internal sealed class FencedLinks(IClientLinks sessions, LeaderEpoch epoch) : IClientLinks
 {
     public void Send(ClientId client, Incarnation incarnation, ClientMessage message)
@@ -59,7 +63,8 @@ internal sealed class FencedModels(Func<IModelStore> open, Action<Sha256Digest, 
 }
 
 /// <summary>
-/// An aggregator's view of the spool. Once its epoch has ended, it cannot delete updates that the next aggregator may need.
+/// An aggregator's view of the update spool. Once its epoch has ended, the aggregator cannot delete updates that the next
+/// aggregator may need.
 /// </summary>
 internal sealed class FencedUpdateStore(IUpdateStore spool, LeaderEpoch epoch) : IUpdateStore
 {

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// A run's connection point for nodes: sessions, tasks, spool, the sites' tables, status and log. The queue's lane serves its
-/// runs in sequence. Each concurrent run has its own lane.
+/// A run's connection point for nodes: the sessions, tasks, update spool, table descriptions, status and log. The run queue has
+/// one instance, which serves its runs in sequence. Each concurrent run has its own instance.
 /// </summary>
 internal sealed partial class Lane
 {
@@ -33,7 +33,7 @@ internal sealed partial class Lane
     /// <summary>The nodes that have a session.</summary>
     public IEnumerable<ClientId> Connected => Sessions.Sessions.Select(session => session.Client);
 
-    /// <summary>Returns a retryable refusal for nodes that connect before the lane has an aggregator.</summary>
+    /// <summary>Returns a retryable refusal for nodes that connect before the run has an aggregator.</summary>
     public static Refusal NotYet(string reason, int retryMilliseconds = 100) =>
         new(Reasons.NoLeader, $"{reason}; connect again.", Retryable: true, RetryAfterMilliseconds: retryMilliseconds);
 

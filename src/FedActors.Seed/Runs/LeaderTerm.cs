@@ -20,7 +20,7 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     /// <summary>The active runs, in the order in which they began.</summary>
     public IReadOnlyList<RunScope> Runs => _gate.Read<RunScope[]>(() => [.. _runs]);
 
-    /// <summary>A lock for each set of columns that masked runs sum, keyed by schema.</summary>
+    /// <summary>A lock for each set of columns that runs sum with secure aggregation, keyed by schema.</summary>
     public ConcurrentDictionary<string, SemaphoreSlim> MaskedSums { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
@@ -30,7 +30,7 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     public Task Changed => Volatile.Read(ref _changed).Task;
 
     /// <summary>
-    /// Waits for the change, or at most a second, because an operator may have sent the command to another seed node.
+    /// Waits for the change, but for at most one second, because an operator may have sent the command to another seed node.
     /// </summary>
     public static async Task WaitAsync(Task changed, CancellationToken cancellation)
     {
@@ -69,7 +69,7 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
         return Task.Delay(Timeout.InfiniteTimeSpan, Over);
     }
 
-    /// <summary>Ends the term: no run decides or sends anything afterwards. Their steps finish on other threads.</summary>
+    /// <summary>Ends the term. No run decides or sends anything afterwards. The runs' steps finish on other threads.</summary>
     public void End(string reason)
     {
         lock (_gate)

@@ -7,7 +7,7 @@ internal sealed record PlannedRun(FederationOptions Options)
     public SeedTask? Task { get; init; }
 
     /// <summary>
-    /// The run's end, if the store shows that it has ended. Such a run is not trained or offered to sites again.
+    /// How the run ended, if the store shows that it has ended. Such a run is not trained or offered to sites again.
     /// </summary>
     public RunEnd? End { get; init; }
 

@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>A run's current aggregator. Each step that has rounds starts a new one, replacing the previous one.</summary>
+/// <summary>
+/// A run's current aggregator. Each step that has rounds starts a new aggregator, which replaces the previous one.
+/// </summary>
 internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
 {
     private readonly Lock _gate = new();
@@ -9,7 +11,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
     // The pending store operations of aggregators that have stepped down.
     private Task _work = Task.CompletedTask;
 
-    /// <summary>Returns the base options for an aggregator in this lane. Steps add their own observers.</summary>
+    /// <summary>Returns the base options for an aggregator of this run. Steps add their own observers.</summary>
     public AggregatorHostOptions OptionsFor(FederationOptions rounds, SeedTask task) => new()
     {
         Run = run,
@@ -31,7 +33,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
     };
 
     /// <summary>Returns the base options for a computation, whose first query serves as the initial model.</summary>
-    /// <param name="source">Null in a region, whose queries come from the parent.</param>
+    /// <param name="source">The source of the queries. Null in a region, whose queries come from the parent.</param>
     public AggregatorHostOptions OptionsFor(FederationOptions rounds, IQuerySource? source, QueryOptions cohort)
     {
         ModelVector first = QueryBlob.Pack(source?.Ask(source.Start())!.Body);
@@ -61,7 +63,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
     public void LookForWish() => _gate.Read(() => _host)?.LookForWish();
 
     /// <summary>Stops the aggregator from sending anything further.</summary>
-    /// <returns>A task that completes when it has no pending store operations.</returns>
+    /// <returns>A task that completes when the aggregator has no pending store operations.</returns>
     public Task StopAsync(string reason)
     {
         lock (_gate)

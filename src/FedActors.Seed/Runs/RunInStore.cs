@@ -1,7 +1,8 @@
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// A run's shared state in the store: its configuration, which this seed node's must match, and its desired state.
+/// A run's shared state in the store: its configuration and its desired state. This seed node's configuration must match the
+/// stored one.
 /// </summary>
 /// <param name="openModels">Opens the run's model store, using the registry's state at the time of the call.</param>
 /// <param name="hasRounds">Whether the run has a committed round.</param>
@@ -16,7 +17,7 @@ internal sealed class RunInStore(
     public string? Correction { get; private set; }
 
     /// <summary>
-    /// Registers the run if it is new. If no round is committed yet, it replaces the stored configuration, so that a mistake
+    /// Registers the run if it is new. If no round is committed yet, the stored configuration is replaced, so that a mistake
     /// can be fixed by restarting the seed nodes.
     /// </summary>
     /// <returns>The run's desired state.</returns>
@@ -45,7 +46,7 @@ internal sealed class RunInStore(
     /// another machine may round differently.
     /// </summary>
     /// <exception cref="MalformedInputException">
-    /// The model is not in the store, and regenerating it gives a different one.
+    /// The model is not in the store, and regenerating it gives different weights.
     /// </exception>
     public ModelVector InitialModel(IModelStore models)
     {
@@ -81,8 +82,8 @@ internal sealed class RunInStore(
     }
 
     /// <summary>
-    /// Whether the stored schema equals the agreed one. Before the first round, sites may agree on a new schema after one of
-    /// them has fixed its table.
+    /// Whether the stored schema equals the agreed schema. Before the first round, sites may agree on a new schema after one
+    /// site has corrected its table.
     /// </summary>
     private bool ReadsTablesAlike(RegisteredRun known) => options.Data.AgreedSchema is not { } agreed
         || (StoredColumns.SchemaOf(known).Schema is { } stored && SchemaJson.Write(stored) == SchemaJson.Write(agreed));
@@ -176,8 +177,8 @@ internal sealed class WishWatch : IDisposable
         }
         catch (Exception)
         {
-            // An unhandled exception on this thread would end the process. The lease reports an unresponsive store, and the
-            // next poll retries.
+            // An unhandled exception on this thread would end the process. An unresponsive store is reported by the lease
+            // renewal, and the next poll retries.
             return null;
         }
     }

@@ -13,7 +13,7 @@ internal sealed class RunQuorum(RunScope run)
         RunOptions own = run.Options.Run;
         QuorumChange stored = run.Store.Quorums.Of(own.RunId);
 
-        // A run without rounds may have been corrected since the change was accepted.
+        // The settings of a run without rounds may have been corrected since the quorum change was accepted.
         QuorumChange change = stored.Validate(own) is null ? stored : stored with { UploadsMin = null };
         if (run.Lane.Progress.Change(own.RunId, change))
         {

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// An active run on the leader. It executes the run's steps and holds their shared state: the lane, the aggregator and the
-/// results of earlier steps.
+/// An active run on the leader. It executes the run's steps and holds their shared state: the nodes' connection point, the
+/// aggregator and the results of earlier steps.
 /// </summary>
 internal sealed class RunScope
 {
@@ -13,7 +13,9 @@ internal sealed class RunScope
 
     private ClientId[] _evaluating = [];
 
-    /// <summary>Makes the run the lane's current run and queues it for its privacy population.</summary>
+    /// <summary>
+    /// Makes this the current run of the given <c>Lane</c>, and queues it behind earlier runs that share its privacy budget.
+    /// </summary>
     public RunScope(LeaderTerm term, Lane lane, PlannedRun plan)
     {
         (Term, Lane, Plan, Options) = (term, lane, plan, plan.Options);
@@ -57,7 +59,7 @@ internal sealed class RunScope
     /// <summary>How training ended; null until then.</summary>
     public RunEnd? End { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>The run of the same privacy population that must finish first, or null if there is none.</summary>
+    /// <summary>The run that shares this run's privacy budget and must finish first, or null if there is none.</summary>
     public RunOptions? TurnHolder => PrivacyTurns.WaitsFor(Options.Run, Term.Runs.Select(run => run.Options.Run));
 
     /// <summary>Executes the steps in order, then notifies the sites that the run has ended.</summary>
@@ -74,7 +76,7 @@ internal sealed class RunScope
         }
         finally
         {
-            // Wait for pending writes: the next run of the privacy population must find all of this run's charges in the
+            // Wait for pending writes: the next run that shares the privacy budget must find all of this run's charges in the
             // ledger.
             await Aggregator.StopAsync("its run has ended");
             Term.Remove(this);
@@ -100,7 +102,9 @@ internal sealed class RunScope
         Lane.Progress.Resume(Term.Epoch, last, desired, last is null ? StoredEnds.BudgetOf(Store, Options.Run)?.Epsilon : null);
 
     /// <summary>Sends the run's description to the sites, so that they can decide whether to take part.</summary>
-    /// <remarks>The description of an analysis run depends on its sites, so its first step sends it instead.</remarks>
+    /// <remarks>
+    /// The description of an analysis run depends on its sites, so the run's first step sends the description instead.
+    /// </remarks>
     public void DescribeToSites(FederationOptions options)
     {
         if (options.Study is null)
@@ -109,11 +113,11 @@ internal sealed class RunScope
         }
     }
 
-    /// <summary>Publishes a new brief to the nodes.</summary>
+    /// <summary>Publishes a new <c>RunBrief</c>, which describes the run's current step, to the nodes.</summary>
     public void Brief(RunBrief brief) => Term.WhileLeading(() => Lane.Tables.Tell(brief));
 
-    /// <summary>Closes the lane's sessions and refuses new ones until an aggregator starts.</summary>
-    /// <param name="next">The refusal for new sessions, if it differs.</param>
+    /// <summary>Closes the run's sessions and refuses new sessions until an aggregator starts.</summary>
+    /// <param name="next">The refusal for new sessions, if it differs from the refusal for existing sessions.</param>
     public void CloseSessions(Refusal refusal, Refusal? next = null) =>
         Term.WhileLeading(() => Lane.Sessions.StepDown(refusal, next ?? refusal));
 
@@ -200,7 +204,8 @@ internal sealed class RunScope
     }
 
     /// <summary>
-    /// Polls for a stop or a quorum change while no aggregator is training, because nothing else would notice them.
+    /// Polls for a stop command or a quorum change while no aggregator is training, because no other component would detect
+    /// them.
     /// </summary>
     private async Task WatchOperatorsAsync(CancellationTokenSource stopped)
     {
@@ -217,7 +222,7 @@ internal sealed class RunScope
             }
             catch (IOException)
             {
-                // The lease reports an unresponsive store.
+                // An unresponsive store is reported by the lease renewal.
             }
 
             await LeaderTerm.WaitAsync(changed, stopped.Token);
@@ -250,7 +255,7 @@ internal sealed class RunScope
         }
         catch (StoreException)
         {
-            // The lease reports an unresponsive store. The next leader retries the run.
+            // An unresponsive store is reported by the lease renewal. The next leader retries the run.
         }
     }
 
@@ -270,6 +275,6 @@ internal sealed class RunScope
 /// </summary>
 internal sealed class RunAbandonedException(string reason) : Exception(reason)
 {
-    /// <summary>Whether the parent run has merely moved on, so that this is not an error.</summary>
+    /// <summary>Whether the parent run has merely advanced, in which case this is not an error.</summary>
     public bool IsOutdated { get; init; }
 }

@@ -20,7 +20,7 @@ internal sealed record SeedServices
 
     public required Func<Instant> Clock { get; init; }
 
-    /// <summary>Opens the directory of site certificates for a masked cohort.</summary>
+    /// <summary>Opens the lookup of site certificates that secure aggregation uses.</summary>
     public required Func<ISiteBook> OpenBook { get; init; }
 
     /// <summary>Countersigns receipts; null if the kit cannot sign.</summary>
@@ -35,9 +35,11 @@ internal sealed record SeedServices
 /// <summary>Reports the quality of a finished run's model.</summary>
 internal interface IRunResults
 {
-    /// <summary>Warns of label leakage. Called after the run's masked scores, if any, are summed.</summary>
+    /// <summary>Logs a warning if label leakage is suspected. Called after any secure aggregation of the run's scores.</summary>
     void WarnOfLeak(string run);
 
-    /// <summary>Logs the last model's metrics. Called when all sites have evaluated it, just before the process exits.</summary>
+    /// <summary>
+    /// Logs the last model's metrics. Called when all sites have evaluated the model, just before the process exits.
+    /// </summary>
     void SayJudged(string run);
 }

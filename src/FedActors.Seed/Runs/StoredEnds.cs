@@ -39,7 +39,7 @@ internal static class StoredEnds
             ? new RunEnd(reason, last?.Round.Value ?? 0, last?.NextModel ?? known.InitialModel, detail) : null;
     }
 
-    /// <summary>Returns an end after the last committed round, or after round 0 if the store cannot be read.</summary>
+    /// <summary>Returns a run end that refers to the last committed round, or to round 0 if the store cannot be read.</summary>
     public static RunEnd AtLastRound(FederationStore store, string run, RunEndReason reason, string detail)
     {
         try
@@ -70,7 +70,8 @@ internal static class StoredEnds
     }
 
     /// <summary>
-    /// Returns the budget spent by all runs of this run's privacy population, or null without privacy. Reading needs no lease.
+    /// Returns the privacy budget spent by all runs on this run's population, or null if the run does not use differential
+    /// privacy. Reading needs no lease.
     /// </summary>
     public static PrivacyStanding? BudgetOf(FederationStore store, RunOptions run) => run.Privacy is not { } privacy ? null
         : new PrivacyLedger(privacy, run.CohortSize, run.RunId, store.OpenLedger(new("reader", Guid.Empty)).Read(privacy.Population)).Budget;

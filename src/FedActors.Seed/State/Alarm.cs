@@ -35,7 +35,8 @@ internal abstract record Alarm
     }
 
     /// <summary>
-    /// The store rejects writes. A store on a full disk still serves reads and keeps its lease, so no other alarm is raised.
+    /// An alarm that the store rejects writes. A store on a full disk still serves reads and the lease is kept, so no other
+    /// alarm is raised.
     /// </summary>
     /// <param name="Run">The name of a concurrent run, or null for the queue's run.</param>
     public sealed record StoreTrouble(int Round, string Reason, DateTimeOffset Since, string? Run = null) : Alarm
@@ -87,7 +88,7 @@ internal abstract record Alarm
             + "seed nodes";
     }
 
-    /// <param name="Finding">The problem with the certificate, its key or the accompanying lists, and its fix.</param>
+    /// <param name="Finding">The problem with the certificate, its key or the accompanying lists, and the fix.</param>
     public sealed record Kit(string Finding) : Alarm
     {
         public override string Event => "kit";
@@ -100,7 +101,7 @@ internal abstract record Alarm
             + "restart";
     }
 
-    /// <param name="Reason">The failing receiver and the cause.</param>
+    /// <param name="Reason">The export destination that is failing, and the cause.</param>
     public sealed record Export(string Reason) : Alarm
     {
         public override string Event => "export-trouble";

@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Seed.State;
 
-/// <summary>Adapts advice to a concurrent run. Its commands need <c>--run</c>, or they would act on the queue's run.</summary>
+/// <summary>
+/// Adapts advice to a concurrent run. The suggested commands need <c>--run</c>, or they would act on the queue's current run.
+/// </summary>
 internal static partial class ConcurrentAdvice
 {
     /// <param name="advice">The advice as written for a queued run.</param>

@@ -6,18 +6,18 @@ namespace FedActors.Seed.State;
 internal sealed record PageSpending(string Site, int Updates, double Epsilon, double Delta);
 
 /// <summary>
-/// Computes <see cref="PageSpending"/> from the run's settings in the same way as a node's own account. That account stays at
-/// the site and also includes tasks that were not counted. Thread-safe.
+/// Computes <see cref="PageSpending"/> from the run's settings in the same way as a node's own privacy ledger. That ledger
+/// stays at the site and also includes tasks that were not counted. Thread-safe.
 /// </summary>
 internal sealed class ExampleSpending(LocalTraining local, ExamplePrivacy privacy)
 {
-    // Accounting takes milliseconds per site, so it runs only for the sites with the largest steps x (sampling rate)^2, which
-    // predicts epsilon.
+    // Privacy accounting takes milliseconds per site, so it is done only for the sites with the largest value of steps x
+    // (sampling rate)^2, which predicts epsilon.
     private const int AskedMax = 3;
 
     private readonly RdpAccountant _accountant = new();
 
-    /// <summary>Returns the spending of the site that has spent most, or null if none is known.</summary>
+    /// <summary>Returns the largest privacy spending of any site, or null if none is known.</summary>
     /// <remarks>
     /// Sites that hide their example count (they report 1) and regions (whose count spans several sites) are excluded.
     /// </remarks>

@@ -6,7 +6,8 @@ internal static class FewerSites
     private const string StartAnew = "export the model, stop the run, and start a new one with that file as model.from";
 
     /// <summary>
-    /// Returns a clause on how to continue with this many sites, or null if nothing needs to change or there are no sites.
+    /// Returns a clause that explains how to continue with the given number of sites, or null if nothing needs to change or
+    /// there are no sites.
     /// </summary>
     /// <param name="run">The run with earlier changes applied.</param>
     public static string? Advice(RunOptions run, int sites)

@@ -1,5 +1,5 @@
 namespace FedActors.Seed.State;
 
 /// <summary>A log line as the dashboard shows it.</summary>
-/// <param name="IsBad">Whether it is a warning or an error.</param>
+/// <param name="IsBad">Whether the line is a warning or an error.</param>
 internal sealed record PageNews(DateTimeOffset At, string Text, bool IsBad, bool IsError);

@@ -8,9 +8,9 @@ internal sealed class PooledScores
 
     public int Sites => _last.Count;
 
-    /// <summary>Adds a site's evaluation, replacing its previous one.</summary>
+    /// <summary>Adds a site's evaluation, replacing that site's previous evaluation.</summary>
     /// <returns>
-    /// The pooled metrics, or null if the report has no scores or is for an earlier round, such as the best one.
+    /// The pooled metrics, or null if the report has no scores or is for an earlier round, such as the round of the best model.
     /// </returns>
     public ModelMetrics? Add(ClientId client, CentreReport report)
     {

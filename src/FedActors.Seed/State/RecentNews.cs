@@ -1,6 +1,9 @@
 namespace FedActors.Seed.State;
 
-/// <summary>The most recent log lines for the dashboard, except those about rounds, which it charts. Thread-safe.</summary>
+/// <summary>
+/// The most recent log lines for the dashboard. Lines about rounds are excluded, because the dashboard charts the rounds.
+/// Thread-safe.
+/// </summary>
 internal sealed class RecentNews(TimeProvider time)
 {
     private const int LinesMax = 40;

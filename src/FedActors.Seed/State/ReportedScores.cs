@@ -10,8 +10,8 @@ internal sealed record ReportedScores(ModelMetrics Metrics, int Round, IReadOnly
         said is not null && ReportPool.MetricsOf(said) is { } metrics ? metrics.Whole with { Loss = said.Loss } : null;
 
     /// <summary>
-    /// Pools the reports of one round: the exported round if any site has reported it, otherwise the latest. Null if none can
-    /// be pooled.
+    /// Pools the reports of one round: the exported model's round if any site has reported on it, otherwise the latest round.
+    /// Returns null if no reports can be pooled.
     /// </summary>
     /// <param name="exported">The round of the model that <c>model export</c> writes.</param>
     /// <param name="classNames">The names of the classes, or null if unknown.</param>
@@ -20,7 +20,7 @@ internal sealed record ReportedScores(ModelMetrics Metrics, int Round, IReadOnly
             .GroupBy(site => site.Value.Round).MaxBy(round => (round.Key == exported, round.Key)) is { } chosen
             ? Pool(chosen.Key, [.. chosen], classNames) : null;
 
-    /// <summary>Pools the sites that sent scores. If none did, pools the accuracy of those that sent one.</summary>
+    /// <summary>Pools the scores of the sites that sent scores. If no site did, pools the reported accuracies.</summary>
     private static ReportedScores? Pool(int round, KeyValuePair<ClientId, CentreReport>[] said, IReadOnlyList<string>? classNames)
     {
         var pool = new ReportPool();

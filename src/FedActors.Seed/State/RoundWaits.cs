@@ -2,9 +2,9 @@ namespace FedActors.Seed.State;
 
 /// <summary>The site that delays the rounds.</summary>
 /// <param name="Seconds">The time that the run spent waiting for this site alone.</param>
-/// <param name="Share">That time as a fraction of the rounds' duration.</param>
+/// <param name="Share">The waiting time as a fraction of the rounds' total duration.</param>
 /// <param name="Rounds">The number of recent rounds considered.</param>
-/// <param name="Last">The number of those rounds in which the site finished last.</param>
+/// <param name="Last">The number of recent rounds in which the site finished last.</param>
 internal sealed record PageDelay(int Client, double Seconds, double Share, int Rounds, int Last);
 
 /// <summary>Tracks which site finished last in recent rounds, and by how much. Not thread-safe.</summary>
@@ -54,8 +54,8 @@ internal sealed class RoundWaits
     }
 
     /// <summary>
-    /// Returns the costliest of the sites that usually finish last. Rounds are counted instead of weighted by time, so that one
-    /// slow start does not dominate.
+    /// Among the sites that usually finish last, returns the one that causes the most delay. Rounds are counted instead of
+    /// weighted by time, so that one slow start does not dominate.
     /// </summary>
     private static PageDelay? UsuallyLast(Wait[] rounds) => rounds.Where(wait => wait.IsClear).CountBy(wait => wait.Client)
         .Where(site => IsUsual(site.Key, site.Value, rounds)).Select(site => DelayOf(site.Key, rounds)).MaxBy(delay => delay.Seconds);
@@ -75,8 +75,8 @@ internal sealed class RoundWaits
     }
 
     /// <summary>
-    /// Returns a site that is rarely selected or rarely slow but still costly: a second per round, or half of the time and ten
-    /// seconds. It must also cost twice as much as any other site.
+    /// Returns a site that is rarely selected or rarely slow but still causes a long delay: one second per round, or half of
+    /// the total time and at least ten seconds. Its delay must also be twice that of any other site.
     /// </summary>
     private static PageDelay? Costliest(Wait[] rounds)
     {

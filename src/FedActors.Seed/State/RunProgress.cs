@@ -1,7 +1,8 @@
 namespace FedActors.Seed.State;
 
 /// <summary>
-/// The progress of one lane's current run and what it is waiting for, updated from the run's events. Thread-safe.
+/// The progress of the queue's current run or of one concurrent run, and what the run is waiting for. Updated from the run's
+/// events. Thread-safe.
 /// </summary>
 internal sealed class RunProgress
 {
@@ -42,10 +43,10 @@ internal sealed class RunProgress
 
     public RunExports Exports { get; }
 
-    /// <summary>The nodes' sessions in this lane.</summary>
+    /// <summary>The nodes' sessions in this run.</summary>
     public SessionHub? Sessions { get; set; }
 
-    /// <summary>Returns the number of nodes that wait without a session while the sites agree on columns.</summary>
+    /// <summary>Returns the number of nodes that are waiting without a session while the sites agree on columns.</summary>
     public Func<int>? Waiting { get; set; }
 
     /// <summary>The number of nodes connected for this run.</summary>
@@ -56,16 +57,18 @@ internal sealed class RunProgress
 
     public bool HasEnded => EndOf(_runId) is not null;
 
-    /// <summary>The alarm for a round that the store does not accept, if any.</summary>
+    /// <summary>The alarm raised if the store rejects a round's commit; otherwise null.</summary>
     public Alarm? Alarm => _gate.Read(() => _notTaken);
 
     /// <summary>The sites' task durations and evaluations, unless they are secret.</summary>
     public SiteHistory Sites { get; } = new();
 
-    /// <summary>Why sites report no individual metrics (<c>masked</c> or <c>private</c>), or null if they may.</summary>
+    /// <summary>
+    /// The reason why sites report no individual metrics (<c>masked</c> or <c>private</c>), or null if sites may report them.
+    /// </summary>
     public string? SitesHidden { get; private set; }
 
-    /// <summary>The sites' example-level privacy spending, or null if the run has no such privacy.</summary>
+    /// <summary>The sites' example-level privacy spending, or null if the run does not use example-level privacy.</summary>
     public ExampleSpending? Spending { get; private set; }
 
     /// <summary>The name of the current run.</summary>
@@ -115,7 +118,7 @@ internal sealed class RunProgress
     /// <summary>Shows the number of trees and their test metrics in the status.</summary>
     public void Show(IterationReport report) => _gate.Read(() => _iteration = report);
 
-    /// <summary>Whether the open round gives this model or query to its sites.</summary>
+    /// <summary>Whether the current round sends this model or query to its sites.</summary>
     public bool Asks(Sha256Digest blob) => _gate.Read(() => _open?.Model == blob);
 
     public void Lead(Epoch epoch)
@@ -131,7 +134,9 @@ internal sealed class RunProgress
     /// <summary>
     /// Loads the run's stored state when this seed node becomes the leader: its last committed round and its desired state.
     /// </summary>
-    /// <param name="spentBefore">The epsilon that other runs of its population have spent, used if it has no round yet.</param>
+    /// <param name="spentBefore">
+    /// The epsilon that other runs on the same population have spent. It is used if this run has no round yet.
+    /// </param>
     public void Resume(Epoch epoch, RoundRecord? last, RunWish wish, double? spentBefore = null)
     {
         lock (_gate)
@@ -232,7 +237,7 @@ internal sealed class RunProgress
                 case RunEvent.RoundCommitted committed:
                     (_open, _committed, _notTaken) = (null, committed.Record.Round.Value, null);
 
-                    // A paused run still commits its open round.
+                    // A paused run still commits the round that is in progress.
                     _notice = _phase == "paused" ? new RunNotice.Paused() : null;
                     _metrics = committed.Record.Metrics;
                     _epsilon = committed.Record.Privacy?.Epsilon;
@@ -333,7 +338,7 @@ internal sealed class RunProgress
 
     private string? LackOf(ClientId client) => _unfit.GetValueOrDefault(client) ?? _empty.GetValueOrDefault(client);
 
-    /// <summary>Extends the notice with a node that is connected but does not count, if there is one.</summary>
+    /// <summary>Extends the notice with a node that is connected but cannot take part, if there is one.</summary>
     private RunNotice WhyMissing(RunNotice missing, IReadOnlyList<NodeObjection> objections, Func<ClientId, string?>? nameOf) =>
         objections.Where(objection => objection.RunId == _runId).ToArray() is [var first, ..] refusing ? new RunNotice.ModelRefused(missing.Cause, refusing.Length, first.Name, first.Reason)
         : _unfit.Keys.Union(_empty.Keys).ToArray() is [var site, ..] lacking ? new RunNotice.NodesUnfit(missing.Cause, lacking.Length, nameOf?.Invoke(site) ?? $"{site}", LackOf(site)!)
@@ -369,7 +374,8 @@ internal sealed class RunProgress
         (_phase, _counted, _notice) = ("collecting", 0, plan.Attempt > 1 && _notice is not RunNotice.SitesMissing ? _notice : null);
         if (plan.Slots.Count > 0 && plan.Slots[0].Deferred is null)
         {
-            // Only synchronous rounds reset the working sites. In an asynchronous run, sites keep working across versions.
+            // Only synchronous rounds reset the set of working sites. In an asynchronous run, sites keep working across model
+            // versions.
             _working.Clear();
         }
 

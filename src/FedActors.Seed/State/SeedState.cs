@@ -20,7 +20,7 @@ internal sealed class SeedState : IDisposable
     private (string Trouble, DateTimeOffset Since)? _storeTrouble;
 
     /// <param name="own">The run in the seed node's own file.</param>
-    /// <param name="openExports">Opens the exporters of one lane; null for none.</param>
+    /// <param name="openExports">Opens the exporters for the run queue or for one concurrent run; null for no exporters.</param>
     public SeedState(Func<Instant> clock, RunOptions own, Func<RunExports>? openExports = null)
     {
         (_clock, _openExports) = (clock, openExports ?? (() => RunExports.Of(_ => { })));
@@ -85,7 +85,9 @@ internal sealed class SeedState : IDisposable
         }
     }
 
-    /// <summary>Sets why and since when the store has been unreachable, or null once it is reached.</summary>
+    /// <summary>
+    /// Records why and since when the store has been unreachable. Null clears the record once the store is reachable.
+    /// </summary>
     public void SetStoreTrouble((string Trouble, DateTimeOffset Since)? trouble)
     {
         lock (_gate)

@@ -29,7 +29,7 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>Whether any site of the current run has merged the bins of its scores.</summary>
+    /// <summary>Whether any site of the current run has merged histogram bins in its scores.</summary>
     public bool HasMergedScores { get; private set; }
 
     /// <summary>Switches to the given run, clearing the history if it is a different one.</summary>

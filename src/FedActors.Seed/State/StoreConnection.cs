@@ -1,8 +1,8 @@
 namespace FedActors.Seed.State;
 
 /// <summary>
-/// The connection to the store, which may not be up yet: a database can start after its seed nodes. Until it is reached,
-/// callers get an error that names the store and the cause. Thread-safe.
+/// The connection to the store, which may not be available yet: a database can start after its seed nodes. Until the store is
+/// reached, callers get an error that names the store and the cause. Thread-safe.
 /// </summary>
 internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
 {

@@ -7,8 +7,8 @@ namespace FedActors.Seed.Steps;
 /// <param name="isAgain">Whether the sites have described their tables for this run before.</param>
 internal sealed class DescribeStep(bool isAgain = false) : IRunStep
 {
-    // How long to wait for more sites after the last one arrives. A run that needs only one site waits longer, because users
-    // often start the others a moment later.
+    // How long to wait for more sites after the latest site has arrived. A run that needs only one site waits longer, because
+    // users often start the other sites a moment later.
     private static readonly TimeSpan QuietOfSeveral = TimeSpan.FromMilliseconds(100), QuietOfOne = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
@@ -70,7 +70,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             else if (tables.Decisions.Any(Acceptance.Considering)
                 || (tables.Decisions.Any(Acceptance.Waiting) && needed == 1 && !run.Lane.Progress.IsQuorumGiven))
             {
-                // A run that does not specify its number of sites also waits for those that have not decided yet.
+                // A run that does not specify its number of sites also waits for sites that have not decided yet.
                 run.Wait(new RunNotice.DecisionsPending(sites.Count));
             }
             else if (quiet <= TimeSpan.Zero && TryMerge(run, sites, out SchemaDraft? draft))
@@ -82,7 +82,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         }
     }
 
-    /// <param name="draft">Null if no site has described a table.</param>
+    /// <param name="draft">The merged draft schema, or null if no site has described a table.</param>
     private bool TryMerge(RunScope run, IReadOnlyList<ReportedTable> sites, out SchemaDraft? draft)
     {
         try

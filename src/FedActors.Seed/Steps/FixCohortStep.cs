@@ -15,7 +15,7 @@ internal sealed class FixCohortStep : IRunStep
     private RunNotice? _logged;
     private int _promised;
 
-    // The number of sites that were ready when the description last changed. They must describe their columns again.
+    // The number of sites that were ready when the run description last changed. These sites must describe their columns again.
     private int _readyBefore;
 
     /// <summary>The reason why the cohort is not fixed yet, as a clause; null if unknown.</summary>
@@ -54,7 +54,8 @@ internal sealed class FixCohortStep : IRunStep
         ReportedTable[] ready = [.. run.Lane.Tables.Present
             .Where(site => site.Table is not null && (named.Count == 0 || named.Contains(site.Site)))];
 
-        // Masks are the default with three or more sites, so a third site changes the description that all sites decide on.
+        // Secure aggregation is the default with three or more sites, so a third site changes the run description that all
+        // sites decide on.
         int masksMin = SecAggSetting.CohortMin;
         _readyBefore = Math.Min(_readyBefore, Connected(run).Distinct().Count());
         bool isMasked = run.Options.Run.Encryption is not null
@@ -139,7 +140,7 @@ internal sealed class FixCohortStep : IRunStep
     {
         run.Wait(notice);
 
-        // Connected sites respond quickly and each response changes the notice, so log only notices that last.
+        // Connected sites respond quickly and each response changes the notice, so log only notices that persist.
         _shown = notice.Cause == _shown.Cause ? _shown : (notice.Cause, TimeProvider.System.GetTimestamp());
         bool isLasting = notice is RunNotice.TablesDiffer || TimeProvider.System.GetElapsedTime(_shown.Since) > PollInterval;
         if (isLasting && notice.Cause != _logged?.Cause)

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// A region's part in an analysis run: it fixes its own sites, joins the parent's cohort and forwards each query.
+/// A region's part in an analysis run: it fixes its own set of sites, joins the parent's cohort and forwards each query.
 /// </summary>
 internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunStep
 {

@@ -14,7 +14,7 @@ internal sealed class RequireSettingsStep : IRunStep
 
         if (run.Term.Runs.Count == 1 && !QueryBlob.IsResult(run.Store.LastEntry(run.Name)!.Open(run.Store.Name)))
         {
-            // Resign: another seed node may have the right settings, and no other run would be disturbed.
+            // Give up leadership: another seed node may have the right settings, and no other run would be disturbed.
             run.Log.Event(LogLevel.Error, "aggregator-failed", $"this seed node cannot lead run {run.Name}: "
                 + $"{conflict}", ("reason", conflict));
             await run.Term.ResignAsync(conflict);

@@ -1,13 +1,13 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Scores the exported model of a masked run. Each site evaluates the model on its test rows and reports only that it has done
-/// so; one masked round then sums the results. A failure here does not fail the run.
+/// Scores the exported model of a run with secure aggregation. Each site evaluates the model on its test rows and reports only
+/// that it has done so; one round of secure aggregation then sums the results. A failure here does not fail the run.
 /// </summary>
 internal sealed class ScoreStep : IRunStep
 {
-    // Evaluating a million rows takes seconds. Once there is a quorum, the remaining sites get only as long again, because they
-    // may have exited with the run.
+    // Evaluating a million rows takes seconds. Once a quorum has reported, the remaining sites get only the same time again,
+    // because they may have exited when the run ended.
     private static readonly TimeSpan EvaluateMax = TimeSpan.FromMinutes(1), ReturnMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan OthersMin = TimeSpan.FromSeconds(3), AddMax = TimeSpan.FromSeconds(30);
 
@@ -40,7 +40,8 @@ internal sealed class ScoreStep : IRunStep
 
     private static async Task ScoreAsync(RunScope run, RoundRecord last, CancellationToken cancellation)
     {
-        // A node whose script has its own data does not poll for briefs, but it supports this round if it has masked metrics.
+        // A node whose script has its own data does not poll for the run's steps, but it supports this round if it has metrics
+        // for secure aggregation.
         ClientId[] connected = [.. run.Lane.Connected];
         ClientId[] sites = [.. connected.Where(site => last.Metrics.TestedSites is not null || run.Lane.Tables.IsAsking(site))];
         if (connected.Length > 0 && sites.Length == 0)
@@ -103,8 +104,8 @@ internal sealed class ScoreStep : IRunStep
     }
 
     /// <summary>
-    /// Returns the sites that have prediction counts or, if there are too few, those that have named metrics, with their counts
-    /// removed.
+    /// Returns the sites that have prediction counts. If there are too few, returns the sites that have named metrics instead,
+    /// with their prediction counts removed.
     /// </summary>
     private static JudgedModel[] Participants(JudgedModel[] results, int quorum)
     {

@@ -1,7 +1,8 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Logs the rounds of an analysis run, which have a purpose instead of a loss. Called on the aggregator's thread.
+/// Logs the rounds of an analysis run. Each line states the round's purpose, because these rounds have no loss. Called on the
+/// aggregator's thread.
 /// </summary>
 internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 {
@@ -20,7 +21,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
             ("run", run.Name), ("reason", notice.Cause));
     }
 
-    /// <summary>Keeps the test metrics for the next line. May be called on any thread.</summary>
+    /// <summary>Keeps the test metrics for the next log line. May be called on any thread.</summary>
     public void Observe(IterationReport report) => _iteration = report;
 
     public void Observe(Instant now, RunEvent happened)
@@ -40,7 +41,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                 _others.Observe(now, happened);
                 break;
             case RunEvent.RoundCommitted { Record.Cohort: [] }:
-                // A region has only recorded the next query.
+                // In a region, this round has only recorded the next query, so there is nothing to log.
                 break;
             case RunEvent.RoundCommitted { Record: var record }:
                 LogRound(record);

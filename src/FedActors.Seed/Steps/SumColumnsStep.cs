@@ -19,7 +19,7 @@ internal sealed class SumColumnsStep : IRunStep
             }
             catch (SiteDeclinedException error)
             {
-                // Start again without that site, so that it does not affect the schema or the scales.
+                // Start again without the site that declined, so that it does not affect the schema or the scales.
                 run.Log.Event(LogLevel.Warning, "columns", $"the sites must agree on their columns again: {error.Message}",
                     ("reason", error.Message));
                 _restarts++;
@@ -63,9 +63,9 @@ internal sealed class SumColumnsStep : IRunStep
     }
 
     /// <summary>
-    /// Returns the masked column totals. Sites unmask sums that start from the same model only twice. Runs with the same
-    /// columns therefore take turns, and if the first round shows unchanged tables, the second round's result is reused from
-    /// the store.
+    /// Returns the column totals from secure aggregation. Sites unmask at most two sums that start from the same model. Runs
+    /// with the same columns therefore take turns, and if the first round shows that the tables are unchanged, the second
+    /// round's result is reused from the store.
     /// </summary>
     private static async Task<ModelVector> MaskedTotalsAsync(
         RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,

@@ -74,7 +74,7 @@ internal sealed class SupervisedRounds(RunScope run)
             ("epoch", run.Term.Epoch.Value), ("reason", cause.Message));
         if (IsFaultOfThisSeed(cause) && run.Term.Runs.Count == 1)
         {
-            // Resign: another seed node may be able to lead the run, and a failover would disturb no other run.
+            // Give up leadership: another seed node may be able to lead the run, and a failover would disturb no other run.
             await run.Term.ResignAsync(cause.Message);
         }
 

@@ -4,15 +4,15 @@ using FedActors.Learning.Models;
 namespace FedActors.Seed.Steps;
 
 /// <summary>Leads the rounds that train the run's model.</summary>
-/// <param name="above">The parent federation, if this one is a region.</param>
-/// <param name="brief">The brief for nodes, if it does not follow from the run's own options.</param>
+/// <param name="above">The parent federation, if this federation is a region.</param>
+/// <param name="brief">The description of this step for nodes, if it cannot be derived from the run's own options.</param>
 internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) : IRunStep
 {
     /// <summary>Returns the run's options with the schema that its sites agreed on.</summary>
     public static FederationOptions OptionsOf(RunScope run) =>
         run.Columns is { } agreed ? run.Options with { Data = run.Options.Data with { AgreedSchema = agreed.Schema } } : run.Options;
 
-    /// <summary>Returns the brief that nodes need to train with these options.</summary>
+    /// <summary>Returns the <c>RunBrief</c> that nodes need in order to train with these options.</summary>
     public static RunBrief BriefOf(RunScope run, FederationOptions options) => new(options.Name, RunStage.Train)
     {
         Schema = run.Columns is null ? options.Data.Schema : run.Columns.Schema,
@@ -26,7 +26,7 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
     {
         FederationOptions options = OptionsOf(run);
 
-        // Send the brief first, so that nodes load their rows while this seed node opens the run.
+        // Announce the training step first, so that nodes load their rows while this seed node opens the run.
         run.CloseSessions(Lane.NotYet("the run is starting"));
         run.Brief(brief ?? BriefOf(run, options));
         SeedTask task = (run.Columns is null ? run.Plan.Task : null) ?? FederatedTaskFactory.CreateForSeed(options);
@@ -55,7 +55,7 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             return await run.Aggregator.Start(options).Result.WaitAsync(cancellation);
         }
 
-        // A brief does not list the tensors, so a mismatch is detected only by the link to the parent.
+        // The parent's RunBrief does not list the tensors, so a mismatch is detected only by the link to the parent.
         var bridge = new RegionBridge();
         AggregatorHost host = run.Aggregator.Start(options with { Above = bridge, Asking = run.Plan.Asking });
         await using RegionLink link = above.Join(

@@ -2,7 +2,7 @@ namespace FedActors.Seed.Steps;
 
 /// <summary>
 /// Cross-validates a model before the run's own rounds: a sub-run trains each fold, and a computation scores the held-out rows.
-/// Each has a journal, so a new leader resumes where the last one stopped.
+/// Each has a journal, so a new leader resumes where the previous leader stopped.
 /// </summary>
 internal sealed class ValidateStep : IRunStep
 {
@@ -94,7 +94,7 @@ internal sealed class ValidateStep : IRunStep
             return;
         }
 
-        // A site that joined during the folds describes itself only now.
+        // A site that joined while the folds were being trained describes its table only now.
         RoundRecord trained = run.Store.LastEntry(ValidationRuns.Fold(main, models.Folds.Count - 1).Name)!.Open(run.Store.Name);
         int needed = Math.Max(trained.Accepted.DistinctBy(update => update.Client).Count(), QuorumChange.MaskedMin(main.Run));
         FixedCohort cohort = FixedCohort.Find(run.Store, scores.Name, scores.Configuration)
@@ -131,7 +131,7 @@ internal sealed class ValidateStep : IRunStep
     private static async Task<RunEnd> LeadAsync(
         RunScope run, AggregatorHostOptions options, RunBrief brief, string step, CancellationToken cancellation)
     {
-        // A node that does not poll for briefs is unaware of folds and would train on all its rows.
+        // A node that does not poll for the run's steps is unaware of folds and would train on all its rows.
         var unaware = new Refusal(Reasons.ColumnsFirst, "the sites are cross-validating the model first; connect again.",
             Retryable: true, RetryAfterMilliseconds: 300);
         run.Log.Event(LogLevel.Information, "validation", $"run {run.Name}: {step}", ("run", run.Name));

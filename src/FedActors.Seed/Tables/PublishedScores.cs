@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Tables;
 
-/// <summary>The publishable part of the scores that sites summed with masks.</summary>
-/// <param name="Metrics">Null if every metric would be based on too few rows.</param>
+/// <summary>The publishable part of the scores that sites summed with secure aggregation.</summary>
+/// <param name="Metrics">The metrics, or null if every metric would be based on too few rows.</param>
 /// <param name="WorstFrom">See <see cref="SummedScores.WorstFrom"/>.</param>
 internal sealed record PublishedScores(ModelMetrics? Metrics, int Sites, double? WorstFrom)
 {

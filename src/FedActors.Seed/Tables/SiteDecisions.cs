@@ -56,7 +56,7 @@ internal sealed class SiteDecisions(TimeProvider time)
 
     /// <summary>
     /// The number of connected sites whose policy refuses the run. They count towards <c>run.members-min</c>, because waiting
-    /// would not help.
+    /// for them would not help.
     /// </summary>
     public int RefusedByPolicy => Current().Count(said => said.Decision == Acceptance.Declined && said.Reason.StartsWith("policy: ", StringComparison.Ordinal));
 

@@ -45,7 +45,7 @@ internal static class StoredColumns
 
     /// <summary>
     /// Returns the totals of an earlier run whose first round gave the same sums, which shows that the tables are unchanged.
-    /// Reuse is necessary because sites unmask sums that start from the same model only twice.
+    /// Reuse is necessary because sites unmask at most two sums that start from the same model.
     /// </summary>
     public static ModelVector? SumsBefore(FederationOptions sums, Sha256Digest first, IReadOnlyList<RegisteredRun> known, FederationStore store) =>
         Alike(sums, known).Where(run => RecordOf(store, run.RunId, 1)?.NextModel == first).Select(run => SumsOf(store, run)).FirstOrDefault(vector => vector is not null);
@@ -84,13 +84,13 @@ internal static class StoredColumns
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {
-            // The run was written by another release, whose settings this one cannot read.
+            // The run was written by another release, and this release cannot read its settings.
             return null;
         }
     }
 }
 
-/// <summary>Reads the stored scores of a masked run's last model.</summary>
+/// <summary>Reads the stored scores of the last model of a run with secure aggregation.</summary>
 internal static class StoredScores
 {
     /// <summary>Returns the scores that the sites summed, or null if there are none.</summary>

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Tables;
 
 /// <summary>
-/// Finds the sub-runs in which the column, score and validation steps store their rounds. Only a sub-run's name links it to its
-/// run, and this class parses those names.
+/// Finds the sub-runs in which the column, score and validation steps store their rounds. A sub-run is linked to its main run
+/// only by its name, which this class parses.
 /// </summary>
 internal static class SubRuns
 {
@@ -18,7 +18,7 @@ internal static class SubRuns
     public static ILookup<string, RegisteredRun> OfColumns(IEnumerable<RegisteredRun> known) =>
         known.Where(each => SumsRun.RunOf(each.RunId) is not null).ToLookup(each => SumsRun.RunOf(each.RunId)!);
 
-    /// <summary>Returns the sub-runs that score a run that ended with the given round, newest first.</summary>
+    /// <summary>Returns the sub-runs that score a run's model after the given final round, newest first.</summary>
     public static IEnumerable<RegisteredRun> OfScores(IEnumerable<RegisteredRun> known, string run, int round) =>
         known.Where(each => ScoresRun.Of(each.RunId) == (run, round)).Reverse();
 }

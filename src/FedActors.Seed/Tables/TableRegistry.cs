@@ -1,9 +1,9 @@
 namespace FedActors.Seed.Tables;
 
 /// <summary>
-/// Collects the sites' table descriptions and serves the current run's brief. A node that already has the latest brief
-/// long-polls for the next one. A description is valid for one run and one node process, because the next process may have a
-/// different file. Thread-safe.
+/// Collects the sites' table descriptions and serves the current run's <c>RunBrief</c>. A node that already has the latest
+/// version long-polls for the next one. A description is valid for one run and one node process, because the next process may
+/// have a different file. Thread-safe.
 /// </summary>
 /// <param name="notLeading">Returns the refusal to send if this seed node is not the leader; null while it leads.</param>
 internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time) : ITableRegistry
@@ -11,8 +11,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     // The long-poll timeout is shorter than a node's request timeout.
     private static readonly TimeSpan NewsMax = TimeSpan.FromSeconds(2), GoneAfter = TimeSpan.FromSeconds(6);
 
-    // A node that is still in a run, for example after a seed node restart, opens a session before it polls for a brief. This
-    // is how long it has to poll.
+    // The time that a node is given to start polling. A node that is still in a run, for example after a seed node restart,
+    // opens a session before it polls.
     private static readonly TimeSpan MaySpeakFor = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();
@@ -28,7 +28,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     public SiteDecisions Decisions { get; } = new(time);
 
-    /// <summary>The digest of the description that briefs carry; null before the first run.</summary>
+    /// <summary>The digest of the run description that is sent to nodes; null before the first run.</summary>
     public Sha256Digest? DescriptionDigest => _gate.Read(() => _described?.Digest);
 
     public Action? Heard { get; set; }
@@ -42,13 +42,13 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// <summary>The sites that are present, ordered by client number.</summary>
     public IReadOnlyList<ReportedTable> Present => _gate.Read<IReadOnlyList<ReportedTable>>(() => [.. _told.Values.Where(told => told.Flaw is null && time.GetElapsedTime(told.HeardAt) < GoneAfter && (told.ReadsSchema || time.GetElapsedTime(told.SinceAt, told.HeardAt) >= MaySpeakFor))]);
 
-    /// <summary>The number of nodes that are polling here because no run admits them yet.</summary>
+    /// <summary>The number of nodes that are polling this registry because no run admits them yet.</summary>
     public int Waiting => _gate.Read<int>(() => _brief is { Stage: RunStage.Wait } ? _told.Values.Count(told => told.Flaw is null && time.GetElapsedTime(told.HeardAt) < GoneAfter) : 0);
 
-    /// <summary>The sites that have evaluated the last model since it was requested, by client number.</summary>
+    /// <summary>The sites that have evaluated the last model since the evaluation was requested, by client number.</summary>
     public IReadOnlyDictionary<ClientId, JudgedModel> Judged => _gate.Read<IReadOnlyDictionary<ClientId, JudgedModel>>(() => new SortedDictionary<ClientId, JudgedModel>(_judged));
 
-    /// <summary>Whether the node polls for briefs. Other nodes train according to their own configuration.</summary>
+    /// <summary>Whether the node polls for the run's steps. Other nodes train according to their own configuration.</summary>
     public bool IsAsking(ClientId node) => _gate.Read(() => _askers.Contains(node));
 
     public IReadOnlyList<string> Asking =>
@@ -94,7 +94,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         }
     }
 
-    /// <summary>Sets the description that the run's briefs carry and that sites decide on.</summary>
+    /// <summary>Sets the run description that is sent to the sites for their decision.</summary>
     public void Describe(RunDescription description)
     {
         Sha256Digest digest = description.Digest();
@@ -118,15 +118,16 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public bool AllGiveSums(IEnumerable<ReportedTable> sites) =>
         _gate.Read(() => _told.Values.Where(told => told.Table is { GivesSums: true }).Select(told => told.Site).ToHashSet()).IsSupersetOf(sites.Select(site => site.Site));
 
-    /// <summary>Whether no run has begun with the current descriptions.</summary>
+    /// <summary>Whether the table descriptions can still change because no run has begun with them.</summary>
     private bool IsOpen => _brief is null or { Stage: RunStage.Wait or RunStage.Ended };
 
     /// <summary>
-    /// Announces that a brief will follow shortly. Until then, nodes wait instead of being redirected to other seed nodes.
+    /// Announces that a <c>RunBrief</c> will be published shortly. Until then, nodes wait instead of being redirected to other
+    /// seed nodes.
     /// </summary>
     public void ExpectBrief() => _gate.Read(() => _isBriefExpected = true);
 
-    /// <summary>Publishes a brief to the nodes; null if this seed node is not the leader.</summary>
+    /// <summary>Publishes a <c>RunBrief</c> to the nodes. Pass null if this seed node is not the leader.</summary>
     public void Tell(RunBrief? brief)
     {
         TaskCompletionSource news;
@@ -142,7 +143,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     }
 
     /// <summary>
-    /// Records a node that opens a session without describing a table, because it has none or runs an earlier release.
+    /// Records a node that opens a session without describing a table, because it has no table or runs an earlier release.
     /// </summary>
     public void Knock(PeerIdentity node)
     {
@@ -201,8 +202,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
             Heard?.Invoke();
 
-            // Answer without registering the node as a poller: nodes without a table also decide, and are not awaited at the
-            // end of a run.
+            // Answer without registering the node as polling: nodes without a table also send decisions, and the run does not
+            // wait for them at its end.
             return Answer(present);
         }
 
@@ -236,7 +237,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
             lock (_gate)
             {
-                // Once training has begun, a mismatch report does not replace the description that it began with.
+                // Once training has begun, a mismatch report does not replace the table description that training began with.
                 if (flaw is null || IsOpen || _brief!.Stage == RunStage.Sum || !_told.ContainsKey(client))
                 {
                     _told[client] = new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true)
@@ -256,7 +257,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
         if (said is null && after < 0)
         {
-            // A node without any brief has just started, possibly with a different table or settings.
+            // A node that has not received any RunBrief has just started, possibly with a different table or settings.
             Forget(client);
         }
 
@@ -280,7 +281,10 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         }
     }
 
-    /// <summary>Discards the description from a node process that has gone, unless the run has already begun with it.</summary>
+    /// <summary>
+    /// Discards the table description from a node process that has exited or disconnected, unless the run has already begun
+    /// with that description.
+    /// </summary>
     private void Forget(ClientId client, SiteTable? said = null)
     {
         lock (_gate)
@@ -343,7 +347,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 /// </param>
 internal sealed record ReportedTable(string Site, SiteTable? Table, long HeardAt, bool ReadsSchema)
 {
-    /// <summary>The site's client number, if it has described itself.</summary>
+    /// <summary>The site's client number, if the site has sent a description.</summary>
     public ClientId Client { get; init; }
 
     public long SinceAt { get; init; }
@@ -351,7 +355,9 @@ internal sealed record ReportedTable(string Site, SiteTable? Table, long HeardAt
     /// <inheritdoc cref="SiteDecision.Threshold"/>
     public int? Threshold { get; init; }
 
-    /// <summary>Whether the node polls for briefs although it has no table, as a script that loads its own data does.</summary>
+    /// <summary>
+    /// Whether the node polls for the run's steps although it has no table, as is the case if its script loads its own data.
+    /// </summary>
     public bool HasOwnData { get; init; }
 
     public bool HasTable => ReadsSchema && !HasOwnData;

@@ -14,15 +14,17 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
     /// <summary>The number of analysed rows across all sites; null while the site has disclosed only counts.</summary>
     public long? Total { get; init; }
 
-    /// <summary>Whether the site refused the study because its total was too close to that of an earlier study.</summary>
+    /// <summary>
+    /// Whether the site refused the study because the study's total row count was too close to that of an earlier study.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WasTooClose { get; init; }
 
     public bool SharesColumn(AnsweredStudy other) => Columns.Intersect(other.Columns).Any();
 
     /// <summary>
-    /// Returns the masked sites that are in only one of the two studies. The difference between the studies would expose their
-    /// contribution.
+    /// Returns the sites that are in only one of two studies with secure aggregation. The difference between the studies would
+    /// expose those sites' contribution.
     /// </summary>
     public IReadOnlyList<string> ExposedBeside(AnsweredStudy other) =>
         [.. HiddenOnlyHere(other).Concat(other.HiddenOnlyHere(this)).Order(StringComparer.Ordinal)];

@@ -2,13 +2,14 @@ namespace FedActors.Sites.Ledgers;
 
 /// <summary>
 /// A thread-safe, durable record of the privacy cost of a site's examples. It is written before each use, so a crash can
-/// overcount but never undercount. The ledger belongs to the site instead of the data's content, because adding one row would
+/// overcount but never undercount. The ledger is tied to the site, not to the data's content, because adding one row would
 /// otherwise reset the budget of all other rows.
 /// </summary>
 internal sealed class ExampleLedger
 {
     /// <summary>
-    /// The maximum number of distinct step and tree configurations in one file. A run adds one, or a few if task sizes vary.
+    /// The maximum number of distinct step and noise tree configurations in one file. A run adds one configuration, or a few if
+    /// task sizes vary.
     /// </summary>
     public const int KindsMax = 10_000;
 
@@ -79,7 +80,7 @@ internal sealed class ExampleLedger
         }
     }
 
-    /// <summary>Adds a use to the counts, keyed by the event of a single step or a single tree.</summary>
+    /// <summary>Adds a use to the counts, which are keyed by the privacy event of a single step or a single noise tree.</summary>
     private static void Add(Dictionary<PrivacyEvent, long> steps, PrivacyEvent use)
     {
         (PrivacyEvent kind, long count) = use switch
@@ -90,12 +91,12 @@ internal sealed class ExampleLedger
         };
         long sum = checked(steps.GetValueOrDefault(kind) + count);
 
-        // Trees of one kind are reported to the accountant as restarts, which is a 32-bit count.
+        // Noise trees of one kind are reported to the accountant as a number of restarts, which is a 32-bit integer.
         steps[kind] = kind is PrivacyEvent.Tree && sum > int.MaxValue ? throw new OverflowException(
             "the number of noise trees of one kind exceeds the 32-bit limit") : sum;
     }
 
-    /// <summary>Returns the events in a fixed order: sampled steps, then trees, each ascending.</summary>
+    /// <summary>Returns the events in a fixed order: sampled steps, then noise trees, each in ascending order.</summary>
     private static PrivacyEvent[] EventsOf(Dictionary<PrivacyEvent, long> steps) =>
     [
         .. steps.Where(entry => entry.Key is PrivacyEvent.SampledGaussian).Select(entry => (Kind: (PrivacyEvent.SampledGaussian)entry.Key, Count: entry.Value))
@@ -108,9 +109,11 @@ internal sealed class ExampleLedger
     ];
 }
 
-/// <summary>One entry of an <see cref="ExampleLedger"/> file: the number of steps or trees of one kind.</summary>
-/// <param name="SamplingRate">The probability that a step included a given example; 1 for trees, which do not sample.</param>
-/// <param name="Tree">The shape of each tree; null for sampled steps.</param>
+/// <summary>One entry of an <see cref="ExampleLedger"/> file: the number of steps or noise trees of one kind.</summary>
+/// <param name="SamplingRate">
+/// The probability that a step included a given example; 1 for noise trees, which do not sample.
+/// </param>
+/// <param name="Tree">The shape of each noise tree; null for sampled steps.</param>
 internal sealed record LedgerLine(double NoiseMultiplier, double SamplingRate, long Steps, LedgerTree? Tree = null)
 {
     public PrivacyEvent Event() => Tree is null

@@ -35,8 +35,8 @@ internal sealed class RowHistory(string directory, int cellMin)
 
     /// <summary>
     /// Returns the rows that a run may use, or null if its filter must be refused. If an earlier run had the same filter and
-    /// only the data changed, a few rows are held back instead: new rows until there are enough of them, or additional rows if
-    /// some were removed or edited.
+    /// only the data changed, a few rows are withheld instead. New rows are withheld until there are enough of them, and
+    /// additional rows are withheld if some rows were removed or edited.
     /// </summary>
     /// <param name="filter">The canonical text of the run's filter; null for all rows.</param>
     /// <param name="ignores">
@@ -47,7 +47,8 @@ internal sealed class RowHistory(string directory, int cellMin)
         ulong[] rows = [.. fingerprints.Order()];
         if (rows.Length < cellMin)
         {
-            // Without a filter, this is simply a small site. It may train, but discloses no statistics.
+            // Without a filter, too few rows only means that the site is small. The site may train, but discloses no
+            // statistics.
             return filter is null ? rows : null;
         }
 
@@ -66,7 +67,8 @@ internal sealed class RowHistory(string directory, int cellMin)
     public static string Digest(ulong[] fingerprints) => DigestOf([.. fingerprints.Order()]);
 
     /// <summary>
-    /// Whether the rows differ from the earlier answer with the given digest by fewer rows than the disclosure threshold.
+    /// Whether these rows and the rows of the earlier answer with the given digest differ by fewer rows than the disclosure
+    /// threshold.
     /// </summary>
     public bool DiffersByFew(ulong[] fingerprints, string digest) =>
         Near(fingerprints, Answers()).FirstOrDefault(answer => answer.Rows == digest) is { } earlier
@@ -90,8 +92,8 @@ internal sealed class RowHistory(string directory, int cellMin)
 
     /// <summary>
     /// Returns and durably records the column statistics that may be disclosed for these rows. Even very different row sets can
-    /// differ in only a few values of a sparse column, as can identical rows if a run treats some values as missing. For such a
-    /// column the previously disclosed statistics are repeated, so the difference is zero.
+    /// differ in only a few values of a sparse column. So can identical rows if a run treats some values as missing. For such a
+    /// column, the previously disclosed statistics are repeated, so that the difference is zero.
     /// </summary>
     public TableProfile Steady(ulong[] fingerprints, TableProfile profile)
     {

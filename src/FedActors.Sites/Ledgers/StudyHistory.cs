@@ -5,13 +5,13 @@ namespace FedActors.Sites.Ledgers;
 /// or the masked contribution of one or two sites. All runs on the data set share one thread-safe instance.
 /// </summary>
 /// <remarks>
-/// Studies with different columns have different complete rows, and <see cref="RowHistory"/> would hold back rows whenever
-/// these differ only slightly at this site. That is unnecessary if the seed node sees only sums over all sites and those differ
-/// by enough rows, so such studies are compared by their totals instead.
+/// Studies with different columns have different complete rows, and <see cref="RowHistory"/> would withhold rows whenever those
+/// sets differ only slightly at this site. That is unnecessary if the seed node sees only sums over all sites and the sums
+/// differ by enough rows, so such studies are compared by their total row counts instead.
 /// </remarks>
 internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
 {
-    // Masking guarantees that every disclosed sum covers at least three sites.
+    // Secure aggregation guarantees that every disclosed sum covers at least three sites.
     private const int HiddenSitesMin = 3;
 
     private readonly Lock _gate = new();
@@ -30,13 +30,14 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
             earlier.WasTooClose && earlier.Selected == study.Selected && earlier.Columns.SequenceEqual(study.Columns));
         bool Ignores(string answered) => IsIgnored(whole, answered, trustsTotals);
 
-        // If rows are held back, the remaining rows must still differ enough from those of every earlier sum.
+        // If rows are withheld, the remaining rows must still differ enough from the rows of every earlier sum.
         return rows.Usable(complete, filter, Ignores) is not { } usable ? null
             : rows.Claim(usable, filter, usable.Length == complete.Length ? Ignores : WasOnlyCounted);
     }
 
     /// <summary>
-    /// Returns the sites of the latest masked study with the same row selection and a shared column, or null if there was none.
+    /// Returns the sites of the latest study with secure aggregation that has the same row selection and a shared column, or
+    /// null if there was none.
     /// </summary>
     public IReadOnlyList<string>? EarlierSites(AnsweredStudy study) => _gate.Read(() => All.LastOrDefault(earlier =>
         earlier is { IsMasked: true, Total: not null } && earlier.Run != study.Run && earlier.Selected == study.Selected
@@ -71,7 +72,7 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
     /// <param name="incomplete">
     /// The number of incomplete rows across all sites; null if it is below the disclosure threshold.
     /// </param>
-    /// <returns>False if the sums would reveal a few rows. The study's next claim then holds back rows.</returns>
+    /// <returns>False if the sums would reveal a few rows. The study's next row reservation then withholds some rows.</returns>
     public bool TrySum(AnsweredStudy study, ulong[] fingerprints, long? incomplete)
     {
         using Lock.Scope turn = _gate.EnterScope();
@@ -100,7 +101,8 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
         AnsweredStudy[] earlier = [.. All.Where(each => each.Rows == answered)];
         if (answered == study.Rows)
         {
-            // Previously answered rows are always allowed again, so that answer counts only if it disclosed at least as much.
+            // Previously answered rows are always allowed again, so the earlier answer counts only if it disclosed at least as
+            // much as this study would.
             bool wasDisclosed = earlier.Any(each => each.Total is not null && (each.IsBySite || !study.IsBySite));
             return !trustsTotals || !(wasDisclosed || WasTrainedOn(answered));
         }

@@ -2,7 +2,7 @@ namespace FedActors.Sites.Records;
 
 /// <summary>
 /// Approval requests and decisions, stored as files in the node's state directory. The node writes requests and CLI commands
-/// append decisions, so they need no connection and each works while the other is stopped. Thread-safe.
+/// append decisions, so the two need no connection and each works while the other is stopped. Thread-safe.
 /// </summary>
 internal sealed class Approvals(string state)
 {
@@ -24,7 +24,7 @@ internal sealed class Approvals(string state)
     /// <summary>Every request that was ever submitted, oldest first.</summary>
     public IReadOnlyList<SiteRequest> Requests() => [.. FilesIn(RequestsPath).Select(Read).OfType<SiteRequest>()];
 
-    /// <summary>Stores a request and makes it the current request of its lane.</summary>
+    /// <summary>Stores a request and makes it the current request of the run queue or of a concurrent run.</summary>
     /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
     public void Submit(SiteRequest request, string lane = "")
     {
@@ -35,7 +35,9 @@ internal sealed class Approvals(string state)
         DurableFile.Replace(CurrentPath(lane), file => file.Write(json));
     }
 
-    /// <summary>Clears a lane's current request after its run has ended or been replaced.</summary>
+    /// <summary>
+    /// Clears the current request of the run queue or of a concurrent run, after the run has ended or been replaced.
+    /// </summary>
     public void ClearCurrent(string lane = "") => DurableFile.Discard(CurrentPath(lane));
 
     /// <summary>Returns the latest decision on a request, or null if there is none.</summary>
@@ -75,8 +77,8 @@ internal sealed class Approvals(string state)
         using FileStream turn = TakeLock();
         using FileStream file = JsonLines.OpenForAppend(_decisions.FullName);
 
-        // Warm up the serialiser before taking the timestamp. Its first call is slow enough for the node to answer several
-        // rounds.
+        // Warm up the serialiser before taking the timestamp. Its first call is so slow that the node could answer several
+        // rounds in the meantime.
         LineOf(decision);
         decision = decision with { Time = at ?? DateTimeOffset.UtcNow };
         file.Write(LineOf(decision));

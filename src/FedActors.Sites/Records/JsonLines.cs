@@ -33,8 +33,8 @@ internal static class JsonLines
     /// <summary>Returns the values in order, with null for each unreadable line. A missing file has no values.</summary>
     /// <param name="lastBytes">Restricts the result to lines that start within this many bytes of the end.</param>
     /// <param name="buffered">
-    /// A snapshot of the file's <see cref="LogBuffer"/>, taken just before. Any part that is missing from the file is returned
-    /// last.
+    /// A snapshot of the file's <see cref="LogBuffer"/>, taken just before this call. Any part that is missing from the file is
+    /// returned last.
     /// </param>
     public static IEnumerable<T?> Read<T>(
         string path, JsonTypeInfo<T> type, long lastBytes = long.MaxValue, (long Position, byte[] Bytes)? buffered = null)

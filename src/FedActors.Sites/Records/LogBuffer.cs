@@ -61,7 +61,8 @@ internal sealed class LogBuffer : IDisposable
     }
 
     /// <summary>
-    /// Returns the buffered bytes that a log of the given length lacks. If the log was archived meanwhile, that is all of them.
+    /// Returns the buffered bytes that are missing from a log of the given length. If the log has been archived in the
+    /// meantime, all buffered bytes are returned.
     /// </summary>
     public static ReadOnlySpan<byte> Missing((long Position, byte[] Bytes) buffered, long length) =>
         buffered.Bytes.AsSpan((int)Math.Clamp(length - buffered.Position, 0, buffered.Bytes.Length));

@@ -21,8 +21,8 @@ internal static class RequestSummary
     }
 
     /// <summary>
-    /// Formats a heading's text as lines that are safe to display. Only the two lists are split, because they contain no
-    /// operator input.
+    /// Formats the text under a heading as lines that are safe to display. Only the two headings with lists are split into
+    /// lines, because they contain no operator input.
     /// </summary>
     public static IEnumerable<string> Lines(string heading, string text) =>
         (heading is ProtectionHeading or LeavingHeading ? text.Split(Separator) : [text]).Select(SafeText.Line);

@@ -25,7 +25,7 @@ internal sealed record SiteLogEntry(DateTimeOffset Time, SiteLogEvent Event, str
     /// <summary>The SHA-256 of an update, or of a request.</summary>
     public string? Digest { get; init; }
 
-    /// <summary>Whether the update or sum was masked.</summary>
+    /// <summary>Whether the update or sum was masked by secure aggregation.</summary>
     public bool? Masked { get; init; }
 
     /// <summary>The disclosed names and values.</summary>

@@ -35,8 +35,8 @@ internal sealed record SiteLogQuery
         long length = new FileInfo(SiteLog.PathIn(state)) is { Exists: true } file ? file.Length : 0;
         for (long bytes = TailBytesMin; bytes < length / 4; bytes *= 8)
         {
-            // Decisions come from a separate file, so older ones precede the tail. Skip them so that they do not count towards
-            // it.
+            // Decisions come from a separate file, so some may be older than the log's tail. Skip those decisions so that they
+            // do not count towards the requested number of entries.
             SiteLogEntry[] tail =
             [
                 .. SiteLog.Read(state, bytes).SkipWhile(entry => entry.Kind is "approval" or "damaged").Where(Matches)

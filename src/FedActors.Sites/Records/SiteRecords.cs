@@ -78,7 +78,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
     }
 
     /// <summary>
-    /// Returns the reason why decisions on the current requests among these have no effect, or null if they take effect.
+    /// Returns the reason why decisions on the given requests have no effect, or null if they take effect. Only current
+    /// requests are considered.
     /// </summary>
     public string? NoEffect(IEnumerable<RequestStatus> requests) => requests.Where(request => request.IsCurrent)
         .Select(request => (string?)request.Request.DataSet).DefaultIfEmpty().Select(NoEffect).FirstOrDefault(why => why is not null);

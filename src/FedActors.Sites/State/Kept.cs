@@ -15,7 +15,7 @@ internal sealed record Kept
 
     public required LocalTraining Local { get; init; }
 
-    /// <summary>Null in files from earlier releases, which store the note's fields at the top level.</summary>
+    /// <summary>The update's metadata. Null in files from earlier releases, which store these fields at the top level.</summary>
     public UpdateNote? Note { get; init; }
 
     /// <summary>The layout of a compressed update's vector; null if the values are stored uncompressed.</summary>

@@ -6,14 +6,15 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>Incremented on every change, so that a node can long-poll for updates.</summary>
     public int Version { get; init; }
 
-    /// <summary>The run's requests and guarantees; null from seed nodes of earlier releases.</summary>
+    /// <summary>What the run requests from sites and guarantees to them; null from seed nodes of earlier releases.</summary>
     public RunDescription? Description { get; init; }
 
     /// <summary>The mapping from rows to examples; null if columns are matched by position.</summary>
     public Schema? Schema { get; init; }
 
     /// <summary>
-    /// Whether the schema has no scaling because no site disclosed its column sums. Each site then scales by its own rows.
+    /// Whether the schema has no scaling because no site disclosed its column sums. Each site then scales using statistics of
+    /// its own rows.
     /// </summary>
     public bool IsUnscaled { get; init; }
 
@@ -28,7 +29,9 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// </summary>
     public long RowsUnit { get; init; }
 
-    /// <summary>With <see cref="RunStage.Wait"/>: whether updates will be masked, so that nodes can prepare for it.</summary>
+    /// <summary>
+    /// With <see cref="RunStage.Wait"/>: whether the run will use secure aggregation, so that nodes can prepare for it.
+    /// </summary>
     public bool IsMasked { get; init; }
 
     /// <summary>With <see cref="RunStage.Compute"/>: the sites that answer every query, in ordinal order.</summary>
@@ -55,6 +58,6 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     public bool IsRefused { get; init; }
 }
 
-/// <summary>A region's place in the parent run's study. The region's sites answer under its name.</summary>
+/// <summary>A region's place in the parent run's study. The region's sites answer under the region's name.</summary>
 /// <param name="Sites">The sites of the parent study, including the region.</param>
 internal sealed record RegionPlacement(string Name, IReadOnlyList<string> Sites);

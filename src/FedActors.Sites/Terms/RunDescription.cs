@@ -1,8 +1,8 @@
 namespace FedActors.Sites.Terms;
 
 /// <summary>
-/// What a run requests from its sites and what it guarantees them. A site accepts or declines it before disclosing anything
-/// about its data.
+/// What a run requests from its sites and what it guarantees them. A site accepts or declines this description before
+/// disclosing anything about its data.
 /// </summary>
 internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Method, RunProtection Protection)
 {
@@ -32,7 +32,8 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     {
         RunOptions run = options.Run;
 
-        // The plan of a study describes its model. Nodes of earlier releases could not read the model kind of trees.
+        // The study plan already describes the model. The model kind of boosted trees is not sent, because nodes of earlier
+        // releases could not read it.
         var method = new RunMethod(
             ModelTerms.Of(options.Study is null ? options.Model : new ModelOptions()),
                 run.IsEvaluation ? EvaluationOnly.Terms.Name : options.Strategy.Name, run.RoundsMax,
@@ -57,7 +58,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     public Sha256Digest Digest() => Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.RunDescription));
 
     /// <summary>
-    /// Whether the name is that of this run, or of one of its sub-runs for column statistics, folds and test scores.
+    /// Whether the name identifies this run or one of its sub-runs for column statistics, folds or test scores.
     /// </summary>
     public bool Covers(string run) => run == Run || SumsRun.RunOf(run) == Run || ScoresRun.Of(run)?.Run == Run
         || (ValidationRuns.Of(run) is var (main, fold, _) && main == Run && (fold ?? 0) < Validation?.Count);
@@ -94,7 +95,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
 /// <param name="SendsGradients">Whether sites send one gradient instead of training.</param>
 internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, int Epochs, int BatchSize, bool SendsGradients)
 {
-    /// <summary>The measure that sites report in each round for <c>run.best-by</c>; null for none.</summary>
+    /// <summary>The metric that sites report in each round for <c>run.best-by</c>; null for none.</summary>
     public string? BestBy { get; init; }
 
     [JsonIgnore]

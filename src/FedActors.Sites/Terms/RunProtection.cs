@@ -4,7 +4,10 @@ namespace FedActors.Sites.Terms;
 /// <param name="UploadsMin">The minimum number of updates that a round combines.</param>
 internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, ReceiptDemand Receipts)
 {
-    /// <summary>The masking parameters for a full cohort; null without masking, or if such a round cannot be planned.</summary>
+    /// <summary>
+    /// The secure aggregation parameters for a full cohort; null if secure aggregation is off or such a round cannot be
+    /// planned.
+    /// </summary>
     public MaskPlan? Masks { get; init; }
 
     public double? ClipNorm { get; init; }
@@ -42,8 +45,8 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
     {
         if (Privacy is { } promised)
         {
-            // Compare only the privacy terms. An adaptive clip bound changes every round, and a private round may have fewer
-            // slots than the quorum.
+            // Compare only the privacy terms. An adaptive clipping bound changes every round, and a private round may select
+            // fewer sites than the quorum.
             return terms.Privacy is { } given && given with { ClipNorm = promised.ClipNorm } == promised ? null
                 : "its differential privacy settings differ from the run's description";
         }
@@ -70,7 +73,7 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
         }
         catch (ArgumentException)
         {
-            // Sites still validate the masking parameters of each task.
+            // Sites still validate the secure aggregation parameters of each task.
             return null;
         }
     }

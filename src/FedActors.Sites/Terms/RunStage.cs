@@ -12,7 +12,7 @@ internal enum RunStage
     /// <summary>Contribute to the column statistics.</summary>
     Sum,
 
-    /// <summary>Train, using the brief's schema, or matching columns by position if there is none.</summary>
+    /// <summary>Train using the run's schema, or match columns by position if the run has no schema.</summary>
     Train,
 
     /// <summary>Do nothing: the run has ended and no other run is active.</summary>
@@ -27,7 +27,7 @@ internal enum RunStage
     /// <summary>Answer the queries of a run of analyses, if the site is in <see cref="RunBrief.Sites"/>.</summary>
     Compute,
 
-    /// <summary>Train as for <see cref="Train"/>, excluding the fold identified by the brief's run name.</summary>
+    /// <summary>Train as for <see cref="Train"/>, excluding the fold that the sub-run's name identifies.</summary>
     TrainFold,
 
     /// <summary>Answer the queries that score the held-out rows of all folds.</summary>

@@ -5,7 +5,9 @@ namespace FedActors.Sites.Terms;
 /// <summary>What a run passes to each site's script: <c>model.settings</c> and <c>model.arguments</c>.</summary>
 internal sealed record ScriptInputs(JsonElement Settings, IReadOnlyList<string> Arguments)
 {
-    /// <summary>Returns null if the run passes no inputs, so that the digest of its description is unchanged.</summary>
+    /// <summary>
+    /// Returns the script inputs, or null if the run passes none, so that the digest of such a run's description is unchanged.
+    /// </summary>
     public static ScriptInputs? Of(ModelOptions model) => model.HasScriptInputs ? new(JsonElement.Parse(model.Settings), model.Arguments) : null;
 
     /// <summary>Returns a node's model options with the run's inputs replacing those from the node's configuration.</summary>

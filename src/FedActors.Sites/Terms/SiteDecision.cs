@@ -10,7 +10,7 @@ internal sealed record SiteDecision
     public string? Run { get; init; }
 
     /// <summary>
-    /// The reason, as a clause about the site that discloses nothing about its rows; null in other kinds of message.
+    /// The reason for the decision, as a clause that discloses nothing about the site's rows; null in other kinds of message.
     /// </summary>
     public string? Flaw { get; init; }
 
@@ -29,7 +29,7 @@ internal enum Acceptance
     /// <summary>The site is reading the run's description or its own data.</summary>
     Considering,
 
-    /// <summary>A person at the site has to decide.</summary>
+    /// <summary>The run is awaiting manual approval at the site.</summary>
     Waiting,
     Accepted,
     Declined,

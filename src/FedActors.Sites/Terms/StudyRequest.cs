@@ -11,7 +11,10 @@ internal sealed record StudyRequest(
     /// <summary>The number of selected rows that are currently complete; null if unknown.</summary>
     public long? CompleteRows { get; init; }
 
-    /// <summary>The sites of the latest masked study with the same rows and a shared column; null if there was none.</summary>
+    /// <summary>
+    /// The sites of the latest study with secure aggregation that has the same rows and a shared column; null if there was
+    /// none.
+    /// </summary>
     public IReadOnlyList<string>? EarlierSites { get; init; }
 
     /// <summary>Returns a copy without the fields that may change while an approval remains valid.</summary>

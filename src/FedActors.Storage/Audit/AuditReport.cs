@@ -9,7 +9,8 @@ namespace FedActors.Storage.Audit;
 /// <param name="Receipts">The number of receipts whose signature was verified against their embedded certificate.</param>
 /// <param name="Charges">The number of privacy charges that were recomputed.</param>
 /// <param name="HasCheckedSigners">
-/// Whether the receipts' certificates were validated against the federation's root certificates. If not, they could be forged.
+/// Whether the receipts' certificates were validated against the federation's root certificates. If not, the receipts could be
+/// forged.
 /// </param>
 internal sealed record AuditReport(
     IReadOnlyList<AuditFinding> Findings, int FindingsLeftOut, int Runs, long Rounds, int Blobs, int RoundsRecomputed,

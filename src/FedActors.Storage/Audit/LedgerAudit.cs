@@ -1,8 +1,8 @@
 namespace FedActors.Storage.Audit;
 
 /// <summary>
-/// Verifies that every private round was charged: it must have its own ledger entry with the run's configured noise, and its
-/// epsilon must match the cost of all entries up to that one.
+/// Verifies that every private round was charged. Each round must have its own ledger entry with the run's configured noise,
+/// and its epsilon must match the cost of all entries up to and including that entry.
 /// </summary>
 /// <param name="notes">Collects the findings.</param>
 /// <param name="optionsOf">
@@ -10,7 +10,8 @@ namespace FedActors.Storage.Audit;
 /// </param>
 internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<string, Epoch, RunOptions?>? optionsOf)
 {
-    // The terms and their order are the same as in the run, but another machine's logarithms can differ in the last digits.
+    // The audit adds the same terms in the same order as the run, but another machine's logarithms can differ in the last
+    // digits.
     private const double Tolerance = 1e-9;
 
     private readonly Dictionary<string, IReadOnlyList<PrivacyDraw>> _ledgers = [];
@@ -63,8 +64,8 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
     }
 
     /// <summary>
-    /// Compares a charge with the run's privacy settings. Noise and rate are checked on the ledger entries instead, because
-    /// some entries have no round.
+    /// Compares a charge with the run's privacy settings. The noise and the sampling rate are checked on the ledger entries
+    /// instead, because some entries have no round.
     /// </summary>
     private void CheckPromise(RoundRecord record, PrivacyCharge charge, RunOptions options)
     {
@@ -96,7 +97,7 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
     {
         if (!_ledgers.TryGetValue(population, out IReadOnlyList<PrivacyDraw>? draws))
         {
-            // The holder is irrelevant for reading.
+            // The lease holder is irrelevant for reading.
             _ledgers[population] = draws = store.OpenLedger(new SeedIncarnation("audit", Guid.Empty)).Read(population);
             for (int i = 0; i < draws.Count; i++)
             {

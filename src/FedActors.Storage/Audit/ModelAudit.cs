@@ -1,7 +1,8 @@
 namespace FedActors.Storage.Audit;
 
 /// <summary>
-/// Verifies stored models and recomputes the update norm of rounds whose two models are both stored. Models are streamed.
+/// Verifies stored models, and recomputes a round's update norm if the models before and after the round are both stored.
+/// Models are streamed.
 /// </summary>
 internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
 {
@@ -70,7 +71,7 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
                 + "missing from the store or damaged; the run cannot be resumed.");
     }
 
-    /// <summary>Recomputes a round's update norm if both of its models are stored.</summary>
+    /// <summary>Recomputes a round's update norm if the models before and after the round are both stored.</summary>
     public void Recompute(RoundRecord record)
     {
         if (QueryBlob.IsOfComputation(record) || !_stored.Contains(record.Model) || !_stored.Contains(record.NextModel))

@@ -3,7 +3,7 @@ namespace FedActors.Storage.Audit;
 /// <summary>Verifies the rounds of one run in order, each by itself and against the preceding rounds.</summary>
 internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnlyDictionary<long, LeaseTerm> terms, AuditNotes notes)
 {
-    // No setting allows an update older than this many rounds to count.
+    // No setting allows an update that is more than this many rounds old to be counted.
     private const int RoundsInMind = 1000;
 
     private readonly Queue<HashSet<(RoundNumber Round, ClientId Client)>> _counted = new();

@@ -1,8 +1,8 @@
 namespace FedActors.Storage.Audit;
 
 /// <summary>
-/// Looks up a run's settings by epoch. A run without a committed round can be corrected, but the charges of its earlier
-/// attempts remain in the ledger.
+/// Looks up a run's settings by epoch. The settings of a run without a committed round can be corrected, but the charges of its
+/// earlier attempts remain in the ledger.
 /// </summary>
 /// <param name="registered">The registered runs by name.</param>
 /// <param name="present">The runs' current settings.</param>

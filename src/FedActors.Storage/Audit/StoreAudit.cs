@@ -24,7 +24,7 @@ internal static class StoreAudit
     {
         var notes = new AuditNotes(FindingsMax);
 
-        // Fix the set of rounds before reading anything else, because a seed node may still be writing.
+        // Determine the set of rounds before reading anything else, because a seed node may still be writing.
         Dictionary<string, RoundNumber> ends = store.JournalRuns().Where(run => runId is null || run == runId).ToDictionary(run => run, run => store.LastEntry(run)!.Round);
         var models = new ModelAudit(store, notes);
         models.CheckBlobs();

@@ -1,9 +1,9 @@
 namespace FedActors.Storage.Blobs;
 
 /// <summary>
-/// One leader's view of the blobs, in which deletes are fenced by epoch. Writes need no fencing, because blobs are
-/// content-addressed. A paused aggregator could otherwise delete, as a failed attempt's model, the model that its successor has
-/// committed.
+/// One leader's view of the blobs, in which deletes are fenced by epoch. Without fencing, a paused aggregator could mistake a
+/// model that its successor has committed for a failed attempt's model and delete it. Writes need no fencing, because blobs are
+/// content-addressed.
 /// </summary>
 internal sealed class FencedBlobs(IBlobStore blobs, Func<Sha256Digest, bool> delete) : IBlobStore
 {

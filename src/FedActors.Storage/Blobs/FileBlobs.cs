@@ -197,7 +197,7 @@ internal sealed class FileBlobs : IBlobStore
         }
         catch (IOException error) when (isName || !DiskRoom.IsUsedUp(error))
         {
-            // A file can be abandoned and written again, but the directory cannot.
+            // After a failed flush, a file can be abandoned and written again, but the directory cannot.
             throw new StoreException(_directory, doing, _health.Fail(error.Message.TrimEnd('.')), error);
         }
     }

@@ -31,7 +31,7 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
         _lease = NpgsqlDataSource.Create(Connection(address, lockMilliseconds: 800, idleMilliseconds: 800, LeaseCommandSeconds, connection =>
         {
             (connection.MinPoolSize, connection.MaxPoolSize, connection.NoResetOnClose) = (1, 1, true);
-            // A connection that breaks while idle is replaced at the next claim.
+            // A connection that breaks while idle is replaced at the next lease claim.
             connection.KeepAlive = 1;
             connection.Timeout = LeaseConnectSeconds;
         }));

@@ -7,10 +7,12 @@ namespace FedActors.Storage.Postgres;
 /// <summary>Translates driver and server errors into messages that name the store, the operation and the fix.</summary>
 internal static class PostgresErrors
 {
-    // The driver has no constants for these conditions.
+    // The driver has no constants for these error conditions.
     private const string IdleSessionTimeout = "57P05", NoTls = "No SSL enabled connection", NoPassword = "No password has been provided";
 
-    /// <summary>The advice for a connection whose settings do not reach the database.</summary>
+    /// <summary>
+    /// The advice shown if the connection's session settings do not reach the database, as happens behind a connection pooler.
+    /// </summary>
     public const string PastThePooler = "A connection pooler such as PgBouncer is in front of the database, and it does not "
         + "forward the connection settings and timeouts that leader election needs. Use the address of the database server "
         + "itself: a seed node opens few connections.";

@@ -23,7 +23,8 @@ internal interface ISqlDatabase
     TResult Together<TResult>(string doing, Func<SqlSession, TResult> work);
 
     /// <summary>
-    /// Writes without waiting for the disk. The changes become durable with the next write; a crash before that loses both.
+    /// Writes without waiting for the disk. The changes become durable with the next write; a crash before then loses both
+    /// writes.
     /// </summary>
     /// <param name="work">
     /// Returns the number of changed rows. Its last statement must include <see cref="SqlDialect.NotAwaited"/> as a condition.

@@ -1,9 +1,9 @@
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// Stores the fixed cohorts of runs of analyses, as text that the seed node formats. They use the key-value table, which stores
-/// from earlier releases also have. The key includes the configuration, because a run without a committed round can be
-/// corrected.
+/// Stores the fixed cohorts of analysis runs, as text that the seed node formats. The cohorts are kept in the key-value table,
+/// which also exists in stores from earlier releases. The key includes the configuration, because the settings of a run without
+/// a committed round can be corrected.
 /// </summary>
 internal sealed class SqlCohorts(ISqlDatabase database)
 {

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// Records which runs are concurrent, in the key-value table that stores from earlier releases also have. A seed node of an
-/// earlier release ignores these entries and executes the runs sequentially from the same journal.
+/// Records which runs are concurrent. The entries are kept in the key-value table, which also exists in stores from earlier
+/// releases. A seed node of an earlier release ignores these entries and executes the runs sequentially from the same journal.
 /// </summary>
 internal sealed class SqlConcurrentRuns(ISqlDatabase database)
 {

@@ -1,7 +1,7 @@
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// Stores the reasons for permanent run failures in the key-value table, which stores from earlier releases also have.
+/// Stores the reasons for permanent run failures in the key-value table, which also exists in stores from earlier releases.
 /// </summary>
 internal sealed class SqlFailures(ISqlDatabase database)
 {

@@ -3,8 +3,8 @@ using System.Data.Common;
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// The journal of committed rounds, appended to as one lease holder. A commit is a single statement that locks the lease row,
-/// so it waits for a concurrent failover and is then fenced by it.
+/// The journal of committed rounds. Appends are made on behalf of one lease holder. A commit is a single statement that locks
+/// the lease row, so it waits for a concurrent failover and is then fenced.
 /// </summary>
 internal sealed class SqlJournal(ISqlDatabase database, StoreMemory memory, SeedIncarnation holder) : IRoundJournal
 {

@@ -1,6 +1,8 @@
 namespace FedActors.Storage.Sql;
 
-/// <summary>The privacy ledgers, appended to as one lease holder and fenced in the same way as commits.</summary>
+/// <summary>
+/// The privacy ledgers. Appends are made on behalf of one lease holder and are fenced in the same way as commits.
+/// </summary>
 internal sealed class SqlLedger(ISqlDatabase database, SeedIncarnation holder) : IPrivacyLedgerStore
 {
     private readonly string _append = $"""

@@ -1,7 +1,7 @@
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// Stores operators' changes to run quorums in the key-value table, which stores from earlier releases also have.
+/// Stores operators' changes to run quorums in the key-value table, which also exists in stores from earlier releases.
 /// </summary>
 internal sealed class SqlQuorums(ISqlDatabase database)
 {

@@ -57,7 +57,7 @@ internal static class ScoresEntry
 
     /// <summary>
     /// Writes the classes, outputs and sums, followed by the detail, the rows and the named metrics. Earlier releases treat an
-    /// entry of more than three words as having no scores.
+    /// entry with more than three space-separated fields as having no scores.
     /// </summary>
     public static string Write(CentreReport report) => (report.Scores is { } scores
         ? string.Create(CultureInfo.InvariantCulture, $"{scores.Classes} {scores.Outputs} {scores.Sums} ;{scores.Detail};{report.Rows}")

@@ -14,8 +14,8 @@ internal sealed class StoreMemory(string store)
     private readonly Dictionary<string, (int Round, Sha256Digest Hash)> _rounds = [];
 
     /// <summary>
-    /// Reads a run's last committed round and compares it with the position known before the read. Commits made during the read
-    /// need not be visible to it.
+    /// Reads a run's last committed round and compares it with the position known before the read. The read is not required to
+    /// see commits that are made while it runs.
     /// </summary>
     /// <param name="read">Reads the last round, or returns null if the run has none.</param>
     /// <exception cref="MalformedInputException">The database is behind the position that this process has seen.</exception>

@@ -10,7 +10,9 @@ namespace FedActors.Storage.Sqlite;
 /// </remarks>
 internal sealed class SqliteBlobs(SqliteDatabase database, FileBlobs files, BlobCache copies) : IBlobStore, IDisposable
 {
-    /// <summary>Above this size, writing a blob twice (to the log and to the database) costs more than flushing a file.</summary>
+    /// <summary>
+    /// Above this size, writing a blob twice (to the write-ahead log and to the database) costs more than flushing a file.
+    /// </summary>
     public const int SmallBytesMax = 1 << 16;
     private const string Exists = "select 1 from small_blobs where digest = $1", Bytes = "select bytes from small_blobs where digest = $1";
 

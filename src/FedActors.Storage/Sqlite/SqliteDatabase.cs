@@ -132,7 +132,7 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
             }
             catch (StoreException)
             {
-                // The next writer gets the error. After a disk failure, every later caller does.
+                // The next writer receives the error. After a disk failure, every later caller receives it.
             }
         }
     }
@@ -204,13 +204,14 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
         _connection.Open();
         if (!readOnly)
         {
-            // Keep the log on close, even after a failed start. The directory's marker file requires the log until an explicit
-            // checkpoint.
+            // Keep the write-ahead log on close, even after a failed start. The directory's marker file requires the log to
+            // exist until an explicit checkpoint.
             sqlite3_db_config(_connection.Handle, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
             Require("wal", Scalar("pragma journal_mode = wal"));
             Run("pragma synchronous = full");
 
-            // Checkpoint the log of a crashed process. After a failed flush, only rewriting its content makes it durable.
+            // Checkpoint the write-ahead log of a crashed process. After a failed flush, the log's content becomes durable only
+            // if it is written again.
             Run("pragma wal_checkpoint(truncate)");
         }
 
@@ -244,7 +245,7 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
         }
     }
 
-    /// <summary>Begins a transaction and replays the deferred writes of one that was rolled back.</summary>
+    /// <summary>Begins a transaction and replays the deferred writes of any transaction that was rolled back.</summary>
     private void Begin()
     {
         Run("begin immediate");

@@ -28,7 +28,7 @@ internal static class SqliteErrors
             case SQLITE_FULL:
                 return Full(error, store, doing);
             case SQLITE_IOERR or SQLITE_CANTOPEN when DiskRoom.IsUsedUp(systemError) && !IsFlush(error):
-                // SQLite reports only a full disk as such, and not an exceeded quota or exhausted inodes.
+                // SQLite does not classify an exceeded quota or exhausted inodes as a full disk, so detect those cases here.
                 return Full(error, store, doing);
             case SQLITE_IOERR:
                 // The operating system may have discarded the unwritten data, and will not report the error again.

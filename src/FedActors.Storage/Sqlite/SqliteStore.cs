@@ -64,7 +64,7 @@ internal sealed class SqliteStore : FederationStore
         _closed = true;
         try
         {
-            // If another program is still reading the log, the log remains necessary, so keep the marker file.
+            // If another program is still reading the write-ahead log, the log is still needed, so keep the marker file.
             if (!_options.ReadOnly && _database.Fold())
             {
                 _directory.NoteClosed();
@@ -72,7 +72,7 @@ internal sealed class SqliteStore : FederationStore
         }
         catch (Exception error) when (error is IOException or MalformedInputException)
         {
-            // The next process recovers from the log, so just report the error.
+            // The next process recovers from the write-ahead log, so only report the error.
             _options.Trouble?.Invoke(error.Message);
         }
         finally
@@ -112,7 +112,7 @@ internal sealed class SqliteStore : FederationStore
             _database.Together("recording the schema version", session => session.Execute(
                 "insert into store (key, value) values ('schema', $1) on conflict do nothing", StoreSchema.Version.ToString(CultureInfo.InvariantCulture)));
 
-            // This write also creates the log, whose existence the marker file promises.
+            // This write also creates the write-ahead log, which must exist while the marker file does.
             _database.Together("recording the time of opening", session => session.Execute(
                 "insert into store (key, value) values ('opened', $1) on conflict (key) do update set value = excluded.value",
                 _options.Clock.GetUtcNow().ToString("O", CultureInfo.InvariantCulture)));

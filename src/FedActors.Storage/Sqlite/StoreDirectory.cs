@@ -138,8 +138,8 @@ internal sealed class StoreDirectory : IDisposable
     }
 
     /// <summary>
-    /// Returns the file system type of the longest mount point that contains the path (the last one if there are several), or
-    /// null if none is listed.
+    /// Returns the file system type of the longest mount point that contains the path, or null if none is listed. If that mount
+    /// point is listed several times, the last entry is used.
     /// </summary>
     internal static string? FileSystemOf(string path, IEnumerable<string> mounts) => mounts
         .Select(line => line.Split(' '))
