@@ -23,7 +23,7 @@ public sealed class NamedMessagesTests
 
         string refusal = Assert.Throws<SerializationException>(() => messages.Manifest(new Patient("eve"))).Message;
         Assert.Contains("akka.WithMessages(typeof(Patient))", refusal, StringComparison.Ordinal);
-        Assert.Contains("the registered messages are GetRunState, RunState, Ward", Unread("System.Diagnostics.Process, System", "{}"), StringComparison.Ordinal);
+        Assert.Contains("the registered types are GetRunState, RunState, Ward", Unread("System.Diagnostics.Process, System", "{}"), StringComparison.Ordinal);
         Assert.Contains("JSON", Unread("Ward", "{"), StringComparison.Ordinal);
         Assert.Contains("Beds", Unread("Ward", """{ "Name": "surgery" }"""), StringComparison.Ordinal);
         Assert.Contains("Name", Unread("Ward", """{ "Name": null, "Beds": [] }"""), StringComparison.Ordinal);

@@ -35,7 +35,7 @@ internal sealed class TestMetrics
     /// <summary>The metrics in the order of <see cref="Read"/>. The loss is the log-loss or the mean squared error.</summary>
     public string[] Names { get; }
 
-    /// <summary>The number of int64 values: a row count, four sums of two words, three counts per class and the logit histograms.</summary>
+    /// <summary>The number of int64 values: a row count, four sums (two values each), class counts and logit histograms.</summary>
     public int Length => CurvesAt + (_curves * 2 * LogitBins);
 
     private static int ClassesAt => 9;

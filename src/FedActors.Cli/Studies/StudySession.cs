@@ -3,7 +3,7 @@ using FedActors.Computations.InProcess;
 
 namespace FedActors.Cli.Studies;
 
-/// <summary>The loading, printing and reporting that <c>run</c> and <c>simulate</c> share for a run of analyses.</summary>
+/// <summary>Loads, prints and reports analyses for the <c>run</c> and <c>simulate</c> commands.</summary>
 internal abstract class StudySession : Session
 {
     /// <exception cref="UsageException">An option that applies only to training is given.</exception>

@@ -58,8 +58,8 @@ internal sealed class NamedMessages : SerializerWithStringManifest
     {
         if (!_types.TryGetValue(manifest, out Type? type))
         {
-            throw new SerializationException($"No message is registered here as '{ShownText.Shorten(manifest, 100)}'; the "
-                + $"registered messages are {string.Join(", ", _types.Keys.Where(name => !name.Contains('.')))}.");
+            throw new SerializationException($"Unknown message type '{ShownText.Shorten(manifest, 100)}'; the "
+                + $"registered types are {string.Join(", ", _types.Keys.Where(name => !name.Contains('.')))}.");
         }
 
         try

@@ -211,7 +211,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         if (_options.RunId is { } wanted && session.Terms.RunId != wanted)
         {
             // The next run has already started, which is not an error.
-            await session.RejectAsync($"this session was for run {wanted}", FarewellMax, WebSocketCloseStatus.NormalClosure);
+            await session.RejectAsync($"the node expected run {wanted}", FarewellMax, WebSocketCloseStatus.NormalClosure);
             return new Refusal(Reasons.RunEnded, $"the current run is {session.Terms.RunId}; run {wanted} is no longer "
                 + "active.", Retryable: false);
         }

@@ -32,7 +32,7 @@ internal abstract class CohortServer
         ? _isOpenable || (_isOpenable = Answers >= Setting.SignersMin(Participants.Count) && CanBeOpenedBySigners())
         : CanUnmask;
 
-    /// <summary>The number of site updates summed in each slot's body; null if every body is a single update.</summary>
+    /// <summary>The number of site updates in each participant's masked vector; null if each holds one update.</summary>
     public IReadOnlyList<int>? Centres { get; init; }
 
     private protected SecAggSetting Setting { get; }
