@@ -74,7 +74,7 @@ public sealed class TreeModelCommandTests : IDisposable
         CliOutcome outcome = Run("predict", "--model", ".", "--data", "new.csv");
 
         Assert.StartsWith("prediction,P(repaid),P(unpaid),problem\nrepaid,0.62", outcome.Output, StringComparison.Ordinal);
-        Assert.Contains("warning: the model knows no value of job", outcome.Errors, StringComparison.Ordinal);
+        Assert.Contains("warning: the model recognises no value of job", outcome.Errors, StringComparison.Ordinal);
     }
 
     [Fact]
