@@ -58,7 +58,7 @@ public sealed class InProcessQueriesTests
 
     [Fact]
     public void Two_sites_cannot_mask() =>
-        Assert.Contains("Masks need 3 or more sites", Assert.Throws<ArgumentException>(() => Run(new Counting(1), 2, isMasked: true)).Message);
+        Assert.Contains("Secure aggregation needs 3 or more sites", Assert.Throws<ArgumentException>(() => Run(new Counting(1), 2, isMasked: true)).Message);
 
     private QueryOutcome Run(Counting source, int sites, bool isMasked, int threads = 2, CancellationTokenSource? stop = null)
     {
