@@ -115,7 +115,7 @@ public sealed class LargeVectorTests : IDisposable
 
         Assert.Contains("limit is 535000000", Assert.Throws<MalformedInputException>(() => sparse.ForModel(1_100_000_000)).Message);
         Assert.Contains(
-            "can sum 1069999998", Assert.Throws<MalformedInputException>(() => (run with { IsRegion = true }).ForModel(1_100_000_000)).Message);
+            "can sum at most 1069999998", Assert.Throws<MalformedInputException>(() => (run with { IsRegion = true }).ForModel(1_100_000_000)).Message);
         Assert.Null(SharedLayout.SizeFlaw(ModelShape.Flat(1_000_000_000), new Shared()));
         Assert.Contains("1070000000", SharedLayout.SizeFlaw(ModelShape.Flat(1_100_000_000), new Shared()));
     }

@@ -145,7 +145,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         var masks = new SecAggOptions { DropoutRate = 0.2, CorruptionRate = 0.1 };
 
         Assert.Equal(
-            "damage: run run: round 1: 2 sites added their shares of the noise; the charged noise level requires 3 or more.",
+            "damage: run run: round 1: 2 sites added their shares of the noise; the charged noise level requires 3 or more sites.",
             Assert.Single(CheckAgainst(Privacy with { Mechanism = PrivacyMechanism.Distributed }, masks).Findings).ToString());
     }
 
