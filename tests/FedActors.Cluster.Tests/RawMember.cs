@@ -32,11 +32,11 @@ internal sealed class RawMember : IClusterMembership, IAsyncDisposable
     /// <summary>Writes bytes to the cluster's channel as one frame.</summary>
     public async Task WriteAsync(byte[] frame) => (await _outgoing.Task.WaitAsync(SeedFixture.Patience)).TryAdd(frame, isUrgent: false);
 
-    public IChannelEnd Attach(ChannelQueue outgoing)
+    public Func<ChannelQueue, IChannelEnd> PrepareAttach() => outgoing =>
     {
         _outgoing.TrySetResult(outgoing);
         return new Ear(Refusals);
-    }
+    };
 
     public void Leave(TimeSpan timeMax)
     {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using FedActors.Cluster.Associations;
+using FedActors.Cluster.Frames;
 using FedActors.Cluster.Members;
 using FedActors.Cluster.Membership;
 using FedActors.Cluster.Relaying;
@@ -37,6 +38,34 @@ public sealed class StrandedMemberTests
 
         await SeesAsync(next, "up", "up");
         Assert.NotSame(before, centre.System);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_greeting_without_the_member_evicts_it_only_if_it_joined_before_it_dialled(bool joinsFirst)
+    {
+        await using TestMember seed = TestMember.Seed("one");
+        AssociationTable port = Port(PeerRole.Node, "anna");
+        await using var site = new ClusterMember(port, seed: null, _ => { });
+        seed.Join(seed);
+        Action<Greeting> early = site.GreetingHandler();
+        using var line = LocalLine.Between(seed.Relay!, new Uplink(port) { Connected = site.GreetingHandler() }, port.Self);
+        await SeesAsync(site, "up", "up");
+        ActorSystem before = site.System!;
+
+        (joinsFirst ? site.GreetingHandler() : early)(new Greeting(seed.Name, Known: 0, site.ProcessOf(seed.Name)));
+        await Task.Delay(100, TestContext.Current.CancellationToken);
+        await site.BeginAsync();
+
+        if (joinsFirst)
+        {
+            await RealMember.Until(() => site.System != before, "a new actor system");
+        }
+        else
+        {
+            Assert.Same(before, site.System);
+        }
     }
 
     [Fact]

@@ -9,24 +9,24 @@ internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
     // Leaving takes several round trips, and the seed node may wait four seconds for another node that is unresponsive.
     private static readonly TimeSpan LeaveConnectedMax = TimeSpan.FromSeconds(5);
 
-    private readonly Uplink _uplink;
+    private readonly AssociationTable _port;
 
     public CentreMembership(PeerIdentity identity, Action<string> say, MemberOptions? options = null)
     {
         AkkaInternals.Require(AkkaInternals.OfCluster);
-        var port = new AssociationTable(MemberName.Of(identity)!.Value, new AssociationOptions(), TimeProvider.System)
+        _port = new AssociationTable(MemberName.Of(identity)!.Value, new AssociationOptions(), TimeProvider.System)
         {
             Ended = (peer, reason) => say($"the cluster connection with {peer} has ended: {reason}"),
             Refused = (by, reason) => say($"refused by {by} in the cluster: {reason}"),
         };
-        Member = new ClusterMember(port, seed: null, say, options);
-        _uplink = new Uplink(port) { Connected = Member.OnGreeting, PutOut = Member.OnPutOut };
+        Member = new ClusterMember(_port, seed: null, say, options);
         _ = Member.BeginAsync();
     }
 
     public ClusterMember Member { get; }
 
-    public IChannelEnd Attach(ChannelQueue outgoing) => _uplink.Attach(outgoing);
+    public Func<ChannelQueue, IChannelEnd> PrepareAttach() =>
+        new Uplink(_port) { Connected = Member.GreetingHandler(), PutOut = Member.OnPutOut }.Attach;
 
     public void Leave(TimeSpan timeMax) => Member.LeaveAsync(timeMax, LeaveConnectedMax).GetAwaiter().GetResult();
 

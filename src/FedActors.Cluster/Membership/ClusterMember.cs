@@ -40,6 +40,9 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     /// <summary>The runs of this process. Their actors move to each new actor system of this member.</summary>
     public ActorTree Tree { get; } = new();
 
+    /// <summary>The actor system if a cluster has admitted it; otherwise null.</summary>
+    private ActorSystem? Admitted => _system is { } system && IsMember(system) ? system : null;
+
     /// <summary>Starts the actor system before there is a cluster to join. Runs do not wait for it.</summary>
     public Task BeginAsync() => InTurnAsync(async () =>
     {
@@ -57,27 +60,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     /// Null if the seed node does not know.
     /// </param>
     /// <param name="contactProcess">The UID of the seed node's own actor system; null if it did not send one.</param>
-    public Task JoinAsync(MemberName contact, int? known = null, int? contactProcess = null)
-    {
-        // Compare the UID before taking the lock, because the seed node may admit this member in the meantime.
-        ActorSystem? forgotten = known is not null && _system is { } present && IsMember(present) && Akka.Cluster.Cluster.Get(present).SelfUniqueAddress.Uid != known ? present : null;
-        return InTurnAsync(async () =>
-        {
-            _contact = contact.Address;
-            if (_isOver)
-            {
-                return;
-            }
-
-            if ((forgotten is not null && forgotten == _system) || (known is not null && IsStranger(contact, contactProcess)))
-            {
-                await StartAnewAsync();
-            }
-
-            _system ??= await StartAsync();
-            Akka.Cluster.Cluster.Get(_system).Join(_contact);
-        });
-    }
+    public Task JoinAsync(MemberName contact, int? known = null, int? contactProcess = null) =>
+        JoinAsync(new Greeting(contact, known, contactProcess), Admitted);
 
     /// <summary>
     /// Returns the UID by which the cluster knows a member: 0 if it is unknown, or null if this process is not a member yet. A
@@ -87,7 +71,17 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         ? cluster.State.Members.FirstOrDefault(member => member.Address == name.Address && member.Status != MemberStatus.Down)?.UniqueAddress.Uid ?? 0
         : null;
 
-    internal void OnGreeting(Greeting greeting) => _ = JoinAsync(greeting.Seed, greeting.Known, greeting.SeedProcess);
+    internal void OnGreeting(Greeting greeting) => _ = JoinAsync(greeting, Admitted);
+
+    /// <summary>
+    /// Returns the greeting handler for a connection that is about to be dialled. A greeting can wait unread while this member
+    /// joins over another connection, so it is evidence of an eviction only for an actor system that is a member already.
+    /// </summary>
+    internal Action<Greeting> GreetingHandler()
+    {
+        ActorSystem? admitted = Admitted;
+        return greeting => _ = JoinAsync(greeting, admitted);
+    }
 
     /// <summary>
     /// Restarts the actor system if the evicted UID is the current one. Notices about earlier actor systems are ignored.
@@ -130,7 +124,33 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         port.Dispose();
     }
 
-    private static bool IsMember(ActorSystem system) => Akka.Cluster.Cluster.Get(system).SelfMember.Status is not (MemberStatus.Removed or MemberStatus.Down);
+    /// <summary>
+    /// Akka fills a new member's cluster state one event at a time. The leader comes after all members, so the list of members
+    /// is complete once there is a leader.
+    /// </summary>
+    private static bool IsMember(ActorSystem system) => Akka.Cluster.Cluster.Get(system) is
+        { SelfMember.Status: not (MemberStatus.Removed or MemberStatus.Down), State.Leader: not null };
+
+    /// <param name="admitted">The actor system that was a member before the greeting was written, or null if none was.</param>
+    private Task JoinAsync(Greeting greeting, ActorSystem? admitted) => InTurnAsync(async () =>
+    {
+        _contact = greeting.Seed.Address;
+        if (_isOver)
+        {
+            return;
+        }
+
+        if (greeting.Known is { } known && (IsEvicted(admitted, known) || IsStranger(greeting.Seed, greeting.SeedProcess)))
+        {
+            await StartAnewAsync();
+        }
+
+        _system ??= await StartAsync();
+        Akka.Cluster.Cluster.Get(_system).Join(_contact);
+    });
+
+    private bool IsEvicted(ActorSystem? admitted, int known) =>
+        admitted is not null && admitted == _system && Akka.Cluster.Cluster.Get(admitted).SelfUniqueAddress.Uid != known;
 
     /// <summary>
     /// Whether the given seed node is missing from this member's cluster. Akka ignores gossip from unknown members, even gossip
@@ -210,7 +230,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     /// </summary>
     private async Task UpAsync(Akka.Cluster.Cluster cluster)
     {
-        while (!cluster.IsTerminated && cluster.SelfMember.Status is (MemberStatus.Removed or MemberStatus.Joining or MemberStatus.WeaklyUp))
+        while (!cluster.IsTerminated && (cluster.State.Leader is null
+            || cluster.SelfMember.Status is (MemberStatus.Removed or MemberStatus.Joining or MemberStatus.WeaklyUp)))
         {
             await Task.Delay(10);
         }

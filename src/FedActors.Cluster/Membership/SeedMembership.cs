@@ -80,7 +80,7 @@ internal sealed class SeedMembership : IAsyncDisposable
             }
             else
             {
-                _link.Seek([address.AbsoluteUri], outgoing => _relay.Attach(leader, outgoing));
+                _link.Seek([address.AbsoluteUri], () => outgoing => _relay.Attach(leader, outgoing));
             }
 
             Join();

@@ -20,7 +20,11 @@ internal interface IChannelEnd
 /// <summary>A node's cluster membership, which outlives its sessions.</summary>
 internal interface IClusterMembership
 {
-    IChannelEnd Attach(ChannelQueue outgoing);
+    /// <summary>
+    /// Returns the function that attaches the next connection. Call it before dialling, because the seed node's first frame may
+    /// describe the membership at any time after that.
+    /// </summary>
+    Func<ChannelQueue, IChannelEnd> PrepareAttach();
 
     /// <summary>Leaves the cluster gracefully. Call it while a connection is still open.</summary>
     /// <param name="timeMax">

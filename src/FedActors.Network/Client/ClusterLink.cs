@@ -21,12 +21,13 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
     public Action<Refusal>? Refused { get; init; }
 
     /// <summary>Connects to the leader among these seed nodes, replacing any earlier connection.</summary>
+    /// <param name="prepare">Called before each connection attempt; see <see cref="IClusterMembership.PrepareAttach"/>.</param>
     /// <param name="after">The delay before connecting, during which <see cref="Rest"/> can cancel the attempt.</param>
-    public void Seek(IReadOnlyList<string> seeds, Func<ChannelQueue, IChannelEnd> attach, TimeSpan after = default)
+    public void Seek(IReadOnlyList<string> seeds, Func<Func<ChannelQueue, IChannelEnd>> prepare, TimeSpan after = default)
     {
         var route = new SeedRoute(Random.Shared.NextDouble);
         route.Learn(seeds);
-        _holding.Begin(cancellation => HoldAsync(route, attach, after, cancellation));
+        _holding.Begin(cancellation => HoldAsync(route, prepare, after, cancellation));
     }
 
     /// <summary>Disconnects and stops reconnecting.</summary>
@@ -34,13 +35,14 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _holding.DisposeAsync();
 
-    private async Task HoldAsync(SeedRoute route, Func<ChannelQueue, IChannelEnd> attach, TimeSpan after, CancellationToken cancellation)
+    private async Task HoldAsync(
+        SeedRoute route, Func<Func<ChannelQueue, IChannelEnd>> prepare, TimeSpan after, CancellationToken cancellation)
     {
         for (TimeSpan more = after; !cancellation.IsCancellationRequested;)
         {
             (Uri seed, TimeSpan wait) = route.Next();
             await Task.Delay(wait + more, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            more = cancellation.IsCancellationRequested ? TimeSpan.Zero : await VisitAsync(seed, route, attach, cancellation);
+            more = cancellation.IsCancellationRequested ? TimeSpan.Zero : await VisitAsync(seed, route, prepare(), cancellation);
         }
     }
 

@@ -26,7 +26,11 @@ internal sealed class MemberLink(IClusterMembership membership, IReadOnlyList<st
         }
     }
 
-    public IChannelEnd Attach(ChannelQueue outgoing) => new SessionEnd(membership.Attach(outgoing), this);
+    public Func<ChannelQueue, IChannelEnd> PrepareAttach()
+    {
+        Func<ChannelQueue, IChannelEnd> attach = membership.PrepareAttach();
+        return outgoing => new SessionEnd(attach(outgoing), this);
+    }
 
     public void Leave(TimeSpan timeMax) => membership.Leave(timeMax);
 
@@ -61,7 +65,7 @@ internal sealed class MemberLink(IClusterMembership membership, IReadOnlyList<st
         }
     }
 
-    private void Seek() => _link?.Seek(seeds, membership.Attach, SessionWait);
+    private void Seek() => _link?.Seek(seeds, membership.PrepareAttach, SessionWait);
 
     /// <summary>
     /// The session's channel. It replaces the previous connection only once the seed node's first frame has arrived.

@@ -45,7 +45,7 @@ internal sealed class NodeSession : IDisposable
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         patience.CancelAfter(transport.ConnectTimeout * patienceFactor);
-        IClusterMembership? cluster = options.IsConcurrent ? null : transport.Cluster;
+        Func<ChannelQueue, IChannelEnd>? cluster = options.IsConcurrent ? null : transport.Cluster?.PrepareAttach();
         var address = new Uri(seed, LaneQuery.Add(WirePaths.Session, options.Lane));
         FrameSocket socket = await FrameSocket.DialAsync(
             transport.Control, address, options.PingInterval, options.PingTimeout, patience.Token);
@@ -60,7 +60,7 @@ internal sealed class NodeSession : IDisposable
                     var session = new NodeSession(seed, socket, welcome.Terms);
                     if (cluster is not null && welcome.Terms.Channel == ConnectionChannel.Name)
                     {
-                        socket.Channel = ConnectionChannel.Of(cluster.Attach);
+                        socket.Channel = ConnectionChannel.Of(cluster);
                     }
 
                     socket = null!;
