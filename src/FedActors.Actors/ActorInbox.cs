@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// Sends inputs to a stand-alone <see cref="ExecutorActor{TInput}"/>, and reports whether the actor's mailbox is full or the
-/// actor has stopped.
+/// Sends inputs to a stand-alone <see cref="ExecutorActor{TInput}"/>. Each call reports whether the input was queued, or was
+/// refused because the mailbox is full or the actor has stopped.
 /// </summary>
 public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInbox<TInput>
     where TInput : class
@@ -15,7 +15,8 @@ public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInb
     public IActorRef Actor => actor;
 
     /// <summary>
-    /// Stops the actor after the queued inputs. Returns false if the timeout expires first; the actor still stops later.
+    /// Stops the actor once it has processed the queued inputs. Returns false if the timeout expires first; the actor still
+    /// stops later.
     /// </summary>
     public async Task<bool> StopAsync(TimeSpan timeout)
     {

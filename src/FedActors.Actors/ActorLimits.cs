@@ -7,7 +7,8 @@ namespace FedActors.Actors;
 public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception> failed)
 {
     /// <summary>
-    /// The maximum number of client restarts within <see cref="RestartsWithin"/>. One more failure stops the client.
+    /// The maximum number of times that a client is restarted within <see cref="RestartsWithin"/>. A further failure stops the
+    /// client.
     /// </summary>
     internal const int RestartsMax = 10;
     internal static readonly TimeSpan RestartsWithin = TimeSpan.FromMinutes(1);

@@ -20,7 +20,7 @@ internal static class ActorProps
 
         public void Release(ActorBase actor)
         {
-            // The producer holds no resources for the actor.
+            // Nothing to release: the producer holds no resources for the actor.
         }
     }
 }

@@ -6,8 +6,8 @@ namespace FedActors.Actors;
 /// <summary>The local actor system of a process that is not a cluster member.</summary>
 public static class ActorSystems
 {
-    // Akka's logging and shutdown hooks are disabled, because the host programs provide both and each actor reports its own
-    // failure.
+    // Akka's logging and shutdown hooks are disabled. The host programs provide their own, and each actor reports its own
+    // failures.
     private static readonly Config Settings = ConfigurationFactory.ParseString("""
         akka {
           loggers = []

@@ -39,6 +39,6 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
     /// <inheritdoc/>
     protected override void Take(RunInput input) => _executor.Take(input, this);
 
-    /// <summary>Stops the aggregator instead of restarting it. Only a stand-alone aggregator can reach this method.</summary>
+    /// <summary>Stops the aggregator instead of restarting it. This method is called only for a stand-alone aggregator.</summary>
     protected override void PostRestart(Exception reason) => Mailbox.Fail(reason);
 }

@@ -29,7 +29,7 @@ public sealed class ClientActor : ExecutorActor<ClientInput>
     /// <inheritdoc/>
     protected override void Take(ClientInput input) => _executor.Take(input, this);
 
-    /// <summary>Sends a new heartbeat to the aggregator and repeats the current step.</summary>
+    /// <summary>After a restart, sends a heartbeat to the aggregator and repeats the client's current step.</summary>
     protected override void PostRestart(Exception reason)
     {
         if (IsStandAlone && !Mailbox.Limits.TryRestart(TimeProvider.System))

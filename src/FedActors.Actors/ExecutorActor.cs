@@ -46,8 +46,8 @@ public abstract class ExecutorActor<TInput> : UntypedActor, IExecutorHost<TInput
             case Turn or TInput when Mailbox.HasEnded: Context.Stop(Self); break;
             case Turn: Mailbox.TakeTurn(); break;
 
-            // Other cluster members can reach an actor in the actor tree by its path, so only a stand-alone actor accepts
-            // inputs directly.
+            // Only a stand-alone actor accepts inputs as direct messages. An actor in the actor tree must not, because other
+            // cluster members can reach it by its path.
             case TInput input when IsStandAlone: Take(input); break;
             default: Unhandled(message); break;
         }
@@ -56,6 +56,6 @@ public abstract class ExecutorActor<TInput> : UntypedActor, IExecutorHost<TInput
     /// <inheritdoc/>
     protected override void PostStop() => Mailbox.Detach(Self);
 
-    /// <summary>A restart keeps the waiting inputs and cancels the timers.</summary>
+    /// <summary>A restart preserves the queued inputs and cancels the timers.</summary>
     protected override void PreRestart(Exception reason, object message) => Mailbox.Recover();
 }

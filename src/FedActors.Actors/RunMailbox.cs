@@ -6,14 +6,15 @@ namespace FedActors.Actors;
 
 /// <summary>
 /// The inputs, timers and pending work of one executor. They are kept here instead of in Akka's mailbox, so that they outlive
-/// the actor system. The actor receives only <see cref="Turn"/>, which no other cluster member can send. While the actor system
-/// is starting or restarting, inputs are processed on the thread pool. Thread-safe.
+/// the actor system. The actor receives only <see cref="Turn"/> notifications, which other cluster members cannot send. While
+/// the actor system is starting or restarting, inputs are processed on the thread pool. Thread-safe.
 /// </summary>
 internal sealed class RunMailbox<TInput>(ActorLimits limits)
     : IInbox<TInput>, IExecutorHost<TInput>, IRunMailbox, IThreadPoolWorkItem
     where TInput : class
 {
-    // After this many inputs the thread returns to the pool, so that a busy run does not starve the others.
+    // The maximum number of inputs processed in one batch. The thread then returns to the pool, so that a busy run does not
+    // starve other runs.
     private const int InputsPerTurnMax = 32;
 
     // How long to wait for a supervisor's decision after a failure. When this time expires, the executor is stopped.
@@ -32,8 +33,8 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     public Action<TInput> Take { get; set; } = null!;
 
     /// <summary>
-    /// The branch of the actor tree that supplies this mailbox's actors. Null for a stand-alone actor, whose mailbox stops with
-    /// it.
+    /// The supervised group of runs that creates this mailbox's actors. Null for a stand-alone actor, whose mailbox stops when
+    /// the actor stops.
     /// </summary>
     public SupervisedRuns? Registry { get; init; }
 
@@ -58,7 +59,8 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     public void Post(Action callback) => Enqueue((null, callback));
 
     /// <summary>
-    /// Stops the executor after the queued inputs. Returns false if the timeout expires first; the executor still stops later.
+    /// Stops the executor once it has processed the queued inputs. Returns false if the timeout expires first; the executor
+    /// still stops later.
     /// </summary>
     public async Task<bool> StopAsync(TimeSpan timeout)
     {
@@ -103,8 +105,8 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     }
 
     /// <summary>
-    /// Processes a batch of inputs on the actor. Rethrows any executor failure, even one that predates this actor, so that the
-    /// supervisor can handle it.
+    /// Processes a batch of inputs on the actor. Rethrows any executor failure so that the supervisor can handle it, even if
+    /// the failure occurred before this actor started.
     /// </summary>
     public void TakeTurn()
     {
@@ -153,8 +155,8 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits)
     public void Stop() => TryEnd();
 
     /// <remarks>
-    /// Uses a .NET timer, because Akka's scheduler stops with the actor system and would have to tick every 10 ms to be as
-    /// accurate.
+    /// Uses a .NET timer instead of Akka's scheduler. The scheduler stops with the actor system, and would have to tick every
+    /// 10 ms to match the timer's accuracy.
     /// </remarks>
     public void StartTimer(int key, TimeSpan due, TInput input)
     {

@@ -2,7 +2,9 @@ using Akka.Actor;
 
 namespace FedActors.Actors;
 
-/// <summary>The part of a supervising actor that keeps one child for each run of a <see cref="SupervisedRuns"/>.</summary>
+/// <summary>
+/// A helper for a supervising actor. It maintains one child actor for each run in a <see cref="SupervisedRuns"/>.
+/// </summary>
 internal sealed class RunSupervision
 {
     private readonly Dictionary<string, (IActorRef Actor, IRunMailbox Mailbox)> _children = [];
@@ -17,7 +19,9 @@ internal sealed class RunSupervision
 
     public bool IsChild(IActorRef actor) => _children.TryGetValue(actor.Path.Name, out var child) && child.Actor.Equals(actor);
 
-    /// <summary>Handles a message of the supervising actor. Returns false if the message does not concern its children.</summary>
+    /// <summary>
+    /// Handles a message sent to the supervising actor. Returns false if the message is not about the child actors.
+    /// </summary>
     public bool Receive(object message)
     {
         switch (message)
@@ -34,7 +38,7 @@ internal sealed class RunSupervision
                 StartChild(changed.Name);
                 return true;
             case Terminated { ActorRef: var actor } when IsChild(actor):
-                // A child that was stopped from outside, for example by a PoisonPill, is replaced.
+                // Replace a child actor that was stopped externally, for example by a PoisonPill.
                 _children.Remove(actor.Path.Name, out var stopped);
                 stopped.Mailbox.EndIfFailed();
                 StartChild(actor.Path.Name);

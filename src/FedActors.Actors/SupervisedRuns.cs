@@ -18,7 +18,8 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
     public SupervisorStrategy Strategy => strategy;
 
     /// <summary>
-    /// Sends the matching events to the given actor as <see cref="Published"/>. Without a listener, publishing costs nothing.
+    /// Sends each event that matches the predicate to the given actor, wrapped in <see cref="Published"/>. Without a listener,
+    /// publishing has no overhead.
     /// </summary>
     public void Listen(IActorRef actor, Predicate<object> wants) => _listener = new Listener(actor, wants);
 

@@ -1,2 +1,3 @@
-// These public types moved to FedActors.Configuration. Programs that were compiled against this assembly still find them.
+// These public types are defined in FedActors.Configuration. The type forwards keep programs that were compiled against this
+// assembly working.
 [assembly: TypeForwardedTo(typeof(ExportOptions))]

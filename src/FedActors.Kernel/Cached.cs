@@ -7,7 +7,7 @@ namespace FedActors.Core;
 internal struct Cached<TValue> : IEquatable<Cached<TValue>>
     where TValue : class
 {
-    // Owner and value share one reference, so that other threads see them change atomically.
+    // The owner and the value are stored in one tuple, so that other threads see both change atomically.
     private Tuple<object, TValue>? _known;
 
     public readonly TValue? Of(object owner) => ReferenceEquals(_known?.Item1, owner) ? _known!.Item2 : null;

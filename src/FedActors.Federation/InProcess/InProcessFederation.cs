@@ -1,8 +1,8 @@
 namespace FedActors.Federation.InProcess;
 
 /// <summary>
-/// Trains a whole federation in this process, on all cores. The same options give the same model, bit for bit, at any number of threads,
-/// as long as rounds wait for their whole cohort.
+/// Trains a whole federation in this process, on all cores. The same options produce a bit-identical model for any number of
+/// threads, provided that every round waits for its whole cohort.
 /// </summary>
 internal static class InProcessFederation
 {

@@ -12,7 +12,7 @@ internal sealed class InProcessHost : IDisposable
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1);
     private static readonly Incarnation Only = new(1);
 
-    // The delay is short, because nothing outside this process has to recover before a failed round is retried.
+    // The delay before a failed round is retried. It is short, because no external service needs time to recover.
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(5);
 
     private readonly RunOptions _run;
@@ -30,8 +30,8 @@ internal sealed class InProcessHost : IDisposable
     /// <param name="journal">The journal of committed rounds. The caller owns it.</param>
     public InProcessHost(RunOptions run, InProcessSites sites, ILocalJournal journal)
     {
-        // Disable the heartbeat timeout: within one process, a missing heartbeat can only mean a backlog. Sites sign receipts
-        // only if the run requires them, because signatures prove nothing when one process holds all keys.
+        // Disable the heartbeat timeout: within one process, a missing heartbeat only means that messages are queued. Sites
+        // sign receipts only if the run requires them, because signatures prove nothing when one process holds all keys.
         ReceiptDemand receipts = run.Receipts == ReceiptDemand.Required ? ReceiptDemand.Required : ReceiptDemand.Off;
         _run = run with { Receipts = receipts, RetryDelay = RetryDelay, SilenceMax = TimeSpan.Zero };
         (_sites, _journal) = (sites, journal);
@@ -40,7 +40,9 @@ internal sealed class InProcessHost : IDisposable
 
     public WallClock Clock { get; } = new(TimeProvider.System);
 
-    /// <summary>Returns the ports that both training and computations use. The caller adds the remaining ports.</summary>
+    /// <summary>
+    /// Returns the aggregator's dependencies that are common to training runs and computations. The caller adds the rest.
+    /// </summary>
     public AggregatorPorts Ports(IModelStore models, Strategy strategy, Func<ModelVector> initialModel) => new()
     {
         Lead = () => _journal.TakeLease(_run.RunId),
@@ -75,7 +77,7 @@ internal sealed class InProcessHost : IDisposable
             ExceptionDispatchInfo.Throw(failure);
         }
 
-        // A stop request may arrive while a record is being written, so the result is taken from the journal.
+        // A stop request may arrive while a round's record is being written, so read the run's final state from the journal.
         RunEnd end = _ended.Task.Result;
         if (end.Reason != RunEndReason.Stopped || _journal.Last(_run.RunId) is not { } last
             || last.Round.Value <= end.CommittedRounds)
@@ -88,7 +90,8 @@ internal sealed class InProcessHost : IDisposable
     }
 
     /// <summary>
-    /// Checks that a resumed run has its original configuration. Otherwise no single configuration would reproduce the result.
+    /// Checks that a resumed run still has its original configuration. If the configuration changed mid-run, the result could
+    /// not be reproduced.
     /// </summary>
     /// <exception cref="MalformedInputException">The journal was written under another configuration.</exception>
     public void RequireConfiguration(Sha256Digest configuration)
@@ -103,7 +106,9 @@ internal sealed class InProcessHost : IDisposable
         }
     }
 
-    /// <summary>Stops the sites' work, the actors and the aggregator's work, in this order, and waits for each.</summary>
+    /// <summary>
+    /// Stops the sites' worker threads, then the actors, then the aggregator's worker threads, and waits for each to finish.
+    /// </summary>
     public void Dispose()
     {
         if (_isDisposed)

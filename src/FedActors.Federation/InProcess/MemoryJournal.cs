@@ -89,7 +89,7 @@ internal sealed class MemoryJournal : ILocalJournal
 }
 
 /// <summary>
-/// The committed records and the current epoch of one run. It enforces the append rules of every local journal.
+/// The committed records and the current epoch of one run. All local journals use this class to validate appends.
 /// </summary>
 internal sealed class RecordChain
 {
@@ -180,12 +180,14 @@ internal sealed class MemoryReceipts : IReceiptStore
 /// <summary>A journal that belongs to a single process. The process that opens it becomes the leader immediately.</summary>
 internal interface ILocalJournal : IRoundJournal
 {
-    /// <summary>The privacy ledger of the journal's runs, fenced by the same lease.</summary>
+    /// <summary>
+    /// The privacy ledger for this journal's runs. Ledger writes are fenced by the same lease as journal writes.
+    /// </summary>
     IPrivacyLedgerStore Ledger { get; }
 
     IReceiptStore Receipts { get; }
 
-    /// <summary>Opens the store for a strategy's server vectors.</summary>
+    /// <summary>Opens the store for the state vectors that a strategy keeps on the server.</summary>
     /// <param name="shape">The shape of the vectors; null for the states of a computation, which vary in length.</param>
     IModelStore OpenServerVectors(ModelShape? shape);
 

@@ -5,7 +5,7 @@ namespace FedActors.Federation.InProcess;
 /// run's length. Thread-safe.
 /// </summary>
 /// <param name="keptMax">
-/// The number of models to retain besides the initial one; at least 2, for the committed model and its successor.
+/// The number of models to retain besides the initial one. At least 2: the last committed model and the next model.
 /// </param>
 internal sealed class MemoryModelStore(int keptMax = MemoryModelStore.KeptMaxDefault) : IModelStore
 {

@@ -1,14 +1,14 @@
 namespace FedActors.Federation.SiteEvaluation;
 
 /// <summary>
-/// Evaluates a model at each site, in a process that has all sites' data, and combines the results with the sites'
-/// participation.
+/// Evaluates a model on each site's data, and combines the results with the sites' participation statistics. Requires a process
+/// that has all sites' data.
 /// </summary>
 internal static class CentreSurvey
 {
     /// <summary>
-    /// Evaluates the model on each site's held-out examples. If any site has none, all sites use their training examples
-    /// instead. This costs one forward pass over the examples.
+    /// Evaluates the model on each site's held-out examples. If any site has no held-out examples, every site is evaluated on
+    /// its training examples instead. The cost is one forward pass over the examples.
     /// </summary>
     /// <param name="model">The last model; null skips the evaluation.</param>
     /// <param name="contributions">The sites' measured contributions; null if they were not requested.</param>

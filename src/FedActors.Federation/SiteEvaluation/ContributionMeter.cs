@@ -6,9 +6,9 @@ namespace FedActors.Federation.SiteEvaluation;
 /// evaluator and observes updates and events. A round is measured only if its model can be reproduced here bit for bit.
 /// </summary>
 /// <remarks>
-/// This is leave-one-out within each round. It costs one evaluation on the test examples per update, and keeps all of a round's
-/// unmasked updates in memory. It measures marginal value only: two sites with the same data both score low, and effects on
-/// later rounds are not traced.
+/// This is a leave-one-out method, applied within each round. It costs one evaluation on the test examples per update, and
+/// keeps all of a round's unmasked updates in memory. It measures only marginal value: two sites with the same data both score
+/// low, and effects on later rounds are ignored.
 /// </remarks>
 /// <param name="ranges">Provides worker threads; null to use only the calling thread.</param>
 internal sealed class ContributionMeter(
@@ -20,7 +20,8 @@ internal sealed class ContributionMeter(
     private RoundPlan? _plan;
     private Sha256Digest _sum;
 
-    // The strategy's server vectors before and after the round; null before the first round, or if the strategy has none.
+    // The strategy's server-side state vectors before and after the round; null before the first round, or if the strategy has
+    // none.
     private ModelVector? _own, _ownNext;
 
     /// <exception cref="MalformedInputException">
@@ -52,8 +53,8 @@ internal sealed class ContributionMeter(
     public Contribution Of(int client) => _worth.GetValueOrDefault(client);
 
     /// <summary>
-    /// The number of rounds that could not be measured, because a failover interrupted them or their server state came from an
-    /// earlier process.
+    /// The number of rounds that could not be measured, because a failover interrupted the round or an earlier process computed
+    /// its server-side state.
     /// </summary>
     public int RoundsMissed { get; private set; }
 
@@ -128,8 +129,8 @@ internal sealed class ContributionMeter(
     public ScoreCounts? Score(ReadOnlyMemory<float> model) => evaluator.Score(model);
 
     /// <summary>
-    /// Returns the model that the round would have produced without the subtracted update, or the starting model if the round
-    /// had no other update.
+    /// Returns the model that the round would have produced from the remaining updates. If no updates remain, returns the
+    /// round's starting model.
     /// </summary>
     private ReadOnlyMemory<float> Without(RoundPlan plan, ModelSum rest, ModelVector current, float[] next)
     {
@@ -142,7 +143,10 @@ internal sealed class ContributionMeter(
         return next;
     }
 
-    /// <summary>Closes the round as the aggregator does, and returns the resulting server vectors.</summary>
+    /// <summary>
+    /// Computes the next model in the same way as the aggregator, and returns the strategy's resulting server-side state
+    /// vectors.
+    /// </summary>
     private ModelVector? Close(RoundPlan plan, ModelSum sum, ModelVector current, float[] next)
     {
         ModelVector? own = _own?.Copy();
@@ -152,6 +156,6 @@ internal sealed class ContributionMeter(
     }
 }
 
-/// <summary>The contribution of one site's updates, summed over the rounds that counted them.</summary>
+/// <summary>One site's contribution to the model, summed over all rounds that included an update from the site.</summary>
 /// <param name="AccuracyGain">The total gain in accuracy; null if the model has no accuracy.</param>
 internal readonly record struct Contribution(double LossGain, double? AccuracyGain);

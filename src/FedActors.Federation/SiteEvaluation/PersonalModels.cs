@@ -11,7 +11,9 @@ internal sealed class PersonalModels(RunOptions run, int rounds, Func<ClientId, 
         new TrainingTask(run.Seed, new RoundNumber(rounds + 1), client, run.Local), model, CancellationToken.None);
 
     /// <summary>Computes the personal model of a single site.</summary>
-    /// <param name="adapting">The training settings. The task's round is the one after the round that produced the model.</param>
+    /// <param name="adapting">
+    /// The training settings. The round number in this task is one higher than the round that produced the model.
+    /// </param>
     public static float[] Of(LocalCentre centre, Strategy strategy, TrainingTask adapting, ModelVector model, CancellationToken cancellation)
     {
         var own = new float[model.Dimension];

@@ -14,7 +14,9 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
 
     public ModelCard Card { get; init; } = new();
 
-    /// <summary>The tensors that model files contain besides the trained vector; null if there are none.</summary>
+    /// <summary>
+    /// The additional tensors that are written to model files along with the trained parameters; null if there are none.
+    /// </summary>
     public ModelRest? Rest { get; init; }
 
     public bool HasWork(LocalTraining local) => evaluator is not null || StrategyOf(local).HasPersonalModels;

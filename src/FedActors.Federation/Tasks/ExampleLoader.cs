@@ -5,7 +5,7 @@ internal static class ExampleLoader
 {
     private const string FashionMnist = IdxOptions.FashionMnist;
 
-    // The default numbers of synthetic training and test images that replace a missing data set.
+    // The default numbers of synthetic training and test images to generate when the data set is missing.
     private const int DrawnTrain = 6000, DrawnTest = 1000;
 
     public static SiteExamples Load(FederationOptions options, string? dataDirectory)
@@ -31,8 +31,8 @@ internal static class ExampleLoader
     private static SiteExamples Of(SiteSets sets) => new(sets.Train, sets.PooledTest, sets.Test, null);
 
     /// <summary>
-    /// Returns the generated IID sites unchanged, unless another partition is configured. In that case, the sites' training
-    /// examples are pooled and partitioned again.
+    /// Returns the sites' generated IID data unchanged, unless a different partitioning is configured. In that case, the
+    /// training examples are pooled and partitioned again.
     /// </summary>
     private static SiteExamples Dealt(FederationOptions options, SiteSets alike)
     {
@@ -114,7 +114,10 @@ internal static class TestDraw
 
 internal static class ImageLoader
 {
-    /// <summary>Returns the image options, with the classes and image size of the agreed schema if there is one.</summary>
+    /// <summary>
+    /// Returns the image options. If the sites have agreed on a schema, the classes and the image size are taken from that
+    /// schema.
+    /// </summary>
     public static ImageOptions OptionsOf(DataOptions data) =>
         data.SchemaInForce is { Picture: { } shape, Label.Classes: var classes } ? data.Pictures with { Classes = classes, Size = [shape.Height, shape.Width], Grey = shape.Channels == 1 } : data.Pictures;
 

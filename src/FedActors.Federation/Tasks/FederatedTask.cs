@@ -3,8 +3,8 @@ namespace FedActors.Federation.Tasks;
 /// <summary>The inputs of a run: the model, the sites' trainers with their data, the test examples and the strategy.</summary>
 /// <param name="Sites">The sites' trainers.</param>
 /// <param name="InitialModel">
-/// The model of round 0, initialised from the run's random seed, followed by the strategy's shared data. It must not be
-/// modified.
+/// The model of round 0, initialised from the run's random seed. Any data that the strategy shares with the sites is appended
+/// to the vector. Callers must not modify it.
 /// </param>
 /// <param name="Strategy">The strategy that computes the next model from the updates.</param>
 /// <param name="Centres">The number of sites, which are numbered from 0 to Centres - 1.</param>
@@ -28,17 +28,19 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
     /// <summary>
-    /// The trainable part of the model, if this process holds the whole model but trains only a part; otherwise null.
+    /// The trainable part of the model. Null unless this process holds the whole model and trains only part of it.
     /// </summary>
     public ModelPart? Part { get; init; }
 
-    /// <summary>The tensors that model files contain besides the trained vector; null if there are none.</summary>
+    /// <summary>
+    /// The additional tensors that are written to model files along with the trained parameters; null if there are none.
+    /// </summary>
     public ModelRest? Rest { get; init; }
 
     /// <summary>The trainer processes; null if training runs in this process. The task's creator must dispose of them.</summary>
     public TrainerProcesses? Processes { get; init; }
 
-    /// <summary>The examples, if they are the rows of a table and this process trains on them; otherwise null.</summary>
+    /// <summary>The examples read from a table. Null if the data is not tabular or this process does not train on it.</summary>
     public TableExamples? Table { get; init; }
 
     /// <exception cref="MalformedInputException">The run's strategy is incompatible with the model.</exception>
@@ -67,7 +69,8 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     public long ExamplesOf(ClientId client) => Sites.ExamplesOf(client);
 
     /// <summary>
-    /// Returns a site's example count as known before training. <see cref="ExamplesOf"/> may be only an upper bound.
+    /// Returns the number of examples that a site is expected to have before training starts. In contrast,
+    /// <see cref="ExamplesOf"/> may return only an upper bound.
     /// </summary>
     public long ExpectedExamplesOf(ClientId client) => Sites is ProcessSites own ? own.ExpectedExamplesOf(client) : ExamplesOf(client);
 
@@ -75,22 +78,24 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
 }
 
 /// <param name="InitialModel">
-/// Creates the model of round 0 from the run's random seed. Each call creates a new model, so that none has to be kept in
+/// Creates the model of round 0 from the run's random seed. Each call creates a new instance, so the model need not be kept in
 /// memory.
 /// </param>
 /// <param name="Evaluator">Evaluates models on test examples; null if the seed node has none.</param>
 internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel, Strategy Strategy, IEvaluator? Evaluator)
 {
     /// <summary>
-    /// Creates the complete initial model; null unless the model has additional tensors or tensor roles that the trained vector
-    /// does not describe.
+    /// Creates the complete initial model. Null if the trained parameter vector fully describes the model, that is, if there
+    /// are no additional tensors or tensor roles.
     /// </summary>
     public Func<TensorFile>? Whole { get; private init; }
 
     /// <summary>The digest of the frozen tensors, which is the same at all sites; null if all tensors are trained.</summary>
     public Sha256Digest? Rest { get; private init; }
 
-    /// <summary>The digest of the integer and constant buffers; null if the initial model does not record it.</summary>
+    /// <summary>
+    /// The digest of the model's integer and constant buffers; null if the initial model does not record this digest.
+    /// </summary>
     public Sha256Digest? Kept { get; private init; }
 
     /// <summary>
@@ -132,7 +137,7 @@ internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel
 /// <param name="ClassNames">The name of each class; null if the classes are only numbered.</param>
 internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet Test, IReadOnlyList<ExampleSet> LocalTest, IReadOnlyList<string>? ClassNames)
 {
-    /// <summary>The schema by which the table's rows were read; null if there is no table.</summary>
+    /// <summary>The schema that was used to read the table's rows; null if there is no table.</summary>
     public Schema? Schema { get; init; }
 
     public IReadOnlyList<string> Notes { get; init; } = [];

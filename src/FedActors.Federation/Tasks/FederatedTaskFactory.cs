@@ -6,7 +6,7 @@ internal static class FederatedTaskFactory
 
     /// <summary>Loads or generates the data, divides it among the sites, and builds the model, evaluator and strategy.</summary>
     /// <param name="dataDirectoryOverride">
-    /// Overrides the configured location of the files for data.source idx or csv; null uses the configuration.
+    /// Overrides the configured location of the data files when data.source is idx or csv; null uses the configured location.
     /// </param>
     /// <param name="secrets">
     /// The randomness for private training; null uses the operating system's generator, so such runs are not reproducible.
@@ -157,8 +157,8 @@ internal static class FederatedTaskFactory
     private static ModelVector FirstModel(FederationOptions options, ModelSpec spec) => GivenModel(options.Model, spec.Shape) ?? spec.Initialise(options.Seed);
 
     /// <summary>
-    /// Loads the initial model from the configured file, if there is one. On a node, the configuration has no digest for the
-    /// file, and the file is needed only if part of the model is frozen.
+    /// Loads the initial model from the configured file, if there is one. A node's configuration has no digest for this file,
+    /// and a node needs the file only if part of the model is frozen.
     /// </summary>
     internal static ModelVector? GivenModel(ModelOptions model, ModelShape shape) =>
         model.From is { } from && (from.Digest is not null || model.Trained.Count > 0) ? from.Open(shape) : null;

@@ -12,7 +12,7 @@ internal sealed class NetworkScorer : IDisposable
     /// <param name="architecture">The architecture recorded in the model file; null if there is none.</param>
     /// <param name="run">A configuration that names the trainer; null if the model file names it.</param>
     /// <exception cref="MalformedInputException">
-    /// Neither the file nor a configuration names the trainer, or the weights belong to another network.
+    /// Neither the file nor a configuration names the trainer, or the weights belong to a different neural network.
     /// </exception>
     public static NetworkScorer Open(string file, ModelArchitecture? architecture, Schema schema, FederationOptions? run)
     {

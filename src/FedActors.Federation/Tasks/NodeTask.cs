@@ -16,15 +16,15 @@ internal sealed record NodeTask(
     /// </summary>
     public string? Design { get; init; }
 
-    /// <summary>The model's tensors besides the trained vector; null if there are none.</summary>
+    /// <summary>The model's additional tensors, which are not among the trained parameters; null if there are none.</summary>
     public ModelRest? Rest { get; init; }
 
     /// <summary>A few lines that summarise the table that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
     /// <summary>
-    /// The clip bound from the node's configuration file. It applies in addition to the run's bound, which is sent with each
-    /// task.
+    /// The clipping norm from the node's configuration file. It applies in addition to the run's clipping norm, which is sent
+    /// with each task.
     /// </summary>
     public double? ClipNorm { get; init; }
 
@@ -35,7 +35,8 @@ internal sealed record NodeTask(
     public TableExamples? Table { get; init; }
 
     /// <summary>
-    /// Whether the trainer handles tasks with example-level privacy, either by implementing it or by refusing them.
+    /// Whether the trainer can safely be given a task that requires example-level privacy: it either adds the required noise or
+    /// refuses the task.
     /// </summary>
     public bool AddsNoise { get; init; } = true;
 
@@ -47,7 +48,8 @@ internal sealed record NodeTask(
     /// The data is missing or damaged, cannot be partitioned as configured, or does not contain the requested part.
     /// </exception>
     /// <param name="isTrial">
-    /// Whether this is a trial before any run is known, in which case settings that a script needs may be missing.
+    /// Whether this is a trial before the node has joined a run. In a trial, settings that the training script needs may still
+    /// be missing.
     /// </param>
     public static NodeTask Create(NodeOptions options, ClientId client, bool isTrial = false)
     {
@@ -68,7 +70,7 @@ internal sealed record NodeTask(
         var centre = new ClientId(part);
         return new NodeTask(task.TrainerOf(centre), SharedLayout.ModelOf(task.Shape), task.ExamplesPerClassOf(centre))
         {
-            // If all the data belongs to this node, the pooled test examples belong to it too.
+            // If this node holds all the data, it also holds the pooled test examples.
             DataLines = task.DataLines,
             ClipNorm = federation.Run.Local.ClipNorm,
             Card = task.Card,

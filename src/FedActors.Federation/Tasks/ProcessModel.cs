@@ -2,15 +2,18 @@ using static FedActors.Learning.Processes.TrainerMessage;
 
 namespace FedActors.Federation.Tasks;
 
-/// <summary>Splits a trainer's model into the vector that is exchanged and the remaining tensors, and initialises both.</summary>
+/// <summary>
+/// Splits a trainer's model into the parameter vector that is exchanged in each round and the remaining tensors, and
+/// initialises both.
+/// </summary>
 /// <param name="Part">
-/// The trainable part of the model, if this process holds the whole model because the trainer cannot; otherwise null.
+/// The trainable part of the model. Null unless this process must hold the whole model on the trainer's behalf.
 /// </param>
 /// <param name="Rest">The remaining tensors; null if the vector is the whole model.</param>
 internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRest? Rest)
 {
     /// <summary>
-    /// The maximum number of values in a frozen base model that is embedded in model files. A larger base model is referenced
+    /// The maximum size, in values, of a frozen base model that is embedded in model files. A larger base model is referenced
     /// by its digest.
     /// </summary>
     private const long FiledValuesMax = 100_000_000;
@@ -64,8 +67,9 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     }
 
     /// <summary>
-    /// Whether a trainer can serve a run whose exchanged tensors differ from the trainer's own selection. If the initial model
-    /// records no tensor roles, the seed node also sends frozen tensors, and may refer to a tensor by an alias.
+    /// Whether a trainer can take part in a run that exchanges a different set of tensors than the trainer would select. This
+    /// happens if the initial model records no tensor roles: the seed node then also sends frozen tensors, and may refer to a
+    /// tensor by an alias.
     /// </summary>
     public static bool CanFollow(TrainerTensors tensors, ModelShape run, IReadOnlyList<string> patterns)
     {
@@ -97,7 +101,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
             tensors.Find(name)!.Role == Tensor.Buffer);
 
     /// <summary>
-    /// Returns the frozen tensors that a file supplies. The file must contain all frozen tensors, unless it holds an adapter
+    /// Reads the frozen tensors from a weights file. The file must contain all frozen tensors, unless it holds only an adapter
     /// and the script loads the base model.
     /// </summary>
     private static Dictionary<Tensor, StoredTensor> Given(WeightsFile file, Tensor[] rest)

@@ -229,8 +229,8 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
     public IEvaluator? FitOf(ClientId client) => Part(client, examples?.Train[client.Value], isTraining: true);
 
     /// <summary>
-    /// Returns a trainer whose examples have wrong labels. Examples that a script loads itself cannot be relabelled, so such a
-    /// script trains normally.
+    /// Returns a trainer that uses deliberately wrong labels. If a script loads its own examples, they cannot be relabelled, so
+    /// the script trains normally.
     /// </summary>
     public ITrainer MisledTrainerOf(ClientId client) => new ProcessTrainer(processes, client.Value, examples?.Train[client.Value].Mislabelled(), secrets);
 

@@ -1,6 +1,8 @@
 namespace FedActors.Federation.Tasks;
 
-/// <summary>Sites that generate random updates. No per-site state is kept, so there can be millions.</summary>
+/// <summary>
+/// Simulated sites that generate random updates. No per-site state is kept, so a run can have millions of them.
+/// </summary>
 internal sealed class SyntheticSites(Func<ClientId, long> examplesOf) : ISiteTrainers
 {
     public long ExamplesOf(ClientId client) => examplesOf(client);

@@ -19,8 +19,8 @@ internal static class TableLoader
 
         TableOptions said = table.Options;
 
-        // A hand-written schema usually has no scaling parameters, so they are fitted here. A schema that the sites agreed on,
-        // or that an initial model was trained with, is used unchanged.
+        // A hand-written schema usually has no scaling parameters, so they are fitted to the data here. The schema is used
+        // unchanged if the sites agreed on it or the initial model was trained with it.
         bool isFitted = given is null || (options.Data.AgreedSchema is null && options.Model.From is null && !given.IsScaled);
         Schema schema = given is null ? SchemaFit.Of(table.Profile, said) is var found && csv.KeepsOrder ? found : found.ByName() : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
         TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);

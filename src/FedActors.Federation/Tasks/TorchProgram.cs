@@ -34,12 +34,13 @@ internal static class TorchProgram
             Arguments = [program, .. arguments],
             Environment = new Dictionary<string, string>
             {
-                // Each task allocates little memory, so with the default generation 0 size the process would grow for about a
-                // thousand tasks before the first garbage collection. The value is hexadecimal.
+                // Reduce the size of GC generation 0. Each task allocates little memory, so with the default size the process
+                // would grow for about a thousand tasks before the first collection. The value is hexadecimal.
                 ["DOTNET_GCgen0size"] = "0x200000",
                 ["DOTNET_gcConcurrent"] = "0",
 
-                // Without these settings, malloc returns memory to the system after each step and requests it again.
+                // Without these settings, malloc would return memory to the operating system after each training step and
+                // request it again for the next.
                 ["MALLOC_MMAP_MAX_"] = "0",
                 ["MALLOC_TRIM_THRESHOLD_"] = "2000000000",
                 ["MALLOC_TOP_PAD_"] = "67108864",
@@ -50,7 +51,8 @@ internal static class TorchProgram
 
     private static string Build(string what)
     {
-        // Use the user's data folder, because it is preserved when the tool, or a program that uses the package, is updated.
+        // Use the user's data directory, because it survives updates of the command-line tool and of programs that use this
+        // package.
         string own = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify), "fedactors", "trainer");
         if (new[] { Path.Combine(AppContext.BaseDirectory, "trainer"), own }.Select(folder => Path.Combine(folder, $"{Project}.dll")).FirstOrDefault(File.Exists) is { } there)
         {

@@ -16,7 +16,7 @@ internal interface ISiteTrainers
     /// <summary>Creates a single-threaded evaluator for the site's training examples, or returns null if it has none.</summary>
     IEvaluator? FitOf(ClientId client);
 
-    /// <summary>Returns a trainer that uses the site's examples with wrong labels.</summary>
+    /// <summary>Returns a trainer that uses the site's examples with deliberately wrong labels.</summary>
     ITrainer MisledTrainerOf(ClientId client);
 }
 
@@ -85,7 +85,7 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
             nameof(client), client.Value, $"{client} does not exist: sites are numbered from 0 to {examples.Count - 1}.");
 }
 
-/// <summary>Evaluates only the model's part of a vector that also contains a strategy's shared data.</summary>
+/// <summary>Evaluates a vector that holds a model followed by a strategy's shared data. The shared data is ignored.</summary>
 internal sealed class ModelPartEvaluator(IEvaluator evaluator, int length) : IEvaluator
 {
     public Evaluation Evaluate(ReadOnlyMemory<float> model) => evaluator.Evaluate(model[..length]);

@@ -37,7 +37,7 @@ public enum FoldResult
     ValueNotFinite,
     ValueOutOfRange,
 
-    /// <summary>A scalar that the strategy sends with the model is not finite or exceeds its bound.</summary>
+    /// <summary>One of the scalars that the strategy appends to the update is not finite or is out of range.</summary>
     NumberOutOfRange,
 
     /// <summary>The update's Euclidean norm exceeds the clip bound that the privacy guarantee relies on.</summary>

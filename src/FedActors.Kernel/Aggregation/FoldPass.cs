@@ -10,8 +10,8 @@ internal sealed unsafe class FoldPass
     // is added.
     private const int ChunkLength = 2048;
 
-    // Using several partitions per thread keeps one delayed thread from stalling the others. With 16 partitions each, two
-    // threads reach 95% of the throughput of a plain copy-add loop; with 4 partitions, they reach 86% to 96%.
+    // Several partitions per thread keep one delayed thread from stalling the others. Measured on two threads, 16 partitions
+    // per thread reach 95% of the throughput of a plain copy-and-add loop, and 4 partitions reach 86% to 96%.
     private const int PartsPerThread = 16;
 
     private readonly Memory<long> _ring;
@@ -37,7 +37,7 @@ internal sealed unsafe class FoldPass
     /// <summary>False if a failed pass could not be rolled back. The ring then contains part of an update.</summary>
     public bool IsIntact { get; private set; } = true;
 
-    /// <summary>Marks the ring as intact again. Call this method after clearing the ring.</summary>
+    /// <summary>Clears the flag that records a failed rollback. Call this method after clearing the ring.</summary>
     public void Forget() => IsIntact = true;
 
     public FoldOutcome Run(ReadOnlySpan<float> values, double factor, IRangeRunner runner)
@@ -49,7 +49,9 @@ internal sealed unsafe class FoldPass
         }
     }
 
-    /// <summary>Adds values that are read in chunks. They are read a second time if they must be rolled back.</summary>
+    /// <summary>
+    /// Adds an update by reading its values in chunks. If a rollback is needed, the values are read a second time.
+    /// </summary>
     public FoldOutcome Run(IUpdateSource source, double factor, IRangeRunner runner)
     {
         _source = source;
@@ -123,7 +125,8 @@ internal sealed unsafe class FoldPass
             {
                 int length = Math.Min(ChunkLength, end - at);
                 ReadOnlySpan<float> chunk = Chunk(at, length, buffer);
-                // Adding and validating share one pass over memory. An invalid chunk is rolled back with the others.
+                // Values are added and validated in a single pass over memory. An invalid chunk is rolled back together with
+                // the preceding chunks.
                 if (!Add(chunk, _ring.Span.Slice(at, length), _factor))
                 {
                     _refused = true;

@@ -10,7 +10,7 @@ internal interface IClosedSum
     long TotalWeight { get; }
 
     /// <summary>Writes a range of the sum, divided by <paramref name="divisor"/>.</summary>
-    /// <param name="destination">float64: element i receives sum[offset + i] / divisor.</param>
+    /// <param name="destination">The float64 output buffer. Element i receives sum[offset + i] / divisor.</param>
     void MeanInto(Span<double> destination, int offset, double divisor);
 
     /// <summary>Returns the SHA-256 digest of the sum, which can be recomputed to verify the round.</summary>

@@ -1,9 +1,9 @@
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// The part of a sum that exceeds the range of the integer ring. Buffer values, such as the running variance of unscaled
-/// inputs, can change far more than a parameter may. Such a value is split exactly into whole units, which are summed here, and
-/// a remainder, which is added to the ring.
+/// Holds the part of a sum that exceeds the range of the integer ring. Model buffers, such as the running variance of unscaled
+/// inputs, can change far more than parameters are allowed to. Each large value is split exactly into a whole number of
+/// fixed-size units and a remainder. The units are summed here, and the remainder is added to the ring.
 /// </summary>
 internal sealed class LargeBuffers
 {
@@ -14,7 +14,8 @@ internal sealed class LargeBuffers
     private double _unit;
 
     /// <summary>
-    /// Returns the update with each large buffer value replaced by its remainder, or null if it has no large values.
+    /// Returns the update with each out-of-range buffer value replaced by its remainder, or null if all buffer values are in
+    /// range.
     /// </summary>
     public static Split? Of(IUpdateSource update, IReadOnlyList<TensorShape> buffers, float valueMax)
     {
@@ -45,7 +46,9 @@ internal sealed class LargeBuffers
         }
     }
 
-    /// <summary>Adds the mean of the whole units to a range of the mean computed from the ring.</summary>
+    /// <summary>
+    /// Adds the mean of the units accumulated here to a range of the mean that was computed from the integer ring.
+    /// </summary>
     public void AddMeanTo(Span<double> mean, int offset, double divisor)
     {
         foreach ((int index, Int128 units) in _units)

@@ -4,12 +4,13 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// The running weighted sum of a round's updates in the integer ring: int64[d], the total weight and the count. Memory use is
-/// O(model size). The result depends only on the set of updates, not on their order, the thread count or the SIMD width.
+/// The running weighted sum of a round's updates: one int64 accumulator per value (the integer ring), the total weight and the
+/// update count. Memory use is O(model size). The result depends only on the set of updates, not on their order, the thread
+/// count or the SIMD width.
 /// </summary>
 /// <remarks>
-/// Not thread-safe. Adding an update does not allocate. The ring lives as long as the sum, so reuse it with
-/// <see cref="Reset()"/>. See <see cref="FixedPointScale"/> for the bounds and the rounding error.
+/// Not thread-safe. Adding an update does not allocate. The accumulator array is allocated once per instance, so reuse the
+/// instance by calling <see cref="Reset()"/>. See <see cref="FixedPointScale"/> for the bounds and the rounding error.
 /// </remarks>
 internal sealed class ModelSum : IClosedSum
 {
@@ -40,7 +41,8 @@ internal sealed class ModelSum : IClosedSum
     public FixedPointScale Scale { get; private set; }
 
     /// <summary>
-    /// Tensors whose values may exceed <see cref="FixedPointScale.ValueMax"/>. <see cref="Ring"/> does not include the excess.
+    /// The tensors whose values may exceed <see cref="FixedPointScale.ValueMax"/>. The excess is accumulated separately and is
+    /// not part of <see cref="Ring"/>.
     /// </summary>
     public IReadOnlyList<TensorShape> Buffers { get; init; } = [];
 
@@ -50,7 +52,7 @@ internal sealed class ModelSum : IClosedSum
 
     public long TotalWeight { get; private set; }
 
-    /// <summary>int64[d]: the sums in units of 2^-s.</summary>
+    /// <summary>The sum of each model value, as a fixed-point int64 in units of 2^-s, where s is the scale exponent.</summary>
     public ReadOnlySpan<long> Ring
     {
         get
@@ -77,7 +79,9 @@ internal sealed class ModelSum : IClosedSum
             : FoldInParts(Account(_pass.Run(update, Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), 1, weight),
                 update, weight, 1, runner);
 
-    /// <summary>Retries a refused update with its large buffer values split into units and remainders.</summary>
+    /// <summary>
+    /// Retries adding a refused update, after splitting each out-of-range buffer value into whole units and a remainder.
+    /// </summary>
     private FoldOutcome FoldInParts(FoldOutcome outcome, IUpdateSource update, long weight, int sign, IRangeRunner? runner)
     {
         if (outcome.Verdict != FoldResult.ValueOutOfRange || !IsIntact
@@ -98,7 +102,9 @@ internal sealed class ModelSum : IClosedSum
 
     /// <summary>Adds a region's sum, which must use the same scale. A refused sum leaves this sum unchanged.</summary>
     /// <param name="body">The output of <see cref="RegionBody.Write"/>.</param>
-    /// <param name="weight">The total weight declared when the sum was admitted. It must equal the weight in the body.</param>
+    /// <param name="weight">
+    /// The total weight that the region declared when its sum was admitted. It must equal the weight in the body.
+    /// </param>
     public FoldOutcome Add(IUpdateSource body, long weight, IRangeRunner? runner = null)
     {
         ThrowIfNotIntact();

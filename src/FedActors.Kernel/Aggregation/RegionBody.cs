@@ -3,12 +3,12 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// The wire layout of a region's sum: count, total weight and ring. As in masked bodies, each int64 occupies two float32 slots,
-/// whose floating-point values are meaningless.
+/// The wire layout of a region's sum: the site count, the total weight and the int64 sums (the ring). As in a masked update,
+/// each int64 is stored in two float32 slots, whose floating-point values are meaningless.
 /// </summary>
 internal static class RegionBody
 {
-    /// <summary>The number of float32 slots before the ring.</summary>
+    /// <summary>The length of the header that precedes the int64 sums, in float32 slots.</summary>
     public const int HeadLength = 2 * PerElement;
 
     /// <summary>The number of float32 slots per ring element.</summary>

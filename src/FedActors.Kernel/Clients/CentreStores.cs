@@ -16,7 +16,8 @@ public interface ICentreMemory
     /// <param name="round">The round that produced the vector.</param>
     /// <param name="values">The vector. The caller must not modify it afterwards.</param>
     /// <param name="isProvisional">
-    /// Whether the vector takes effect only once the round's update is counted. Until then, lookups return the previous vector.
+    /// Whether the vector takes effect only once the aggregator has counted this round's update. Until then, lookups return the
+    /// previous vector.
     /// </param>
     void Save(string name, RoundNumber round, float[] values, bool isProvisional);
 
@@ -27,8 +28,8 @@ public interface ICentreMemory
 }
 
 /// <summary>
-/// Persists a site's latest finished update across node restarts, so that training need not be repeated. Losing the update
-/// costs only time. Implementations are thread-safe.
+/// Persists a site's latest finished update across node restarts, so that training need not be repeated. If the update is lost,
+/// it is simply trained again. Implementations are thread-safe.
 /// </summary>
 public interface IFinishedUpdates
 {

@@ -16,8 +16,8 @@ public abstract record ClientEffect
     public sealed record Fetch(TaskKey Key, Sha256Digest Model) : ClientEffect;
 
     /// <summary>
-    /// Confirm the provisional state of the last counted update, then run local training; answered by
-    /// <see cref="ClientInput.Trained"/> or <see cref="ClientInput.TrainingFailed"/>.
+    /// Confirm the state that was saved provisionally with the last counted update, then run local training. The result arrives
+    /// as <see cref="ClientInput.Trained"/> or <see cref="ClientInput.TrainingFailed"/>.
     /// </summary>
     public sealed record Train(TaskKey Key, ModelVector Model, TrainingTask Task, RoundNumber? LastCounted = null) : ClientEffect
     {
@@ -59,8 +59,9 @@ public abstract record ClientEffect
     public sealed record CancelTimer(ClientTimer Timer) : ClientEffect;
 
     /// <summary>
-    /// The client has finished with the task, with or without an answer from the aggregator. If <paramref name="Settles"/> is
-    /// true, the update's provisional state is confirmed now; otherwise a later task determines whether it is confirmed.
+    /// The client has finished the task, with or without an answer from the aggregator. If <paramref name="Settles"/> is true,
+    /// the state that was saved provisionally with the update is confirmed now; otherwise a later task determines whether that
+    /// state is confirmed.
     /// </summary>
     public sealed record TaskEnded(TaskKey Key, UpdateAnswer? Answer, string Detail, bool Settles = false) : ClientEffect;
 

@@ -24,7 +24,7 @@ public abstract record ClientInput
         : ClientInput;
 
     /// <summary>The global model could not be downloaded.</summary>
-    /// <param name="IsGone">Whether the model was deleted in favour of newer ones, so that a retry cannot succeed.</param>
+    /// <param name="IsGone">Whether the model has been deleted to make room for newer models, so a retry cannot succeed.</param>
     public sealed record FetchFailed(TaskKey Key, string Reason, bool IsGone = false) : ClientInput;
 
     /// <summary>Training produced an update.</summary>
@@ -50,17 +50,19 @@ public abstract record ClientInput
     public sealed record UploadFailed(TaskKey Key, string Reason) : ClientInput;
 
     /// <summary>
-    /// The finished update has been saved or deleted, or the operation failed. If saving failed, the node repeats the training
-    /// after a restart.
+    /// Saving or deleting the finished update has completed, successfully or not. If saving failed, the node repeats the
+    /// training after a restart.
     /// </summary>
     public sealed record Stored(string? Trouble) : ClientInput;
 
-    /// <summary>A receipt has been saved, or saving failed. In the latter case, only the aggregator has the receipt.</summary>
+    /// <summary>
+    /// Saving a receipt has completed, successfully or not. If saving failed, only the aggregator has the receipt.
+    /// </summary>
     public sealed record ReceiptKept(string? Trouble) : ClientInput;
 
     public sealed record TimerDue(ClientTimer Timer) : ClientInput;
 
-    /// <summary>The set of sites has changed in the region that this client represents.</summary>
+    /// <summary>Sites have joined or left the region that this client represents.</summary>
     public sealed record Resized(long Examples, RegionSize Size) : ClientInput;
 
     /// <summary>Notify the aggregator that this client is leaving, and stop.</summary>

@@ -3,8 +3,8 @@ namespace FedActors.Core.Clients;
 /// <summary>
 /// The state machine for one site's part in a run: join, accept a task, fetch the model, train, upload, and offer the update
 /// until the aggregator answers. A newer task replaces an older one. A finished update is kept until its round is committed, so
-/// no round is trained twice, even after the node or the aggregator crashes. The machine is pure: its host performs its
-/// effects.
+/// no round is trained twice, even after the node or the aggregator crashes. The machine has no side effects: it returns
+/// effects for its host to perform.
 /// </summary>
 public sealed class ClientMachine(ClientId client, long examples, ClientOptions options, Capabilities? capabilities = null)
 {
@@ -56,12 +56,14 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     public TaskKey? Task => _task?.Key;
 
     /// <summary>
-    /// The task key under which the current download, training or upload was started. It identifies either the current task or
-    /// an earlier task that requested the same training.
+    /// The key of the task that started the current download, training or upload. This is either the current task or an earlier
+    /// task that requested the same training.
     /// </summary>
     public TaskKey Work { get; private set; }
 
-    /// <summary>The number of late updates that were dropped for newer ones before their outcome was known.</summary>
+    /// <summary>
+    /// The number of late updates that were discarded to make room for newer ones before their outcome was known.
+    /// </summary>
     public int LentGivenUp => _late.Dropped;
 
     /// <summary>Whether this client is working on the task, or is keeping its update until the outcome is known.</summary>
@@ -104,7 +106,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
         if (TakeUpLateOffer())
         {
-            // The heartbeat identifies the task, so that the aggregator expects its update.
+            // Send a heartbeat first. It identifies the task, so the aggregator then expects the task's update.
             Greet(isFirst: false);
             Upload(_body!);
         }
@@ -229,7 +231,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     private void Accept(ClientMessage.TrainTask task, bool isNewAttempt)
     {
-        // A download or training can be reused by any equivalent task. An uploaded body is valid only for its own attempt.
+        // An equivalent task can reuse a download or training that is in progress. An uploaded body is valid only for the
+        // attempt that requested it.
         bool continues = _task?.AsksTheSameAs(task) == true
             && (Phase is ClientPhase.Fetching or ClientPhase.Training || (Task == task.Key && !isNewAttempt));
         if (!continues && _task is { } replaced)
@@ -300,7 +303,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     }
 
     /// <summary>
-    /// Stops training when its time limit expires. A partial result on time is more useful than a complete one that is late.
+    /// Stops training when its time limit expires, because a partial result delivered on time is more useful than a complete
+    /// result delivered late.
     /// </summary>
     private void EndTraining()
     {
@@ -318,7 +322,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         SendUpdate();
     }
 
-    // 4. Upload the update, and offer it until the aggregator answers.
+    // 4. Upload the update, and resend the offer until the aggregator answers.
 
     /// <summary>
     /// Passes the update to the sum protocol. If the task defers the upload, this method only reports that the update is ready.
@@ -466,9 +470,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             Emit(new ClientEffect.CancelTimer(ClientTimer.TrainingEnd));
         }
 
-        // A round may still fail after an update is counted. If tasks include the last counted round, confirmation is left to
-        // the next task. A region confirms immediately, because it can undo the confirmation and gets no task after its last
-        // round.
+        // A round may still fail after an update is counted. If tasks carry the last counted round, the site's provisional
+        // state is confirmed by the next task instead of here. A region confirms its state immediately, because it can undo the
+        // confirmation and receives no task after its last round.
         bool settles = answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate && (IsRegion || task.LastCounted is null);
         Emit(new ClientEffect.TaskEnded(task.Key, answer, detail, settles));
         (_task, _body, _reoffered, Phase) = (null, null, null, ClientPhase.Idle);
@@ -552,7 +556,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     private void Retry()
     {
-        // The aggregator answers a deferred update only when enough other sites have finished, so there is no retry limit.
+        // There is no retry limit for a deferred update, because the aggregator answers only when enough other sites have
+        // finished.
         if (Phase == ClientPhase.Offering && ++_retries > options.RetriesMax && !_task!.IsKept)
         {
             EndTask(null, "the aggregator did not answer");

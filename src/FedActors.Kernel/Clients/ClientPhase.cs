@@ -8,7 +8,9 @@ public enum ClientPhase
     Fetching,
     Training,
 
-    /// <summary>The update is trained. The client is waiting for its neighbours' secret shares, which masking requires.</summary>
+    /// <summary>
+    /// Training has finished. The client is waiting for secret shares from its neighbours, which it needs to mask the update.
+    /// </summary>
     AwaitingShares,
     Masking,
     Uploading,
@@ -16,7 +18,7 @@ public enum ClientPhase
     /// <summary>The body has been uploaded. The client is waiting for the aggregator's answer.</summary>
     Offering,
 
-    /// <summary>A newer incarnation took over, or the host requested a stop.</summary>
+    /// <summary>The client has stopped, because a newer incarnation replaced it or the host requested a stop.</summary>
     Stopped,
 }
 

@@ -13,8 +13,8 @@ internal interface ISiteRules
     string? Admit(ClientMessage.TrainTask task, List<ClientEffect> effects) => null;
 
     /// <summary>
-    /// Returns the part of the update's metadata that may leave the site. If the run protects updates, all measurements are
-    /// removed.
+    /// Returns the part of the update's metadata that may leave the site. If the run uses secure aggregation or differential
+    /// privacy, all measurements are removed.
     /// </summary>
     UpdateNote Disclose(ClientMessage.TrainTask task, UpdateNote note) => task.MayBeTold == SiteMetrics.All ? note
         : new UpdateNote(note.Body, note.Examples, note.Steps, null, null, null, note.WithinClip) { Region = note.Region };

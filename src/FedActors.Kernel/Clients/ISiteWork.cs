@@ -7,7 +7,7 @@ namespace FedActors.Core.Clients;
 internal interface ISiteWork
 {
     /// <summary>Computes the update. Runs on a dedicated thread and may take hours.</summary>
-    /// <param name="model">The vector that the task identifies by its digest.</param>
+    /// <param name="model">The input vector (the global model or a query), which the task refers to by digest.</param>
     LocalUpdate Run(TrainingTask task, ModelVector model, CancellationToken cancellation);
 
     /// <summary>

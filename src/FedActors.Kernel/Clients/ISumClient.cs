@@ -13,7 +13,10 @@ internal interface ISumClient
         : task.Deferred is not null ? "an update that was deferred for a masked sum cannot be sent unmasked"
         : null;
 
-    /// <summary>Whether the task starts a new attempt of the protocol, which invalidates any body prepared earlier.</summary>
+    /// <summary>
+    /// Whether the task starts a new attempt of the sum protocol. A new attempt invalidates any update body that was prepared
+    /// earlier.
+    /// </summary>
     bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) => false;
 
     /// <summary>Called each time the client acknowledges the task.</summary>

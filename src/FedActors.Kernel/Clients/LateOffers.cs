@@ -13,7 +13,7 @@ internal sealed class LateOffers
 
     private readonly List<LateOffer> _kept = [];
 
-    /// <summary>The number of updates that were dropped for newer ones before their outcome was known.</summary>
+    /// <summary>The number of updates that were discarded to make room for newer ones before their outcome was known.</summary>
     public int Dropped { get; private set; }
 
     public bool Contains(TaskKey key) => IndexOf(key) >= 0;
