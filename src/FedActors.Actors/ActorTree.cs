@@ -3,11 +3,11 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// The runs of one process. Each has an actor in the current actor system, and gets a new one if that system restarts.
+/// The actor hierarchy of one process. Each run has an actor, which is recreated if the actor system restarts.
 /// <code>
-/// /user/aggregator        supervises, on the leader
+/// /user/aggregator        the supervisor of all aggregators, on the leader
 /// /user/aggregator/RUN    one AggregatorActor per run
-/// /user/client            supervises, on a node
+/// /user/client            the supervisor of all clients, on a node
 /// /user/client/RUN        one ClientActor per run
 /// </code>
 /// </summary>

@@ -70,7 +70,6 @@ internal sealed record NodeTask(
         var centre = new ClientId(part);
         return new NodeTask(task.TrainerOf(centre), SharedLayout.ModelOf(task.Shape), task.ExamplesPerClassOf(centre))
         {
-            // If this node holds all the data, it also holds the pooled test examples.
             DataLines = task.DataLines,
             ClipNorm = federation.Run.Local.ClipNorm,
             Card = task.Card,
@@ -78,6 +77,7 @@ internal sealed record NodeTask(
             Rest = task.Rest,
             Table = task.Table,
             Processes = task.Processes,
+            // If this node holds all the data, it also holds the pooled test examples.
             Evaluator = task.EvaluatorOf(centre) ?? (isWhole ? task.Evaluator : null),
         };
     }

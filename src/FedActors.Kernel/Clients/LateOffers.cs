@@ -1,14 +1,14 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>
-/// A client's late updates whose outcome is not yet known. A late update is counted in a later round, which may never be
-/// committed. A new aggregator does not request the update, because the update's original round is over. The client therefore
-/// keeps the update until a round is committed, and offers it to each new leader.
+/// A client's late updates whose outcome is not yet known. The aggregator counts a late update in a later round, but that round
+/// may never be committed. After a failover, the new aggregator does not request the update, because the update's original
+/// round is over. The client therefore keeps the update until the later round is committed, and offers it to each new leader.
 /// </summary>
 internal sealed class LateOffers
 {
-    // The maximum number of pending late updates. Each is as large as the model, so the oldest is dropped beyond this limit.
-    // More than one is pending only if rounds are shorter than an upload.
+    // The maximum number of pending late updates. Each is as large as the model, so the oldest is dropped when this limit is
+    // exceeded. Several updates are pending only if a round takes less time than an upload.
     private const int KeptMax = 4;
 
     private readonly List<LateOffer> _kept = [];
@@ -19,8 +19,8 @@ internal sealed class LateOffers
     public bool Contains(TaskKey key) => IndexOf(key) >= 0;
 
     /// <summary>
-    /// Keeps an update that has no final answer yet, unless it is masked, answers a query, or spends privacy budget on every
-    /// upload.
+    /// Keeps an update that has no final answer yet. An update is not kept if it is masked, if it answers a query, or if every
+    /// upload of it spends privacy budget.
     /// </summary>
     public void Keep(ClientMessage.TrainTask task, FinishedUpdate finished, bool isCounted, List<ClientEffect> effects)
     {
@@ -55,8 +55,8 @@ internal sealed class LateOffers
     }
 
     /// <summary>
-    /// Drops counted updates from earlier rounds. Only a later round can contain a late update; the commit message of the
-    /// update's own round may merely have been delayed.
+    /// Drops the counted updates that were trained for a round before the committed one. An update trained for the committed
+    /// round itself is kept, because a late update can be included only in a later round.
     /// </summary>
     public void OnCommitted(RoundNumber round)
     {

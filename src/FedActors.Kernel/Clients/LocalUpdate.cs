@@ -37,12 +37,12 @@ public abstract record LocalUpdate
 public sealed record FinishedUpdate(RoundNumber Round, Sha256Digest Model, ulong RunSeed, LocalTraining Local, LocalUpdate.Ready Update)
 {
     /// <summary>
-    /// The run that the update was trained for, or null if the task did not specify a run. State saved with the update belongs
-    /// to that run.
+    /// The run that the update was trained for, or null if the task did not specify a run. Any site state that was saved with
+    /// the update belongs to the same run.
     /// </summary>
     public string? Run { get; init; }
 
-    /// <summary>The scale of a region's sum; null for a site's update.</summary>
+    /// <summary>The fixed-point scale of a region's sum; null for a site's update.</summary>
     internal FixedPointScale? Scale { get; init; }
 
     /// <summary>The ring encoding of a region's masked sum; null for an unmasked sum or a site's update.</summary>
@@ -54,7 +54,9 @@ public sealed record FinishedUpdate(RoundNumber Round, Sha256Digest Model, ulong
             Run = task.Terms?.RunId, Scale = task.Region?.Scale, Ring = task.SumRing,
         };
 
-    /// <summary>Whether this update satisfies the task. The task's attempt and slot are irrelevant.</summary>
+    /// <summary>
+    /// Whether this update can be submitted for the given task. The task's attempt number and slot are ignored.
+    /// </summary>
     public bool Answers(ClientMessage.TrainTask task) =>
         Round == task.TrainedFor && Model == task.TrainedFrom && RunSeed == task.RunSeed && Local == task.Local && Run == task.Terms?.RunId && Scale == task.Region?.Scale
         && Ring == task.SumRing;

@@ -10,7 +10,10 @@ namespace FedActors.Core.Clients;
 /// </param>
 internal sealed record RegionTask(RoundNumber Round, Sha256Digest Model, ulong RunSeed, LocalTraining Local, RegionOrder? Order)
 {
-    /// <summary>The number of examples that the region announced. The region's update must not claim more examples.</summary>
+    /// <summary>
+    /// The number of examples that the region reported to the parent run. The example count in the region's update must not
+    /// exceed this number.
+    /// </summary>
     public long ExamplesMax { get; init; }
 
     /// <summary>The time left until the deadline of the parent run's round.</summary>
@@ -18,7 +21,7 @@ internal sealed record RegionTask(RoundNumber Round, Sha256Digest Model, ulong R
 
     /// <summary>
     /// The last committed round of the parent run that includes a sum from this region, or 0 if there is none. Null if the
-    /// parent run does not report this round.
+    /// parent run does not send this information.
     /// </summary>
     public RoundNumber? LastCounted { get; init; }
 
@@ -40,7 +43,7 @@ internal sealed record RegionTask(RoundNumber Round, Sha256Digest Model, ulong R
             TimeLeft = task.TimeLeft, LastCounted = task.LastCounted, Masked = task.Masked, Query = task.Query,
         };
 
-    /// <summary>Whether both tasks request the same work, so that one sum satisfies both.</summary>
+    /// <summary>Whether both tasks request the same work, so that the same sum can be submitted for either.</summary>
     public bool AsksTheSameAs(RegionTask other) =>
         Round == other.Round && Model == other.Model && RunSeed == other.RunSeed && Local == other.Local && Order?.Scale == other.Order?.Scale
         && Masked?.Setting.Encoding == other.Masked?.Setting.Encoding;

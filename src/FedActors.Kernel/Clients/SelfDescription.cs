@@ -7,7 +7,8 @@ namespace FedActors.Core.Clients;
 /// <param name="capabilities">The initial capabilities; null to disable capability reporting.</param>
 internal sealed class SelfDescription(Capabilities? capabilities)
 {
-    // Link speed varies between transfers. A change smaller than this factor would not affect the site's tasks.
+    // The minimum factor by which a link speed must change to be reported again. Speeds vary between transfers, and a smaller
+    // change would not affect the site's tasks.
     private const double ChangeMin = 1.25;
 
     private Capabilities? _now = capabilities;

@@ -9,7 +9,8 @@ public abstract record MaskingOrder(LocalUpdate.Ready Update, long Weight)
 }
 
 /// <summary>
-/// The expensive work of computing a sum protocol's reply to an aggregator request. The work runs once, on the work pool.
+/// The expensive computation of a client's reply to a sum protocol request from the aggregator. The computation runs once, on
+/// the work pool.
 /// </summary>
 public abstract class StageOrder(SecAggStage stage)
 {

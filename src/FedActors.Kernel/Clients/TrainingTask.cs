@@ -1,6 +1,6 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>One client's work in one round, with everything that makes it reproducible.</summary>
+/// <summary>One client's work in one round, with all the parameters needed to reproduce it.</summary>
 /// <param name="RunSeed">The run's random seed. Random streams are keyed by this value, the round and the client.</param>
 /// <param name="Round">The round being trained.</param>
 /// <param name="Client">The client whose data is used.</param>
@@ -14,15 +14,17 @@ public sealed record TrainingTask(ulong RunSeed, RoundNumber Round, ClientId Cli
     public CancellationToken Enough { get; init; }
 
     /// <summary>
-    /// The buffer tensors that the run averages, or null if there are none. For these tensors, a gradient vector holds the
-    /// change in value instead of a gradient.
+    /// The model's buffer tensors (non-trainable state) that the run averages, or null if there are none. For these tensors, a
+    /// gradient vector holds the change in value instead of a gradient.
     /// </summary>
     internal IReadOnlyList<TensorShape>? Buffers { get; init; }
 
     /// <summary>An additional term that training minimises along with the loss, or null if there is none.</summary>
     public LocalObjective? Objective { get; init; }
 
-    /// <summary>Selects how the examples are shuffled. Within one round, different values produce different batches.</summary>
+    /// <summary>
+    /// An index that selects how the examples are shuffled. Within one round, different values produce different batches.
+    /// </summary>
     public int Draw { get; init; }
 
     /// <summary>The store for state that a trainer keeps between rounds, or null if no state is kept.</summary>

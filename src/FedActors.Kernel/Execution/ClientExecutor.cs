@@ -10,8 +10,8 @@ namespace FedActors.Core.Execution;
 /// An optional callback, invoked when training starts, a task ends, a message is logged or the client stops.
 /// </param>
 /// <param name="keepReceipt">
-/// Accepts a receipt synchronously and returns an action that writes the receipt on the work pool; null if receipts are not
-/// saved.
+/// Called synchronously with each receipt. Returns an action that writes the receipt, which is then run on the work pool. Null
+/// if receipts are not saved.
 /// </param>
 /// <param name="finished">Persists the finished update across restarts; null to keep it only in memory.</param>
 public sealed class ClientExecutor(
@@ -79,7 +79,7 @@ public sealed class ClientExecutor(
             case ClientEffect.AnswerStage answer: Answer(answer.Order, host); break;
             case ClientEffect.Upload upload: port.Upload(upload.Key, upload.Update, host.Self); break;
             case ClientEffect.KeepFinished or ClientEffect.DropFinished:
-                // Each of these effects supersedes the earlier ones, so only the last is performed.
+                // A save or delete request supersedes any earlier one that is still pending, so only the last is performed.
                 _toStore = effect;
                 break;
             case ClientEffect.KeepReceipt keep: KeepReceipt(keep.Receipt, host); break;

@@ -7,14 +7,15 @@ namespace FedActors.Core.Execution;
 /// pre-empted. The class uses no lock, thread or clock, so the simulator can use it too.
 /// </summary>
 /// <remarks>
-/// A run has no task between two rounds. If another run's long task took the slot in that gap, a fast run would advance only
-/// one round per long task. The slot therefore stays reserved briefly, and the fast run is charged for that time.
+/// A run has no task between two rounds. If another run's long task took the slot in that gap, a run with short tasks would
+/// advance only one round per long task. The slot therefore stays reserved briefly for the idle run, and the reserved time
+/// counts towards that run's usage.
 /// </remarks>
 /// <param name="slots">The number of runs that may train concurrently.</param>
 internal sealed class FairQueue<T>(int slots) where T : class
 {
-    // A slot reserved for another run delays a task by at most a tenth of the duration of the previous task in its own run,
-    // subject to the bounds below.
+    // Limits how long a task waits for a slot that is reserved for another run: at most the duration of the previous task of
+    // the waiting run, divided by this number. The reservation bounds below also apply.
     private const int TaskOverReservation = 10;
     private static readonly TimeSpan ReservationMin = TimeSpan.FromMilliseconds(10), ReservationMax = TimeSpan.FromSeconds(1);
 
@@ -39,7 +40,7 @@ internal sealed class FairQueue<T>(int slots) where T : class
             _accounts[run] = account = new Account();
         }
 
-        // A new or paused run must not accumulate credit, or it could starve the other runs.
+        // A new or paused run must not earn scheduling credit while it is idle, or it could starve the other runs.
         account.Used = Max(account.Used + account.ReservedFor(now), _virtualTime);
         (account.IdleSince, account.Reservation) = (null, TimeSpan.Zero);
         _waiting.Add((account, task));

@@ -1,9 +1,9 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// The aggregator's extension point for interpreting a round's sum. In the kernel, a "model" is the digest of whatever the
-/// sites fetch for a task, and an update is whatever <see cref="Sum"/> adds. Methods are called one at a time, in the order
-/// below.
+/// The aggregator's extension point for interpreting a round's sum. The kernel treats models and updates as opaque: a "model"
+/// is the digest of the data that the sites fetch for a task, and an update is any data that <see cref="Sum"/> can add. Methods
+/// are called one at a time, in the order in which they are declared.
 /// </summary>
 /// <remarks>
 /// A new kind of aggregation implements this interface and <see cref="ISiteWork"/>. It also extends <see cref="RoundRules"/> if
@@ -19,26 +19,34 @@ internal interface IAggregation
     /// <summary>The length of the sum; 0 before <see cref="Open"/>.</summary>
     int Dimension { get; }
 
-    /// <summary>False if state required to close any attempt has been permanently lost. The aggregator then stops.</summary>
+    /// <summary>
+    /// Whether rounds can still be closed. False if state that is needed to close a round has been permanently lost, in which
+    /// case the aggregator stops.
+    /// </summary>
     bool CanClose => true;
 
     /// <summary>Loads the state of the last committed round, or the initial state if there is none.</summary>
     void Open(RoundRecord? last);
 
-    /// <summary>Stores the starting model of the first round after <see cref="Open"/>, so that the sites can fetch it.</summary>
+    /// <summary>
+    /// Stores the model from which the first round after <see cref="Open"/> starts, so that the sites can fetch it.
+    /// </summary>
     Sha256Digest StoreModel();
 
-    /// <summary>Opens <see cref="Sum"/> for an attempt, sized for that attempt's updates.</summary>
+    /// <summary>Prepares <see cref="Sum"/> for a new attempt at a round, sized for that attempt's updates.</summary>
     void OpenSum(RoundEffect.OpenSum attempt);
 
     /// <summary>
-    /// Computes and stores the starting model of the next round. The round may still fail and be closed again, so the current
-    /// state must stay available.
+    /// Computes and stores the starting model of the next round. The current state must stay available, because the round may
+    /// still fail and have to be closed again.
     /// </summary>
     /// <param name="total">Returns the sum. Call <see cref="ISumWork.Release"/> before invoking this delegate.</param>
     CloseResult Close(RoundPlan plan, Func<IClosedSum> total);
 
-    /// <summary>Called once the record is in the journal. Everything that the record refers to must stay in the stores.</summary>
+    /// <summary>
+    /// Called once the round's record is in the journal. From then on, everything that the record refers to must be retained in
+    /// the stores.
+    /// </summary>
     void Keep(RoundRecord committed);
 
     /// <summary>Makes the result of the last <see cref="Close"/> the current state. Runs on the actor's thread.</summary>

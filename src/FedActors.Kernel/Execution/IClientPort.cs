@@ -17,8 +17,8 @@ public interface IClientPort
     void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo);
 
     /// <summary>
-    /// Cancels the task's download or upload, if one is running. No answer is sent, because the same transfer may be restarted
-    /// immediately.
+    /// Cancels the task's download or upload, if one is running. The cancelled transfer reports no result, because the same
+    /// transfer may be restarted immediately.
     /// </summary>
     void Cancel(TaskKey key);
 }

@@ -3,7 +3,7 @@ namespace FedActors.Core.Execution;
 /// <summary>
 /// Passes inputs to a run's <see cref="RunMachine"/> and performs the resulting effects in order. Slow effects
 /// (<see cref="RoundWork"/>) run on the work pool, one at a time, and return their results as inputs, so a large model never
-/// delays a heartbeat. Only updates of small models are added inline.
+/// delays a heartbeat. As an exception, updates to small models are added on the calling thread.
 /// </summary>
 internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggregation aggregation)
 {
@@ -99,8 +99,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     }
 
     /// <summary>
-    /// Starts the next work item, in the order requested by the state machine. Each item produces one input. A small update is
-    /// added inline, and the resulting input is returned.
+    /// Starts the next work item, in the order requested by the state machine. Each item produces one input for the state
+    /// machine. A small update is added synchronously, in which case that input is returned.
     /// </summary>
     private RunInput.ForRound? StartWork(IExecutorHost<RunInput> host)
     {
@@ -115,7 +115,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
                 case RoundEffect.Fold { Order: var order } when aggregation.Dimension <= ports.FoldInTurnMax:
                     return new RunInput.ForRound(new RoundInput.Folded(order, FoldInTurn(order)));
                 case RoundEffect.Fold { Order: var order }:
-                    // A failure here does not mean that the update is invalid, so the client is asked to upload the update
+                    // If adding the update fails, the update is not necessarily invalid, so the client is asked to upload it
                     // again.
                     Run(
                         host, () => new RoundInput.Folded(order, _work.Fold(order)),
@@ -191,7 +191,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     }
 
     /// <summary>
-    /// Stops the aggregator if the model is permanently lost, because no attempt could finish without the model.
+    /// Handles a failure to close a round. If the model is permanently lost, the aggregator stops, because no later attempt
+    /// could succeed.
     /// </summary>
     private RoundInput.CloseFailed NotClosed(RoundNumber round, WorkOutcome<RoundInput> end) =>
         end.Error is MalformedInputException && !aggregation.CanClose
@@ -208,7 +209,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
             ?? (outcome.Status == WorkStatus.Rejected ? "the operating system could not start a worker thread" : "cancelled");
 
     /// <summary>
-    /// Damaged files and out-of-memory errors are reported to the operator unchanged. Any other failure is a bug.
+    /// Returns the exception for a failure to open the run. Errors caused by damaged files or lack of memory are reported to
+    /// the operator unchanged; any other failure is a bug.
     /// </summary>
     private Exception NotOpened(WorkOutcome<RunInput.Start> outcome) => outcome.Error switch
     {
@@ -219,8 +221,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     };
 
     /// <summary>
-    /// Creates the exception that stops the aggregator, because stopping frees the most memory. The next leader, on this
-    /// machine or a larger one, resumes after the last committed round.
+    /// Creates the exception that stops the aggregator after an out-of-memory error. Stopping frees the most memory. The next
+    /// leader, on this machine or a larger one, resumes after the last committed round.
     /// </summary>
     private OutOfMemoryException NoMemory(OutOfMemoryException error) => new(
         aggregation.Dimension == 0 ? "not enough memory to load the run's model"

@@ -21,7 +21,9 @@ public record RoundPorts
     /// <summary>The host's monotonic clock.</summary>
     public required Func<Instant> Clock { get; init; }
 
-    /// <summary>Creates the certificate registry for a cohort. Receipts and some sum protocols require it.</summary>
+    /// <summary>
+    /// Creates the registry of site certificates for a cohort. Receipts and some sum protocols require this registry.
+    /// </summary>
     public Func<ISiteBook>? OpenBook { get; init; }
 
     /// <summary>
@@ -49,7 +51,7 @@ public record RoundPorts
     public Func<RunWish>? Wish { get; init; }
 
     /// <summary>
-    /// The largest model dimension whose updates are added on the actor's thread. Adding an update of this size takes
+    /// The maximum model size, in values, for which updates are added on the actor's thread. Adding such an update takes
     /// microseconds, which is less than a round trip to another thread. Larger updates are added on the work pool.
     /// </summary>
     public int FoldInTurnMax { get; init; } = 1 << 14;

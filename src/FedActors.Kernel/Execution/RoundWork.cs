@@ -6,7 +6,7 @@ namespace FedActors.Core.Execution;
 /// </summary>
 internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggregation aggregation)
 {
-    // The attempt whose sum has not been opened yet.
+    // The attempt that has started but whose sum has not been initialised yet; null if there is none.
     private RoundEffect.OpenSum? _unopened;
 
     public ISumWork Sum => aggregation.Sum;
@@ -25,7 +25,7 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
         Sha256Digest model = aggregation.StoreModel();
         PrivacyStanding? budget = Sum.Load();
 
-        // The number of recent rounds whose late updates may still count.
+        // Read the records of the most recent rounds, because late updates from those rounds may still be counted.
         int recalled = options.RoundsRecalled;
         IReadOnlyList<RoundRecord>? recent = last is null || recalled == 0 ? null
             : ports.Journal.Read(options.RunId, Math.Max(1, last.Round.Value + 1 - recalled), recalled);

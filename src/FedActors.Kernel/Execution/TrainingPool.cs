@@ -7,8 +7,8 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
     private readonly WorkPool _pool;
     private readonly ConcurrentDictionary<TaskKey, Training> _open = new();
 
-    // Never disposed, because a client may still request training after shutdown. Such a request is rejected because the count
-    // is zero.
+    // Tracks the tasks in progress. It is never disposed, because a client may still request training after shutdown. Such a
+    // request is rejected, because the count has then reached zero.
     private readonly CountdownEvent _atWork = new(1);
 
     /// <summary>Creates a pool with dedicated threads.</summary>
@@ -109,8 +109,8 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
             }
             catch (Exception error)
             {
-                // An exception in a trainer fails only that site's task, not the run. The node's filter for outgoing messages
-                // matches this prefix in order to withhold the exception text.
+                // An exception in a trainer fails only that site's task, not the run. Do not change the start of this message:
+                // the node's outgoing message filter matches it in order to withhold the exception text.
                 return new ClientInput.TrainingFailed(key, $"Training of {task.Client} in round {task.Round} broke: "
                     + $"{error.Message}");
             }

@@ -1,9 +1,9 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// An in-memory store of update bodies, for federations within one process. Each client can store two bodies: one for its
-/// current task and a late one for the next attempt. A third body replaces the oldest, so repeated uploads cannot exhaust the
-/// aggregator's memory. Thread-safe.
+/// An in-memory store of update bodies, for federations within one process. It holds at most two bodies per client: the update
+/// for the current task, and a late update for the next attempt. A third body replaces the oldest, so repeated uploads cannot
+/// exhaust the aggregator's memory. Thread-safe.
 /// </summary>
 internal sealed class UpdateStore : IUpdateStore
 {

@@ -29,7 +29,7 @@ internal static class DurableFile
         }
         catch
         {
-            // This also discards the temporary file if flushing it failed. The next attempt writes a new file.
+            // Delete the temporary file after any failure, including a failed flush. The next attempt writes a new file.
             Discard(temporary);
             throw;
         }
@@ -60,7 +60,7 @@ internal static class DurableFile
     }
 }
 
-/// <summary>Distinguishes a full disk, which an operator can fix, from a failing one.</summary>
+/// <summary>Distinguishes errors caused by a full disk, which an operator can fix, from other disk failures.</summary>
 internal static class DiskRoom
 {
     private const int NoSpace = 28, ReadOnly = 30, QuotaLinux = 122, QuotaApple = 69;

@@ -28,8 +28,8 @@ internal sealed partial class LocalDisk : IDisk
     public void Flush(Stream file) => ((FileStream)file).Flush(flushToDisk: true);
 
     /// <summary>
-    /// Asks the operating system to start writing back a range of a file, so that the final flush of a large file waits only
-    /// for its tail. This is only a hint: any error is reported by the flush.
+    /// Asks the operating system to start writing a range of a file to disk, so that the final flush of a large file has little
+    /// left to write. This is only a hint: any error is reported by the flush.
     /// </summary>
     public static void Begin(Stream file, long from, long count)
     {

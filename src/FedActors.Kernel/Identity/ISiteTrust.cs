@@ -8,7 +8,7 @@ public interface ISiteTrust : ISiteSigner
     /// </summary>
     byte[] Certificate { get; }
 
-    /// <summary>Creates an empty registry that maps slots to sites.</summary>
+    /// <summary>Creates an empty registry that maps cohort slots to sites.</summary>
     ISiteBook OpenBook();
 }
 
@@ -31,8 +31,8 @@ public interface ISiteBook : ISiteVerifier
 }
 
 /// <summary>
-/// Verifies signatures by slot. The sites are identified by their certificates, not by the aggregator, so one site can never
-/// answer for two slots.
+/// Verifies signatures by cohort slot. Each site is identified by its certificate instead of by the aggregator's claim, so one
+/// site can never sign for two slots.
 /// </summary>
 public interface ISiteVerifier
 {

@@ -12,8 +12,8 @@ public abstract record LeadershipInput
 
     /// <summary>The store answered a lease claim or a lease read.</summary>
     /// <param name="AskedAt">
-    /// The time at which the call started, on this seed node's monotonic clock. The leader's deadline is measured from this
-    /// time, so it must lie between the step that requested the call and the call's actual start.
+    /// The time at which the store call started, on this seed node's monotonic clock. The leader's deadline is measured from
+    /// this time, so it must be no earlier than the state machine's request and no later than the actual start of the call.
     /// </param>
     public sealed record StoreAnswered(LeaseView View, Instant AskedAt) : LeadershipInput;
 
@@ -65,7 +65,7 @@ public abstract record LeadershipEffect
     /// </summary>
     public sealed record StepDown(Epoch Epoch, string Reason) : LeadershipEffect;
 
-    /// <summary>Another seed node is the leader: redirect nodes to the leader and monitor the leader's process.</summary>
+    /// <summary>Another seed node is the leader. Redirect nodes to that seed node and monitor its process.</summary>
     public sealed record Follow(SeedIncarnation Leader, string Address, Epoch Epoch) : LeadershipEffect;
 
     public sealed record NoLeader(string Reason) : LeadershipEffect;
@@ -112,8 +112,8 @@ public abstract record LeadershipEvent
     public sealed record StoreBack(Instant Since, int Tries) : LeadershipEvent;
 
     /// <summary>
-    /// The store returned an older epoch than before, so it was reset or restored from a backup. There is no leader until the
-    /// store's epoch has caught up.
+    /// The store returned an older epoch than before, which means that it was reset or restored from a backup. There is no
+    /// leader until the store's epoch has caught up.
     /// </summary>
     public sealed record StoreWentBack(Epoch Seen, Epoch Found) : LeadershipEvent;
 

@@ -14,8 +14,8 @@ public sealed class LeadershipMachine
     private readonly SeededRandom _jitter;
     private readonly FalseDeaths _falselyGone = new();
 
-    // At any time, either a claim is in flight or the claim timer is set. An answer, a failure or the timer triggers the next
-    // claim.
+    // The start time of the pending store request, if any. Either a request is pending or the claim timer is set, so an answer,
+    // a failure or the timer always triggers the next request.
     private Instant? _asked;
     private Epoch? _askedOver;
     private bool _onlyLooked;
@@ -86,7 +86,8 @@ public sealed class LeadershipMachine
         _askedOver = null;
         _waitUntil = _waitUntil is { } until && now < until ? until : null;
 
-        // While the store is unreliable, only read the lease. A claim whose answer is lost would block the other seed nodes.
+        // After a store failure, read the lease instead of claiming it. If a claim succeeded but its answer were lost, the
+        // unused lease would block the other seed nodes.
         _onlyLooked = _waitUntil is not null || (_failures > 0 && State != LeadershipState.Leader);
         if (_onlyLooked)
         {
@@ -115,8 +116,8 @@ public sealed class LeadershipMachine
     {
         if (State == LeadershipState.Follower && _followed?.Epoch == epoch)
         {
-            // The lease is free, so claim it without jitter. A collision costs one extra request, whereas a delay stalls the
-            // whole cluster.
+            // The lease is free, so claim it without a random delay. Colliding with another seed node costs only one extra
+            // request, whereas a delay stalls the whole cluster.
             Lose("the leader released the lease", effects);
             ClaimWithin(TimeSpan.Zero, effects);
         }
@@ -282,7 +283,7 @@ public sealed class LeadershipMachine
         }
         else if (view.Epoch.CompareTo(_seen) < 0)
         {
-            // A stale answer is ignored. An older epoch in the answer to the current request means that the store lost data.
+            // Ignore a stale answer. If the answer to the current request has an older epoch, the store has lost data.
             if (isAwaited)
             {
                 OnStoreWentBack(view, effects);
@@ -328,7 +329,8 @@ public sealed class LeadershipMachine
         }
         else if (_waitUntil is not null || (State != LeadershipState.Leader && deadline <= now))
         {
-            // This seed node is backing off, or its deadline has already passed, so release the lease for other seed nodes.
+            // This seed node must not lead now: it is backing off after a failure, or its leadership deadline has already
+            // passed. Release the lease so that another seed node can take it.
             ReleaseIfHeld(view, effects);
             SetClaimTimer(_options.RetryDelayMax, effects);
         }
@@ -375,13 +377,13 @@ public sealed class LeadershipMachine
         }
         else if (_over == view.Epoch && _askedOver != view.Epoch)
         {
-            // The holder was found to be down while this answer was in flight.
+            // The lease holder was found to be down while this answer was in flight.
             SetClaimTimer(Jitter(), effects);
         }
         else if (now - _overlongSince > _options.TimeToLive && _askedOver != view.Epoch)
         {
-            // The remaining time exceeds the lease duration, so the database's clock was set back and the holder has not
-            // renewed the lease since.
+            // The lease's remaining time exceeds the lease duration. This means that the database's clock was set back and the
+            // holder has not renewed the lease since then.
             _over = view.Epoch;
             SetClaimTimer(Jitter(), effects);
         }

@@ -13,8 +13,8 @@ public sealed record LeadershipOptions
     public TimeSpan RenewInterval { get; init; } = TimeSpan.FromSeconds(0.75);
 
     /// <summary>
-    /// How long a leader stays active after the start of its last successful claim, by its local monotonic clock. This is
-    /// shorter than <see cref="TimeToLive"/>, to tolerate a clock that runs 25% slow.
+    /// How long a leader stays active after the start of its last successful lease claim, measured on its own monotonic clock.
+    /// This is shorter than <see cref="TimeToLive"/>, to tolerate a clock that runs 25% slow.
     /// </summary>
     public TimeSpan DemoteAfter { get; init; } = TimeSpan.FromSeconds(2.25);
 
@@ -30,8 +30,9 @@ public sealed record LeadershipOptions
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long this seed node waits before claiming the lease after its aggregator stops unexpectedly. The delay doubles each
-    /// time, up to <see cref="ResignedWaitMax"/>, and resets once the seed node has been the leader for that maximum time.
+    /// How long this seed node waits before claiming the lease after its aggregator stops unexpectedly. The delay doubles after
+    /// each such stop, up to <see cref="ResignedWaitMax"/>. It is reset once the seed node has been the leader for as long as
+    /// that maximum delay.
     /// </summary>
     public TimeSpan ResignedWait { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -23,8 +23,9 @@ public readonly record struct SeedIncarnation(string Name, Guid Boot)
 }
 
 /// <summary>
-/// Remembers processes that were declared down but later held the lease again. Further failure reports about such a process are
-/// ignored. Otherwise, two seed nodes that refuse each other's sessions would take the lease from each other forever.
+/// Remembers seed node processes that were declared down but later held the lease again. Further failure reports about such a
+/// process are ignored. Otherwise, two seed nodes that refuse each other's connections would keep taking the lease from each
+/// other.
 /// </summary>
 internal sealed class FalseDeaths
 {

@@ -54,8 +54,8 @@ internal struct HeartbeatRhythm
 public sealed record SuspicionOptions
 {
     /// <summary>
-    /// A member is declared lost when phi exceeds this threshold. With a threshold of 8, one in 10^8 regular heartbeats causes
-    /// a false alarm. Zero disables the detector.
+    /// A member is declared lost when its suspicion level (phi) exceeds this threshold. With a threshold of 8, about one in
+    /// 10^8 normal heartbeat intervals causes a false alarm. Zero disables the detector.
     /// </summary>
     public double PhiMax { get; init; } = 8;
 

@@ -18,7 +18,7 @@ public sealed class Roster
 
     public int Busy { get; private set; }
 
-    /// <summary>The number of busy members that are not overdue.</summary>
+    /// <summary>The number of busy members that the run is still waiting for, that is, excluding overdue members.</summary>
     public int Awaited => Busy - _overdue;
 
     /// <summary>Records a heartbeat from a new or existing member.</summary>
@@ -52,7 +52,8 @@ public sealed class Roster
             _availableIsStale = true;
         }
 
-        // A member becomes selectable when it gets its first example, and unselectable when it loses its last.
+        // Only members with at least one example can be selected, so the list of available members is stale if the count
+        // changes to or from zero.
         _availableIsStale |= (entry.Examples > 0) != (examples > 0);
         entry.Examples = Math.Max(examples, 0);
         entry.HeardAt = now;
@@ -142,7 +143,8 @@ public sealed class Roster
     }
 
     /// <summary>
-    /// Sets whether a member's hardware is unable to run the tasks. Such a member stays in the roster but is not selected.
+    /// Marks a member as unfit or fit to run the tasks, based on its hardware. An unfit member stays in the roster but is not
+    /// selected.
     /// </summary>
     public void SetUnfit(ClientId client, bool unfit)
     {

@@ -28,9 +28,9 @@ public abstract record ClientMessage
     /// Whether the site only reports that its update is ready, and keeps the update until a later task requests it.
     /// </param>
     /// <param name="LastCounted">
-    /// The last committed round that counted an update from this site, or 0 if there is none. Null if sites keep no state that
-    /// depends on this round, or if the aggregator's replies to updates suffice. A region that sends a sum always receives the
-    /// value, unless a new leader does not know it.
+    /// The last committed round that included an update from this site, or 0 if there is none. Null if the sites keep no state
+    /// that depends on this value, or if the aggregator's replies to updates already provide the information. A region that
+    /// sends a sum always receives the value, unless the leader is new and does not know it.
     /// </param>
     public sealed record TrainTask(
         TaskKey Key, Sha256Digest Model, ulong RunSeed, LocalTraining Local, TimeSpan TimeLeft, TimeSpan? TrainFor = null,
@@ -38,8 +38,8 @@ public abstract record ClientMessage
         RoundNumber? LastCounted = null) : ClientMessage
     {
         /// <summary>
-        /// The digests from which the node computes the hash of the last record; null in the first round or if the aggregator
-        /// runs an older release.
+        /// The digests from which the node computes the hash of the last committed round's record; null in the first round or
+        /// if the aggregator runs an older release.
         /// </summary>
         public RecordLink? After { get; init; }
 
@@ -58,8 +58,8 @@ public abstract record ClientMessage
         public string? Trace { get; init; }
 
         /// <summary>
-        /// Returns the commit that this task continues from, or null if the task does not identify a commit. The record's hash
-        /// is computed from the task's model and round, which binds the task to that record.
+        /// Returns the commit of the preceding round, or null if the task does not identify one. The hash of that round's
+        /// record is computed from this task's model and round number, which binds the task to the record.
         /// </summary>
         public RoundCommitted? GoesOnFrom()
         {
@@ -73,8 +73,8 @@ public abstract record ClientMessage
         }
 
         /// <summary>
-        /// The metrics that may be sent with the update. Metrics have no noise added, so a run with secure aggregation or
-        /// differential privacy receives no measurements.
+        /// The metrics that the site may send with the update. No noise is added to metrics, so a run with secure aggregation
+        /// or client-level privacy receives only the example and step counts.
         /// </summary>
         public SiteMetrics MayBeTold =>
             Terms?.Privacy is not null || HidesUpdate || IsKept ? SiteMetrics.Examples | SiteMetrics.Steps
@@ -100,7 +100,8 @@ public abstract record ClientMessage
             && Region?.Scale == other.Region?.Scale && SumRing == other.SumRing;
 
         /// <summary>
-        /// The ring in which a region's sum is masked; null for a single site, whose update does not depend on the ring.
+        /// The ring encoding in which a region's sum is masked; null for a single site, whose trained update does not depend on
+        /// the encoding.
         /// </summary>
         internal RingEncoding? SumRing => Region is null ? null : Masked?.Setting.Encoding;
     }
@@ -131,8 +132,8 @@ public abstract record ClientMessage
         Sha256Digest? Previous = null) : ClientMessage;
 
     /// <summary>
-    /// The countersigned receipt of a counted update. The message is sent only once; losing it has no effect other than that
-    /// the site has no receipt.
+    /// The countersigned receipt of a counted update. The message is sent only once. If it is lost, the only consequence is
+    /// that the site has no receipt.
     /// </summary>
     public sealed record Receipted(CountersignedReceipt Receipt) : ClientMessage;
 
@@ -155,14 +156,16 @@ public abstract record AggregatorMessage
     /// <summary>
     /// Sent on joining and as a heartbeat, so that a new aggregator discovers all members within one heartbeat interval.
     /// </summary>
-    /// <param name="Examples">The site's number of training examples. The site's updates must not claim more examples.</param>
+    /// <param name="Examples">
+    /// The site's number of training examples. The example count in the site's updates must not exceed this number.
+    /// </param>
     /// <param name="Working">The client's current task, or null if the client is idle.</param>
     /// <param name="Capabilities">
     /// The site's hardware. Sent in the first heartbeat of each session and after a change; otherwise null.
     /// </param>
     public sealed record Hello(long Examples, TaskKey? Working, Capabilities? Capabilities = null) : AggregatorMessage
     {
-        /// <summary>The number and weights of a region's sites; null for a single site.</summary>
+        /// <summary>The number of sites in a region and their weights; null for a single site.</summary>
         public RegionSize? Region { get; init; }
     }
 
@@ -186,6 +189,8 @@ public abstract record AggregatorMessage
     public sealed record UpdateReady(TaskKey Key, UpdateNote Note) : AggregatorMessage;
 }
 
-/// <summary>Marks human-readable text, which the session protocol truncates to the length that the peer accepts.</summary>
+/// <summary>
+/// Marks a field as human-readable text. The session protocol truncates such text to the maximum length that the peer accepts.
+/// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class SentenceAttribute : Attribute;

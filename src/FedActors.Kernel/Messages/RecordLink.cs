@@ -1,13 +1,16 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>The two digests that a node needs, besides the resulting model, to compute the hash of a round's record.</summary>
+/// <summary>
+/// The two digests that a node needs, in addition to the digest of the round's resulting model, to compute the hash of the
+/// round's record.
+/// </summary>
 /// <param name="Previous">The hash of the previous record; 64 zeros for round 1.</param>
 /// <param name="Body">
 /// The SHA-256 digest of the record's canonical JSON. Nodes do not receive the JSON, because it lists the cohort.
 /// </param>
 public sealed record RecordLink(Sha256Digest Previous, Sha256Digest Body)
 {
-    // Cached because all sites in one process share the same link.
+    // The hash is cached, because all sites in one process share the same instance of this record.
     private Cached<Named> _named;
 
     /// <summary>Computes the record's hash.</summary>

@@ -3,7 +3,7 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Protocol;
 
-/// <summary>The metadata of a finished update, sent on the control path. The body is sent separately on the data path.</summary>
+/// <summary>The metadata of a finished update. It is sent as a control message; the update body is uploaded separately.</summary>
 /// <param name="Body">The SHA-256 digest of the update's values as little-endian float32.</param>
 /// <param name="TrainLoss">The finite mean training loss per example; null if nothing was trained.</param>
 /// <param name="GlobalLoss">The loss of the received model on the local examples; null unless the task requested it.</param>
@@ -27,7 +27,7 @@ public sealed record UpdateNote(
     SiteScore? Score = null)
 {
     /// <summary>
-    /// The example count announced by a site that counts its examples only during training. This value is an upper bound for
+    /// The example count that a site reports if it cannot count its examples before training. This value is an upper bound for
     /// sizing the sum; the actual weight is the count reported with the update.
     /// </summary>
     internal const long ExamplesOpen = (1 << 20) - 1;
@@ -79,7 +79,7 @@ public enum UpdateAnswer
     /// <summary>The update's round had closed, and the run refuses late updates.</summary>
     RefusedLate,
 
-    /// <summary>Another update from this client for the same task was already accepted.</summary>
+    /// <summary>A different update from this client has already been accepted for the same task.</summary>
     RefusedSecond,
 
     /// <summary>The client was not given this task, or is an older incarnation.</summary>
@@ -96,7 +96,8 @@ public enum UpdateAnswer
 }
 
 /// <summary>
-/// Identifies an update that a site trained earlier and must now send, so that it can be masked with other sites' updates.
+/// Identifies an update that a site trained earlier and kept back. The site must now send it, masked together with other sites'
+/// updates.
 /// </summary>
 /// <param name="Weight">The update's weight in the sum; at least 1.</param>
 public sealed record DeferredUpdate(

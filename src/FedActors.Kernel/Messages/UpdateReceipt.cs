@@ -18,7 +18,8 @@ public sealed record UpdateReceipt(
 }
 
 /// <summary>
-/// A receipt with the site's signature. The aggregator stores the receipt, and the Merkle root in the round's record covers it.
+/// A receipt with the site's signature. The aggregator stores the receipt and includes it in the Merkle tree whose root is in
+/// the round's record.
 /// </summary>
 public sealed record SignedReceipt(UpdateReceipt Receipt, ReceiptSeal Seal)
 {
@@ -44,7 +45,8 @@ public sealed record SignedReceipt(UpdateReceipt Receipt, ReceiptSeal Seal)
 /// later prove that the update was counted, or that the record was altered.
 /// </summary>
 /// <param name="Round">
-/// The round that counted the update. This is later than the round in the receipt if the update was carried over.
+/// The round in which the update was counted. If a late update was carried over, this is later than the round named in the
+/// receipt.
 /// </param>
 /// <param name="Index">The receipt's index among the round's receipts.</param>
 /// <param name="Certificate">The aggregator's certificate; at most <see cref="ReceiptSeal.CertificateBytesMax"/> bytes.</param>

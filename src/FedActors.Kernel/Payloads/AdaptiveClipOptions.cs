@@ -6,15 +6,15 @@ public sealed record AdaptiveClipOptions
 {
     public bool Enabled { get; init; }
 
-    /// <summary>gamma: the target fraction of updates that are not clipped, in (0, 1).</summary>
+    /// <summary>The target fraction of updates that are not clipped (gamma in the paper), in (0, 1).</summary>
     public double Quantile { get; init; } = 0.5;
 
-    /// <summary>eta_C: the learning rate of the clip bound; positive.</summary>
+    /// <summary>The learning rate of the clip bound (eta_C in the paper); positive.</summary>
     public double LearningRate { get; init; } = 0.2;
 
     /// <summary>
-    /// sigma_b: the standard deviation of the noise on the count of unclipped updates; null uses the expected cohort size
-    /// divided by 20.
+    /// The standard deviation of the noise on the count of unclipped updates (sigma_b in the paper); null uses the expected
+    /// cohort size divided by 20.
     /// </summary>
     public double? CountNoise { get; init; }
 }
