@@ -28,7 +28,7 @@ internal enum PlantedBug
     /// <summary>A standby that takes over from a failed leader keeps that leader's epoch.</summary>
     TakeOverKeepsEpoch,
 
-    /// <summary>A new leader misses the last committed round when it reads the journal.</summary>
+    /// <summary>A new leader overlooks the last committed round when it reads the journal.</summary>
     LeaderReadsStale,
 
     /// <summary>An aggregator keeps adding and answering updates after its seed node has stepped down.</summary>

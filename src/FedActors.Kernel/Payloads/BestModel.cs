@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The best committed model up to a given round. Every record contains this value, so a new leader reads it from the last
-/// record.
+/// The best committed model up to a given round. Every round's record contains this value, so a new leader can read it from the
+/// last record.
 /// </summary>
 public sealed record BestModel(ModelMeasure By, RoundNumber Round, Sha256Digest Model, double Value)
 {

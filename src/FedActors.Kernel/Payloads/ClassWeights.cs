@@ -19,8 +19,8 @@ public sealed class ClassWeights(IReadOnlyList<double> numbers) : IEquatable<Cla
 
     /// <summary>The weights by class; empty if the classes are balanced.</summary>
     /// <remarks>
-    /// The property has a setter because nodes omit read-only properties from their JSON files. Files written by earlier
-    /// releases may lack the property.
+    /// The property has a setter because nodes omit read-only properties when they write JSON files. It may be absent from
+    /// files written by earlier releases.
     /// </remarks>
     public IReadOnlyList<double> Numbers { get; init; } = numbers ?? [];
 

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Privacy;
 
 /// <summary>
-/// A run's client-level differential privacy: two sets of sites that differ in one site produce nearly the same models. Every
-/// update is clipped and counted once, and the noise hides whether any given update was included.
+/// The settings for client-level differential privacy, which guarantees that adding or removing one site barely changes the
+/// distribution of the resulting models. Every update is clipped and counted once, and the noise hides whether any given update
+/// was included.
 /// </summary>
 /// <remarks>B. McMahan, D. Ramage, K. Talwar, L. Zhang, "Learning differentially private recurrent language models", ICLR 2018.</remarks>
 public sealed record ClientPrivacy
@@ -11,21 +12,26 @@ public sealed record ClientPrivacy
 
     public NoiseKind Noise { get; init; }
 
-    /// <summary>The population's name in the privacy ledger. Runs on the same sites' data share a budget.</summary>
+    /// <summary>
+    /// The name of the population (the set of sites) in the privacy ledger. Runs on the same sites' data share a privacy
+    /// budget.
+    /// </summary>
     public string Population { get; init; } = "default";
 
     /// <summary>
-    /// n: the number of sites in the population. Each site takes part in a round with probability (cohort size) / n.
+    /// The number of sites in the population, n. Each site takes part in a round with probability (cohort size) / n.
     /// </summary>
     public required int PopulationSize { get; init; }
 
-    /// <summary>C: the positive bound on an update's Euclidean norm. With adaptive clipping, this is the initial bound.</summary>
+    /// <summary>
+    /// The clip bound C: the maximum Euclidean norm of an update; positive. With adaptive clipping, this is the initial bound.
+    /// </summary>
     public double ClipNorm { get; init; } = 1;
 
-    /// <summary>z: the noise's standard deviation divided by the sensitivity; positive.</summary>
+    /// <summary>The noise multiplier z: the noise's standard deviation divided by the sensitivity; positive.</summary>
     public required double NoiseMultiplier { get; init; }
 
-    /// <summary>The maximum total epsilon that may be spent on the population; positive.</summary>
+    /// <summary>The privacy budget: the maximum total epsilon that all runs on this population may spend; positive.</summary>
     public required double EpsilonMax { get; init; }
 
     /// <summary>The privacy parameter delta, in (0, 1 / n), where n is the population size.</summary>
@@ -106,8 +112,7 @@ public enum AccountantKind
     Pld,
 
     /// <summary>
-    /// Rényi differential privacy, which is faster to compute but gives an epsilon that is between a few per cent and 20%
-    /// higher.
+    /// Rényi differential privacy. It is faster to compute, but the resulting epsilon is higher, by a few per cent up to 20%.
     /// </summary>
     Rdp,
 }

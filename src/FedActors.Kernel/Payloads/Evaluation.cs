@@ -12,7 +12,7 @@ public sealed record Evaluation(long Examples, double Loss, double? Accuracy)
     /// </summary>
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
-    /// <summary>The reason why the evaluation failed or a metric was omitted; null if nothing is missing.</summary>
+    /// <summary>The reason why the evaluation failed or a metric was omitted; null if there was no problem.</summary>
     public string? Problem { get; init; }
 
     /// <summary>The loss; null if it was not measured.</summary>

@@ -5,14 +5,14 @@ using System.Diagnostics.CodeAnalysis;
 namespace FedActors.Core.Clients;
 
 /// <summary>
-/// Example-level differential privacy in local training: each example's gradient is clipped, and Gaussian noise is added to the
-/// gradient sums by one of two mechanisms.
+/// The settings for example-level differential privacy in local training. Each example's gradient is clipped, and Gaussian
+/// noise is added to the gradient sums, using either DP-SGD or DP-FTRL.
 /// </summary>
 /// <remarks>
-/// M. Abadi et al., "Deep learning with differential privacy", CCS 2016, algorithm 1. Neighbouring data sets differ by one
-/// added or removed example. A site's example count is treated as public, because the federation weights updates by it. P.
-/// Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021. In that paper, one example
-/// of the neighbouring data set contributes no gradient, so that all other examples stay in their batches.
+/// DP-SGD: M. Abadi et al., "Deep learning with differential privacy", CCS 2016, algorithm 1. Neighbouring data sets differ by
+/// one added or removed example. A site's example count is treated as public, because the federation uses it to weight updates.
+/// DP-FTRL: P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021. There, a
+/// neighbouring data set replaces one example's gradient with zero, so that all other examples stay in their batches.
 /// </remarks>
 public sealed record ExamplePrivacy
 {
@@ -29,13 +29,13 @@ public sealed record ExamplePrivacy
     public ExamplePrivacy(double clipNorm, double noiseMultiplier, double delta, ExampleMechanism mechanism = ExampleMechanism.Sgd, int restartEpochs = 1) =>
         (ClipNorm, NoiseMultiplier, Delta, Mechanism, RestartEpochs) = (clipNorm, noiseMultiplier, delta, mechanism, restartEpochs);
 
-    /// <summary>C: the maximum Euclidean norm of one example's gradient; positive and finite.</summary>
+    /// <summary>The clip bound C: the maximum Euclidean norm of one example's gradient; positive and finite.</summary>
     [Range(1e-20, 1e20, MaximumIsExclusive = true)]
     public required double ClipNorm { get; init; }
 
     /// <summary>
-    /// z: the noise on each coordinate of the sum has standard deviation z x C. The multiplier must be positive and finite,
-    /// because clipping alone gives no privacy.
+    /// The noise multiplier z. The noise on each coordinate of the gradient sum has standard deviation z * C, where C is the
+    /// clip bound. The multiplier must be positive and finite, because clipping alone gives no privacy.
     /// </summary>
     [Range(double.Epsilon, 1e6, MaximumIsExclusive = true)]
     public required double NoiseMultiplier { get; init; }

@@ -6,11 +6,11 @@ namespace FedActors.Core.Clients;
 /// <summary>A site's training settings for a round: the client-side hyperparameters of FedAvg.</summary>
 public sealed record LocalTraining
 {
-    /// <summary>E: the number of passes over the local examples; at least 1.</summary>
+    /// <summary>The number of passes over the local examples (E in FedAvg); at least 1.</summary>
     [Range(1, int.MaxValue)]
     public int Epochs { get; init; } = 1;
 
-    /// <summary>B: the number of examples per mini-batch; 0 uses all examples as one batch.</summary>
+    /// <summary>The number of examples per mini-batch (B in FedAvg); 0 uses all examples as one batch.</summary>
     public int BatchSize { get; init; } = 10;
 
     /// <summary>The local learning rate; positive.</summary>
@@ -59,24 +59,28 @@ public sealed record LocalTraining
     public bool EvaluateFirst { get; init; }
 
     /// <summary>
-    /// C: an update with a larger Euclidean norm is scaled down to this norm before it is sent. Positive, or null for no
-    /// clipping.
+    /// The clip bound. An update with a larger Euclidean norm is scaled down to this norm before it is sent. Positive, or null
+    /// for no clipping.
     /// </summary>
     [Range(double.Epsilon, double.MaxValue)]
     public double? ClipNorm { get; init; }
 
     /// <summary>
-    /// Whether the site reports if its update was within <see cref="ClipNorm"/>. Adaptive clipping counts these reports.
+    /// Whether the site reports if its update's norm was within <see cref="ClipNorm"/> before clipping. Adaptive clipping uses
+    /// these reports to adjust the bound.
     /// </summary>
     [DefaultValue(false)]
     public bool TellWithinClip { get; init; }
 
-    /// <summary>Whether the site sends its whole model instead of the difference, as FedAsync requires.</summary>
+    /// <summary>
+    /// Whether the site sends its whole trained model instead of the difference from the global model. FedAsync requires this.
+    /// </summary>
     [DefaultValue(false)]
     public bool SendsModel { get; init; }
 
     /// <summary>
-    /// Protects each of a site's examples from anyone who sees its updates; null to train without example-level privacy.
+    /// The settings for example-level differential privacy, which protects each of a site's examples from anyone who sees the
+    /// site's updates; null to train without it.
     /// </summary>
     public ExamplePrivacy? ExamplePrivacy { get; init; }
 
@@ -132,7 +136,7 @@ public enum LocalOptimizer
 /// </summary>
 public sealed record LocalObjective
 {
-    /// <summary>mu: the coefficient of the proximal term, which pulls the model towards the anchor; zero or more.</summary>
+    /// <summary>The coefficient mu of the proximal term, which pulls the model towards the anchor; zero or more.</summary>
     public double Proximal { get; init; }
 
     /// <summary>The centre of the proximal term, as float32[d]; null to use the model that training starts from.</summary>

@@ -11,8 +11,8 @@ public sealed record MetricGoal(string Name, bool IsMoreBetter)
     internal static MetricGoal Of(ModelMeasure measure) => new(measure.Name(), measure.IsMoreBetter());
 
     /// <summary>
-    /// Returns whether to maximise or minimise a metric that the built-in script evaluation reports, or null for any other
-    /// name.
+    /// Returns whether a standard script metric (such as Dice or perplexity) is maximised or minimised. Returns null if the
+    /// name is not known.
     /// </summary>
     internal static MetricDirection? DirectionOf(string name) => name switch
     {

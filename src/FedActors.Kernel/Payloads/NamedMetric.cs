@@ -13,7 +13,10 @@ public sealed record NamedMetric(string Name, MetricKind Kind, double Total, dou
 {
     internal const int NameBytesMax = 64;
 
-    /// <summary>The exclusive bound on totals and counts, 2^64, so that they fit into masked sums.</summary>
+    /// <summary>
+    /// The exclusive upper bound on the magnitude of totals and counts, 2^64. Larger values cannot be encoded for secure
+    /// aggregation.
+    /// </summary>
     internal const double SizeEnd = 18446744073709551616.0;
 
     /// <summary>

@@ -40,11 +40,14 @@ internal static class NamedMetrics
             }
         }
 
-        // Cap the combined list, so that records and tables do not grow with the number of sites that use different names.
+        // Limit the length of the combined list, so that records and tables stay bounded even if every site uses different
+        // metric names.
         return pooled.Take(2 * CountMax).OrNull();
     }
 
-    /// <summary>Describes the evaluation metrics that only some of the evaluating sites report; null if there are none.</summary>
+    /// <summary>
+    /// Returns a message about evaluation metrics that some sites report and others do not; null if there are no such metrics.
+    /// </summary>
     public static string? Partial(IEnumerable<IEnumerable<NamedMetric>?> sites)
     {
         NamedMetric[][] tested = [.. sites.Select(site => site.Tested().ToArray()).Where(site => site.Length > 0)];

@@ -83,14 +83,15 @@ public sealed class PaillierPublicKey
 
 /// <summary>
 /// Packs many numbers of <see cref="NumberBits"/> bits into one ciphertext. Each number has a bit field wide enough for the sum
-/// over the whole cohort. The topmost field holds a tag, from which the key holder can verify which clients are in the sum.
+/// over the whole cohort. The topmost field holds a tag, which lets the holder of the private key verify which clients
+/// contributed to the sum.
 /// </summary>
 public readonly record struct PaillierPacking
 {
     /// <summary>The width in bits of the prime field in which encrypted sums are secret-shared.</summary>
     internal const int NumberBits = 61;
 
-    /// <summary>The exclusive bound on a sum's magnitude, so that its sign can be recovered.</summary>
+    /// <summary>The exclusive upper bound on a sum's magnitude. Within this bound, the sum's sign can be recovered.</summary>
     internal const double SizeEnd = 1L << (NumberBits - 1);
 
     public PaillierPacking(int keyBits, int summands)

@@ -7,11 +7,13 @@ namespace FedActors.Core.Privacy;
 public sealed record PrivacyStanding(long Version, double Epsilon, double EpsilonNext);
 
 /// <summary>
-/// An entry of the privacy ledger, written before noise is drawn for a release. Because the entry is stored first, even an
-/// interrupted release is charged. An entry is never revoked.
+/// An entry in the privacy ledger. It is written before the noise for a release is drawn, so even an interrupted release is
+/// charged to the budget. An entry is never revoked.
 /// </summary>
 /// <param name="Version">The entry's position in the population's ledger, starting at 1 without gaps.</param>
-/// <param name="NoiseMultiplier">z: the noise's standard deviation divided by the sensitivity.</param>
-/// <param name="SamplingRate">q: the probability that a site takes part, as used for accounting.</param>
+/// <param name="NoiseMultiplier">The noise multiplier z: the noise's standard deviation divided by the sensitivity.</param>
+/// <param name="SamplingRate">
+/// The sampling rate q used for privacy accounting: the probability that a site takes part in the round.
+/// </param>
 public sealed record PrivacyDraw(
     string Population, long Version, string RunId, RoundNumber Round, int Attempt, Epoch Epoch, double NoiseMultiplier, double SamplingRate);

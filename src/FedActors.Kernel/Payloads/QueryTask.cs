@@ -1,9 +1,12 @@
 namespace FedActors.Core.Queries;
 
-/// <summary>The metadata of a task's query. The query itself is fetched like a model, by the task's digest.</summary>
+/// <summary>
+/// The metadata of a task's query. The query itself is downloaded in the same way as a model, using the digest in the task.
+/// </summary>
 /// <param name="QueryLength">The length of the packed query in float32 slots.</param>
 /// <param name="AnswerLength">
-/// The number of int64 values in the uploaded body. A masked body has one extra value, the tag.
+/// The number of int64 values in the uploaded answer. A masked answer has one extra value: a tag that identifies the masking
+/// keys.
 /// </param>
 /// <param name="Keys">
 /// The digest of the key list from which masks are derived; null if the keys are agreed during this attempt.
@@ -13,12 +16,12 @@ public sealed record QueryTask(int QueryLength, int AnswerLength, bool IsMasked,
     /// <summary>A description of the round, for progress displays.</summary>
     public string Purpose { get; init; } = "";
 
-    /// <summary>The number of values in the answer, without the tag.</summary>
+    /// <summary>The number of values in the answer, excluding the key tag of a masked answer.</summary>
     internal int SumLength => AnswerLength - (IsMasked ? 1 : 0);
 
     /// <summary>
-    /// Returns the tag that ends a masked body. The tag identifies the keys, because a body masked with other keys would
-    /// corrupt the sum.
+    /// Returns the tag that is appended to a masked answer to identify the masking keys. The tag is needed because an answer
+    /// masked with different keys would corrupt the sum.
     /// </summary>
     internal static long TagOf(Sha256Digest keys) => BitConverter.ToInt64(keys.ToArray());
 }

@@ -5,9 +5,9 @@ namespace FedActors.Core.Regions;
 /// The fixed-point scale for the region's updates. All regions use the same scale, so that their sums can be added.
 /// </param>
 /// <param name="ExamplesMax">
-/// The number of examples that the region announced. The region's sum must not claim more examples.
+/// The number of examples that the region reported. The example count of the region's sum must not exceed this number.
 /// </param>
 /// <param name="WeightMax">
-/// The total weight that the region announced. The weight of the region's sum must not exceed this value.
+/// The total weight that the region reported. The weight of the region's sum must not exceed this value.
 /// </param>
 public sealed record RegionOrder(FixedPointScale Scale, long ExamplesMax, long WeightMax);

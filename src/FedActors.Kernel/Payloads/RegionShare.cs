@@ -1,8 +1,8 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// The number of updates and the total weight in a region's sum. Both are also in the header of the sum's body, whose digest is
-/// signed.
+/// The number of updates and the total weight in a region's sum. Both values also appear in the header of the uploaded sum, so
+/// the signed digest covers them.
 /// </summary>
 /// <param name="Centres">The number of updates in the sum.</param>
 /// <param name="Weight">The total weight of those updates.</param>

@@ -6,7 +6,7 @@ namespace FedActors.Core.SecureAggregation;
 /// Encodes an update in the ring of integers modulo 2^32 or 2^64: each value is clamped to [-C, C], multiplied by the weight
 /// and 2^s, and rounded. The last element is the weight. The scale is chosen so that a sum over the cohort cannot overflow.
 /// </summary>
-/// <param name="ValueMax">C: the maximum magnitude of an element; positive and finite.</param>
+/// <param name="ValueMax">The clamping bound C: the maximum magnitude of a value; positive and finite.</param>
 /// <param name="NoiseMax">
 /// The headroom for one client's noise, in ring units. Larger noise is not clipped and may wrap around, which affects accuracy
 /// but never privacy.
@@ -20,7 +20,9 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
 
     private const int ChunkLength = 1024;
 
-    /// <summary>The exponent of the finest scale. The coarsest scale uses the negative of this exponent.</summary>
+    /// <summary>
+    /// The maximum scale exponent, which gives the finest resolution. The minimum exponent is the negative of this value.
+    /// </summary>
     public const int ExponentMax = 60;
 
     // The maximum magnitude of a scaled element, which must be exactly representable in float64 before it is rounded.
@@ -31,11 +33,9 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
     /// <summary>The maximum magnitude of one client's element, in ring units, without noise.</summary>
     public double TermSizeMax => Math.Ceiling((double)ValueMax * WeightMax * Math.ScaleB(1, Exponent));
 
-    /// <summary>Returns the finest encoding in which a sum over the cohort cannot overflow.</summary>
+    /// <summary>Returns the encoding with the highest resolution for which a sum over the cohort cannot overflow.</summary>
     /// <param name="noiseMax">The headroom for one client's noise, in ring units.</param>
-    /// <exception cref="ArgumentException">
-    /// No scale is coarse enough to avoid overflow and fine enough for the values.
-    /// </exception>
+    /// <exception cref="ArgumentException">No scale both avoids overflow and leaves enough resolution for the values.</exception>
     public static RingEncoding For(int ringBits, float valueMax, long weightMax, int cohort, long noiseMax = 0)
     {
         for (int exponent = ExponentMax; exponent >= -ExponentMax; exponent--)
@@ -61,7 +61,8 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
     }
 
     /// <summary>
-    /// Returns an error if the cohort could overflow the ring or an element has too few levels; otherwise null.
+    /// Returns an error if a sum over the cohort could overflow the ring, or if there are too few quantisation levels;
+    /// otherwise null.
     /// </summary>
     public SecAggException? Validate(int cohort)
     {
@@ -82,7 +83,8 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
     }
 
     /// <summary>
-    /// Like <see cref="Validate"/>, but also checks the slightly smaller prime field in which encrypted sums are shared.
+    /// Like <see cref="Validate"/>, but also checks for overflow of the slightly smaller prime field in which encrypted sums
+    /// are secret-shared.
     /// </summary>
     public SecAggException? ValidateField(int cohort) =>
         cohort * (TermSizeMax + NoiseMax + 1) < PaillierPacking.SizeEnd && cohort * (double)WeightMax < PaillierPacking.SizeEnd ? Validate(cohort) : new(

@@ -6,7 +6,7 @@ namespace FedActors.Core.Rounds;
 /// <param name="TrainLoss">The mean training loss, weighted by examples; null if only carried-over updates were accepted.</param>
 /// <param name="LocalLoss">
 /// The mean loss of the round's starting model on the sites' training examples, weighted by example count. For sites of equal
-/// size this is L = 1/N sum L_i. Null if no site measured the loss.
+/// size, this is the plain mean of the sites' losses. Null if no site measured the loss.
 /// </param>
 /// <param name="LocalAccuracy">
 /// The accuracy of the round's starting model over all the sites' training examples; null if it was not measured.
@@ -19,8 +19,8 @@ namespace FedActors.Core.Rounds;
 /// </param>
 /// <param name="UpdateNorm">The Euclidean norm of the difference between the new model and the old model.</param>
 /// <param name="LocalLossMedian">
-/// The unweighted upper median of the site losses that <paramref name="LocalLoss"/> averages. If at most half of the sites
-/// understate their loss, the median is at least the loss of one honest site. Null if no site measured the loss.
+/// The unweighted upper median of the per-site losses that make up <paramref name="LocalLoss"/>. If at most half of the sites
+/// understate their loss, the median is no lower than the loss of some honest site. Null if no site measured the loss.
 /// </param>
 public sealed record RoundMetrics(
     double? TrainLoss = null,
@@ -32,8 +32,8 @@ public sealed record RoundMetrics(
     double? LocalLossMedian = null)
 {
     /// <summary>
-    /// The value of the <c>run.best-by</c> metric: for the new model if the aggregator has test examples, otherwise the median
-    /// over sites for the round's starting model. Null if it was not measured.
+    /// The value of the <c>run.best-by</c> metric; null if it was not measured. If the aggregator has test examples, this is
+    /// the value for the new model. Otherwise it is the median of the sites' values for the round's starting model.
     /// </summary>
     public double? Measure { get; init; }
 

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Privacy;
 
 /// <summary>The differential privacy parameters in a round's plan.</summary>
-/// <param name="ClipNorm">C: the maximum norm of an update in the sum.</param>
+/// <param name="ClipNorm">The clip bound C: the maximum norm of an update in the sum.</param>
 /// <param name="SumMultiplier">The standard deviation of the noise on the sum, divided by the clip bound C.</param>
 /// <param name="CountNoise">
 /// The standard deviation of the noise on the count of unclipped updates; null if the clip bound is fixed.
@@ -21,7 +21,8 @@ public enum PrivacyMechanism
     Central,
 
     /// <summary>
-    /// Every site adds a share of the noise under secure aggregation, so only fully noised sums are ever visible.
+    /// Every site adds a share of the noise under secure aggregation, so the aggregator sees only sums that already contain all
+    /// the noise.
     /// </summary>
     Distributed,
 }

@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Policy;
 
-/// <summary>The description of a run that each task carries, so that a site can decide whether to take part.</summary>
+/// <summary>The description of a run that is included in each task, so that a site can decide whether to take part.</summary>
 /// <param name="UploadsMin">The minimum number of updates required to release a round's result.</param>
 /// <param name="Privacy">The run's differential privacy guarantee; null if there is none.</param>
 public sealed record RunTerms(
@@ -13,8 +13,8 @@ public sealed record RunTerms(
 }
 
 /// <summary>A run's differential privacy guarantee, as stated in a task.</summary>
-/// <param name="NoiseMultiplier">z: the noise's standard deviation divided by the sensitivity.</param>
-/// <param name="PopulationSize">n: the number of sites in the population.</param>
+/// <param name="NoiseMultiplier">The noise multiplier z: the noise's standard deviation divided by the sensitivity.</param>
+/// <param name="PopulationSize">The number of sites in the population.</param>
 public sealed record PrivacyTerms(
     PrivacyUnit Unit,
     PrivacyMechanism Mechanism,

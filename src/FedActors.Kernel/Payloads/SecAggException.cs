@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace FedActors.Core.SecureAggregation;
 
 /// <summary>
-/// A secure aggregation message or setting was refused. The exception gives the violated rule and the details. The refusing
-/// party has neither changed its state nor revealed anything.
+/// Thrown when a secure aggregation message or setting is refused. The exception names the violated rule and gives the details.
+/// The party that throws it has not changed its state or revealed anything.
 /// </summary>
 public sealed class SecAggException(SecAggRule rule, string found) : Exception($"secure aggregation, rule {rule}: {found}")
 {
@@ -19,15 +19,15 @@ public enum SecAggRule
 {
     Setting,
 
-    /// <summary>Sums could overflow the ring, or the ring is too coarse for the values.</summary>
+    /// <summary>Sums could overflow the ring, or the ring leaves too little resolution for the values.</summary>
     RingTooSmall,
     Threshold,
     WrongStage,
 
-    /// <summary>The message belongs to another run, round, attempt, model or setting, or to another cohort.</summary>
+    /// <summary>The message belongs to a different run, round, attempt, model, cohort or set of protocol parameters.</summary>
     ForeignMessage,
 
-    /// <summary>The slot is not allowed to send this message or to appear in it.</summary>
+    /// <summary>The message comes from, or refers to, a slot that is not allowed.</summary>
     UnknownSlot,
 
     /// <summary>A slot, key or share occurs twice.</summary>
@@ -47,7 +47,7 @@ public enum SecAggRule
     Survivors,
 
     /// <summary>
-    /// Both secrets of one client were requested, or a survivor's secret was requested as if the survivor had dropped out.
+    /// The server requested both secrets of one client, or requested a survivor's mask key as if that survivor had dropped out.
     /// </summary>
     BothSecrets,
 

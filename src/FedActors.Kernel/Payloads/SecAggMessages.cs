@@ -1,6 +1,9 @@
 namespace FedActors.Core.SecureAggregation;
 
-/// <summary>The aggregator's request in a stage of secure aggregation. The task itself is the request for stage 0.</summary>
+/// <summary>
+/// The aggregator's request in a stage of secure aggregation. Stage 0 has no such request, because the training task starts
+/// that stage.
+/// </summary>
 public abstract record SecAggAsk
 {
     private SecAggAsk()
@@ -9,25 +12,25 @@ public abstract record SecAggAsk
 
     public abstract SecAggStage Stage { get; }
 
-    /// <summary>Stage 1: the client shares its secrets with its neighbours in this cohort.</summary>
+    /// <summary>Stage 1: asks the client to send shares of its secrets to its neighbours in this cohort.</summary>
     public sealed record Share(NeighbourKeys Cohort, IReadOnlyList<byte[]> Certificates) : SecAggAsk
     {
         public override SecAggStage Stage => SecAggStage.Sharing;
     }
 
-    /// <summary>Stage 2: the client masks its update once training has finished.</summary>
+    /// <summary>Stage 2: asks the client to mask its update once training has finished.</summary>
     public sealed record Mask(ShareInbox Inbox) : SecAggAsk
     {
         public override SecAggStage Stage => SecAggStage.Masking;
     }
 
-    /// <summary>Stage 3: the client signs the survivor list.</summary>
+    /// <summary>Stage 3: asks the client to sign the survivor list.</summary>
     public sealed record Sign(SurvivorList Survivors) : SecAggAsk
     {
         public override SecAggStage Stage => SecAggStage.Signing;
     }
 
-    /// <summary>Stage 4: the client reveals secret shares.</summary>
+    /// <summary>Stage 4: asks the client to reveal secret shares.</summary>
     public sealed record Reveal(UnmaskRequest Request) : SecAggAsk
     {
         public override SecAggStage Stage => SecAggStage.Revealing;
@@ -87,7 +90,9 @@ public enum SecAggStage
 /// <summary>Stage 0, client to server: fresh public keys, signed with the identity of the site.</summary>
 /// <param name="MaskKey">The key-agreement key from which masks, or the tags of encrypted updates, are derived.</param>
 /// <param name="Signature">The site's signature over the protocol parameters, the slot and all keys.</param>
-/// <param name="SumKey">The client's Paillier key, under which sums are encrypted; null if it is not a key holder.</param>
+/// <param name="SumKey">
+/// The client's Paillier public key, under which sums are encrypted; null if the client is not a key holder.
+/// </param>
 public sealed record KeyAdvertisement(
     Sha256Digest Context, int Slot, AgreementPoint ShareKey, AgreementPoint MaskKey, byte[] Signature, PaillierPublicKey? SumKey = null);
 
@@ -99,7 +104,9 @@ public sealed record NeighbourKeys(Sha256Digest Context, IReadOnlyList<KeyAdvert
 
 /// <summary>Stage 1, client to server: the shares of the client's two secrets, encrypted for each neighbour.</summary>
 /// <param name="Cohort">The digest of the key list that the client received.</param>
-/// <param name="SelfMask">The digest of the client's self-mask secret, so that a wrong reconstruction is detected.</param>
+/// <param name="SelfMask">
+/// The digest of the client's self-mask secret, which is used to detect an incorrectly reconstructed secret.
+/// </param>
 /// <param name="Shares">One share per neighbour, in ascending slot order.</param>
 public sealed record SealedShares(
     Sha256Digest Context, Sha256Digest Cohort, int Slot, Sha256Digest SelfMask, IReadOnlyList<SealedShare> Shares);
@@ -108,7 +115,9 @@ public sealed record SealedShares(
 /// <param name="Shares">The shares, identified by sender, in ascending slot order.</param>
 public sealed record ShareInbox(Sha256Digest Context, IReadOnlyList<SealedShare> Shares);
 
-/// <summary>Stage 3, server to every survivor: the clients whose bodies are in the sum.</summary>
+/// <summary>
+/// Stage 3, server to every survivor: the list of survivors, that is, the clients whose updates are in the sum.
+/// </summary>
 /// <param name="Survivors">The slots in ascending order.</param>
 public sealed record SurvivorList(Sha256Digest Context, IReadOnlyList<int> Survivors);
 
@@ -130,7 +139,9 @@ public sealed record SurvivorSignature(Sha256Digest Context, int Slot, byte[] Si
 public sealed record UnmaskRequest(
     Sha256Digest Context, IReadOnlyList<int> Alive, IReadOnlyList<int> Dropped, IReadOnlyList<SurvivorSignature> Signatures, byte[]? Sum = null);
 
-/// <summary>Stage 4, client to server: the share of one secret for each requested neighbour.</summary>
+/// <summary>
+/// Stage 4, client to server: for each requested neighbour, a share of exactly one of that neighbour's two secrets.
+/// </summary>
 /// <param name="Alive">Shares of the survivors' self-masks.</param>
 /// <param name="Dropped">Shares of the mask keys of the clients that dropped out.</param>
 /// <param name="Sum">This client's decrypted share of the sum, eight bytes per element; null if updates are masked.</param>

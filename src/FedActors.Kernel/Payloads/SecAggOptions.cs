@@ -3,7 +3,7 @@ namespace FedActors.Core.SecureAggregation;
 /// <summary>A run's secure aggregation options.</summary>
 public sealed record SecAggOptions
 {
-    /// <summary>The ring width of masked bodies, in bits. An element takes four bytes, like a float32.</summary>
+    /// <summary>The width of each element of a masked update, in bits. An element takes four bytes, like a float32.</summary>
     public const int RingBits = 32;
 
     public SecAggKind Kind { get; init; } = SecAggKind.SecaggPlus;
@@ -20,11 +20,12 @@ public sealed record SecAggOptions
     /// <summary>The length of Paillier keys in bits. 2,048 bits give about 112 bits of security, and 3,072 give 128.</summary>
     public int KeyBits { get; init; } = PaillierPublicKey.BitsMin;
 
-    /// <summary>d: the update's dimension. The host sets it from the model.</summary>
+    /// <summary>The number of values in an update, d. The host sets it from the model.</summary>
     public int Dimension { get; init; }
 
     /// <summary>
-    /// The maximum weight of an update; further examples add no weight. Halving this limit leaves one more bit for the values.
+    /// The maximum weight of an update. Examples beyond this count do not increase the weight. Halving this limit gives the
+    /// values one more bit of precision.
     /// </summary>
     public long WeightMax { get; init; } = 1000;
 }
@@ -42,8 +43,8 @@ public enum SecAggKind
     SecaggPlus,
 
     /// <summary>
-    /// Updates are encrypted for several key holders in the cohort. A threshold number of the key holders decrypt the sum.
-    /// Suitable for small models.
+    /// Updates are encrypted for several key holders in the cohort. Decrypting the sum takes a threshold number of these key
+    /// holders. Suitable for small models.
     /// </summary>
     Paillier,
 }

@@ -36,7 +36,7 @@ public sealed record SecAggSetting
     /// <summary>The digest of the model that the updates are based on, as this party received it.</summary>
     public required Sha256Digest Model { get; init; }
 
-    /// <summary>d: the number of elements in the update, without the weight.</summary>
+    /// <summary>The number of values in the update, d, excluding the weight element.</summary>
     public required int Dimension { get; init; }
 
     public required RingEncoding Encoding { get; init; }
@@ -57,8 +57,8 @@ public sealed record SecAggSetting
     public required int SurvivorsMin { get; init; }
 
     /// <summary>
-    /// The maximum number of clients that may collude with the server. Up to this number, the server cannot get two different
-    /// survivor lists signed.
+    /// The maximum number of clients that may collude with the server. With at most this many colluders, the server cannot
+    /// collect enough signatures for two different survivor lists.
     /// </summary>
     public int ColludersMax { get; init; }
 
@@ -76,10 +76,13 @@ public sealed record SecAggSetting
     /// </summary>
     internal const int MetricSlotsMax = 2 * NamedMetrics.CountMax;
 
-    /// <summary>The number of elements per metric slot: the digits of the total, then the digits of the count.</summary>
+    /// <summary>
+    /// The number of vector elements per named metric. The metric's total and count are each split into 12-bit digits, with one
+    /// digit per element.
+    /// </summary>
     internal const int MetricSlotLength = 20;
 
-    /// <summary>The number of named metrics that can precede the update in the vector; 0 for none.</summary>
+    /// <summary>The number of slots reserved for named metrics in front of the update in a client's vector; 0 for none.</summary>
     public int MetricSlots { get; init; }
 
     internal int MetricElements => MetricSlots * MetricSlotLength;
@@ -105,7 +108,8 @@ public sealed record SecAggSetting
     /// <summary>The length of a client's upload in float32 slots.</summary>
     internal int BodyValues => IsMasked ? RingValues : BodyLength / sizeof(float);
 
-    // The maximum dimension, which leaves room for the clip flag, the metrics and the weight.
+    // The maximum number of values in an update. The limit leaves room in the vector for the clip flag, the metrics and the
+    // weight.
     private int DimensionMax => (ModelShape.DimensionMax / (Encoding.ElementLength / sizeof(float))) - 1_000_000;
 
     public int SumLength => checked(Packing.CiphersFor(Elements) * PaillierPublicKey.CipherLengthOf(KeyBits));
@@ -119,15 +123,17 @@ public sealed record SecAggSetting
     public PaillierPacking Packing => new(KeyBits, CohortMax);
 
     /// <summary>
-    /// The slots of the Paillier key holders, which rotate each round to spread the work. Empty if updates are masked.
+    /// The slots of the Paillier key holders. The role rotates among the slots each round to spread the work. Empty if updates
+    /// are masked.
     /// </summary>
     public IReadOnlyList<int> Holders => IsMasked ? []
         : [.. Enumerable.Range(0, Degree).Select(place => (int)((((long)Round.Value * Degree) + Attempt + place) % CohortMax))];
 
     /// <summary>Returns the number of survivors that must sign the same list before any client reveals shares.</summary>
     /// <remarks>
-    /// Any two such sets of signers overlap in more than ColludersMax clients, so they share an honest client, which signs only
-    /// once. Neighbours' signatures alone would not suffice, because the server could partition a sparse graph.
+    /// Any two sets of this many signers have more than ColludersMax clients in common. They therefore share an honest client,
+    /// and an honest client signs only one list. Signatures from neighbours alone would not suffice, because the server could
+    /// partition a sparse neighbour graph.
     /// </remarks>
     public int SignersMin(int advertised) => Math.Max(Threshold, ((advertised + ColludersMax) / 2) + 1);
 
@@ -195,7 +201,8 @@ public sealed record SecAggSetting
         Model.CopyTo(bytes);
         hash.AppendData(bytes);
 
-        // Unused optional fields are omitted, so that the digest for basic masking is the same as in older releases.
+        // Unused optional fields are omitted, so that runs without the optional features have the same digest as in older
+        // releases.
         long[] more = MetricSlots > 0 ? [KeyBits, CountsClip ? 1 : 0, MetricSlots] : IsMasked && !CountsClip ? [] : [KeyBits, CountsClip ? 1 : 0];
         foreach (long number in (long[])[Round.Value, Attempt, Dimension, Encoding.RingBits, BitConverter.SingleToInt32Bits(Encoding.ValueMax),
             Encoding.WeightMax, Encoding.Exponent, Encoding.NoiseMax, CohortMax, Degree, Threshold, SurvivorsMin, ColludersMax, .. more])

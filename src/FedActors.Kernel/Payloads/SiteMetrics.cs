@@ -13,7 +13,9 @@ public enum SiteMetrics
     Examples = 8,
     Steps = 16,
 
-    /// <summary>The loss of committed models and of the site's personal models on the site's held-out examples.</summary>
+    /// <summary>
+    /// The loss of committed models and of the site's personal models, measured on the site's held-out examples.
+    /// </summary>
     TestLoss = 32,
     TestAccuracy = 64,
 

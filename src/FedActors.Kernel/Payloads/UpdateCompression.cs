@@ -31,8 +31,8 @@ public sealed record UpdateCompression
     public bool Rotation { get; init; }
 
     /// <summary>
-    /// Whether a site adds the compression error to its next update. Values are then rounded to the nearest level instead of
-    /// stochastically.
+    /// Whether to use error feedback: a site adds the compression error of one update to its next update. Values are then
+    /// rounded to the nearest level instead of stochastically.
     /// </summary>
     public bool ErrorFeedback { get; init; }
 
@@ -41,13 +41,17 @@ public sealed record UpdateCompression
     /// </summary>
     public int BlockSize { get; init; } = 256;
 
-    /// <summary>Whether all values are sent as floating-point numbers of any width, in the model's own tensor layout.</summary>
+    /// <summary>
+    /// Whether updates keep the model's tensor layout, that is, every value is sent as a floating-point number (of any width).
+    /// </summary>
     public bool IsPlain => TopShare == 1 && !HasLevels;
 
     /// <summary>Whether updates are sent uncompressed.</summary>
     public bool IsNone => IsPlain && Values == ValueCode.Float32;
 
-    /// <summary>The value encoding of updates that are sent in the model's own tensor layout.</summary>
+    /// <summary>
+    /// The encoding of values in an update that keeps the model's tensor layout; float32 if the update is sparse or quantised.
+    /// </summary>
     public ValueCode PlainValues => IsPlain ? Values : ValueCode.Float32;
 
     /// <summary>Whether values are quantised to levels, with one scale per block.</summary>

@@ -2,7 +2,7 @@ namespace FedActors.Core.Queries;
 
 /// <summary>
 /// Caches large arrays by length for reuse. Training boosted trees takes hundreds of queries with only a few distinct answer
-/// lengths, and the page faults of a new array would cost more than filling the array. Not thread-safe.
+/// lengths. Allocating a new array each time would cost more in page faults than filling the array does. Not thread-safe.
 /// </summary>
 internal sealed class ArrayCache<T>
     where T : unmanaged

@@ -1,10 +1,10 @@
 namespace FedActors.Core.Queries;
 
-/// <summary>The site's side of a computation. The same query always gets the same answer.</summary>
+/// <summary>Answers a computation's queries at a site. The same query always produces the same answer.</summary>
 internal interface IQueryAnswerer
 {
     /// <returns>The answer. The next call may overwrite it.</returns>
-    /// <exception cref="QueryRefusedException">The site's rules do not allow the answer.</exception>
+    /// <exception cref="QueryRefusedException">The site's rules do not allow this query to be answered.</exception>
     long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation);
 }
 

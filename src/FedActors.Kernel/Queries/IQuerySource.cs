@@ -35,7 +35,8 @@ internal interface IQuerySource
     byte[] Checkpoint(byte[] state) => state;
 
     /// <summary>
-    /// Loads a checkpoint. Returns the stored state, and whether later rounds may have been committed without a checkpoint.
+    /// Loads a checkpoint. Returns the stored state, and a flag that is true if rounds may have been committed after this
+    /// checkpoint.
     /// </summary>
     (byte[] State, bool MayLag) Restore(byte[] checkpoint) => (checkpoint, false);
 

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// Packs queries, states and results as flat models, so that they are stored, fetched and audited like models. The format is
-/// the byte count, then the bytes, padded with zeros.
+/// Packs queries, states and results into one-dimensional model vectors, so that they can be stored, fetched and audited like
+/// models. The format is the byte count, followed by the bytes and zero padding.
 /// </summary>
 internal static class QueryBlob
 {
@@ -20,7 +20,10 @@ internal static class QueryBlob
     /// </summary>
     public const string RegionRecordKind = "region-query";
 
-    /// <summary>Whether the record refers to a computation's blobs instead of models.</summary>
+    /// <summary>
+    /// Whether the record belongs to a computation, so that its digests refer to packed queries, states or results instead of
+    /// models.
+    /// </summary>
     public static bool IsOfComputation(RoundRecord record) => record.Strategy is RecordKind or RegionRecordKind;
 
     /// <summary>

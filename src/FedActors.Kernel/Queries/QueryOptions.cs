@@ -21,7 +21,7 @@ internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMaske
                 + "derive the other's answer from the sum. Add a site, or set aggregation.encryption = none."
         : null;
 
-    /// <summary>Returns the query metadata that is sent in tasks before key agreement.</summary>
+    /// <summary>Returns the metadata for the given query, as sent in tasks before the masking keys have been agreed.</summary>
     public QueryTask TaskOf(Query query) =>
         new(QueryBlob.LengthFor(query.Body.Length), query.AnswerLength + (IsMasked ? 1 : 0), IsMasked, Keys: null)
         {

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Queries;
 
-/// <summary>The round rules of a computation. The computation ends when a record refers to its result.</summary>
+/// <summary>The round rules for a computation. The computation ends when a committed record refers to the final result.</summary>
 internal sealed class QueryRules(RoundOptions options, bool isRegion) : RoundRules(options)
 {
     public override RoundRecord Describe(

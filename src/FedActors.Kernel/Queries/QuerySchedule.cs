@@ -8,8 +8,8 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
 {
     private const string PolicyRefusal = "policy: ";
 
-    // The reason with which a site declines a task from a leader that has been replaced. Such a stale leader must not end the
-    // run.
+    // The refusal reason that a site sends when it receives a task from a stale leader. A stale leader must not end the run
+    // because of this refusal.
     private const string ChainRefusal = "policy: chain";
 
     private ClientId[] _reported = [];
@@ -19,7 +19,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
     // The query for the round after the open one. It takes effect when the open round is committed.
     private QueryTask? _next;
 
-    // The plan of the last committed round, if the next round may reuse that round's keys.
+    // The plan of the last committed round, kept if the next round may reuse that round's masking keys.
     private RoundPlan? _keyed;
 
     /// <summary>The query of the next round.</summary>
@@ -67,7 +67,8 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         (Query, _keyed, _failures) = (_next, plan.Slots.Count > 0 ? plan : _keyed, 0);
 
     /// <summary>
-    /// Handles a failed attempt. A disconnected site does not count as a failure: the next attempt starts when it reconnects.
+    /// Handles a failed attempt. If a site disconnected, the attempt is not counted as a failure, and the next attempt starts
+    /// when the site reconnects.
     /// </summary>
     public override void OnFailed(Instant now, RoundMachine failed)
     {

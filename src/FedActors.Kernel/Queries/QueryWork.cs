@@ -2,7 +2,7 @@ namespace FedActors.Core.Queries;
 
 /// <summary>A site's work in a computation. Each int64 of the answer occupies two float32 elements of the update.</summary>
 /// <param name="isMaskedLater">
-/// Whether the answer is masked before it leaves the site, so that the unmasked answer needs no digest.
+/// Whether the answer will be masked before it leaves the site. If so, no digest of the unmasked answer is needed.
 /// </param>
 internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = false) : ISiteWork
 {
@@ -20,7 +20,7 @@ internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = fa
             {
                 ReadOnlySpan<float> answer = MemoryMarshal.Cast<long, float>(answerer.Answer(QueryBlob.Unpack(model), cancellation));
 
-                // A cancelled task must not overwrite the next task's update.
+                // Stop here if the task was cancelled, so that it cannot overwrite the next task's update.
                 cancellation.ThrowIfCancellationRequested();
                 float[] values = _updates.Take(answer.Length);
                 answer.CopyTo(values);

@@ -29,8 +29,8 @@ public sealed class SeededRandom
     }
 
     /// <summary>
-    /// Returns a stream's first <see cref="NextDouble"/> without allocating the stream. Use this method if millions of streams
-    /// each supply one number.
+    /// Returns the first <see cref="NextDouble"/> value of a stream without allocating the stream. Use this method if only one
+    /// number is needed from each of millions of streams.
     /// </summary>
     /// <param name="seed">The random seed. All parameters have the same meaning as in the constructor.</param>
     public static double FirstDouble(ulong seed, int round, int slot, RandomPurpose purpose)
@@ -192,7 +192,7 @@ public sealed class SeededRandom
 
     private static double ToDouble(ulong bits) => (bits >> 11) * (1.0 / (1UL << 53));
 
-    /// <summary>Stored inline to save an allocation, because a simulation opens millions of streams.</summary>
+    /// <summary>The block is stored inline to save an allocation, because a simulation creates millions of streams.</summary>
     [InlineArray(Length)]
     private struct Block
     {

@@ -5,14 +5,14 @@ namespace FedActors.Core.Rounds;
 /// <param name="Examples">The number of local examples that the update was trained on.</param>
 /// <param name="Weight">The update's integer weight in the sum.</param>
 /// <param name="Body">SHA-256 of the update.</param>
-/// <param name="Loss">The loss that the site reported, if selection uses losses; otherwise null.</param>
+/// <param name="Loss">The loss that the site reported. Null unless cohort selection uses losses.</param>
 /// <param name="Took">
-/// The time from sending the task to receiving the update, if selection uses durations and the task was sent only once;
-/// otherwise null.
+/// The time from sending the task to receiving the update. Null unless cohort selection uses durations and the task was sent
+/// only once.
 /// </param>
 /// <param name="HandedIn">
-/// The model version that the update was trained for, if the update was deferred until it could be masked together with other
-/// updates; otherwise null.
+/// The model version that the update was trained for. Set only if the update was deferred so that it could be masked together
+/// with other updates; otherwise null.
 /// </param>
 public sealed record AcceptedUpdate(
     TaskKey Key,

@@ -3,7 +3,7 @@ namespace FedActors.Core.Rounds;
 /// <summary>The result of appending a record to the journal.</summary>
 public enum CommitOutcome
 {
-    /// <summary>The record is durable. This includes the case in which the same record was already stored.</summary>
+    /// <summary>The record is durable. This is also the result if an identical record was already stored.</summary>
     Committed,
 
     /// <summary>

@@ -14,8 +14,8 @@ internal static class ReceiptJson
     /// </summary>
     public const int BytesMax = 32 * 1024;
 
-    // The format versions of a round's receipt list. Format 1 repeats each certificate in every round. Countersigned receipts
-    // are versioned separately.
+    // The format versions of a round's receipt list. Format 1 stores the full certificates in every round. Countersigned
+    // receipts have their own format version.
     private const int RoundFormatWithCertificates = 1, RoundFormat = 2;
 
     public static byte[] Write(CountersignedReceipt receipt) => JsonSerializer.SerializeToUtf8Bytes(
@@ -25,8 +25,8 @@ internal static class ReceiptJson
         RecordTypes.Default.CountersignedText);
 
     /// <summary>
-    /// Serialises a round's receipts. Each certificate is replaced by its digest, because certificates would double the size
-    /// and are the same in every round.
+    /// Serialises a round's receipts. Each certificate is replaced by its digest, because the certificates are the same in
+    /// every round and would double the size of the output.
     /// </summary>
     public static byte[] Write(IReadOnlyList<SignedReceipt> receipts) => JsonSerializer.SerializeToUtf8Bytes(
         new RoundText<Sha256Digest>(RoundFormat, [.. receipts.Select(receipt => ReceiptText<Sha256Digest>.Of(receipt, receipt.Receipt.Certificate))]),

@@ -10,7 +10,7 @@ namespace FedActors.Core.Rounds;
 public sealed record RegisteredRun(
     string RunId, Sha256Digest Configuration, string Settings, Sha256Digest InitialModel, RunWish Wish, DateTimeOffset CreatedAt)
 {
-    /// <summary>Whether a seed node has led the run and created its initial model.</summary>
+    /// <summary>Whether the run has started, that is, a seed node has become its leader and created its initial model.</summary>
     public bool HasBegun => InitialModel != default;
 
     /// <summary>The digest of the complete initial model, if the run trains only some tensors; null if it trains all.</summary>

@@ -10,8 +10,8 @@ public sealed record RoundRecord
     public const int FormatLast = 2;
 
     /// <summary>
-    /// The record's format. In format 1 the hash covers only the JSON; in format 2 it covers <see cref="Link"/>, the round and
-    /// the next model.
+    /// The record's format version. In format 1, the record's hash is computed from the JSON alone. In format 2, it is computed
+    /// from <see cref="Link"/>, the round number and the next model's digest.
     /// </summary>
     public int Format { get; init; } = FormatLast;
 
@@ -73,11 +73,14 @@ public sealed record RoundRecord
     /// <summary>Slots whose update failed validation.</summary>
     public required IReadOnlyList<int> Refused { get; init; }
 
-    /// <summary>Slots that were given less work than the others, in ascending order.</summary>
+    /// <summary>The slots that were given less training work than the others, in ascending order.</summary>
     [JsonIgnore]
     public IReadOnlyList<SizedSlot> Sized { get; init; } = [];
 
-    /// <summary>Omitted if all slots were given the same work, which keeps the JSON compatible with older records.</summary>
+    /// <summary>
+    /// The serialised form of the list of reduced slots. It is omitted if all slots were given the same work, which keeps the
+    /// JSON compatible with older records.
+    /// </summary>
     [JsonInclude, JsonPropertyName("sized")]
     internal IReadOnlyList<SizedSlot>? SizedOrNone { get => Sized.Count > 0 ? Sized : null; init => Sized = value ?? []; }
 
@@ -112,8 +115,8 @@ public sealed record RoundRecord
     public Sha256Digest Hash => HashOf(OwnLink);
 
     /// <summary>
-    /// Cached, because serialising a large cohort takes milliseconds and the journal, the state machine and the nodes all need
-    /// the hash.
+    /// The link is cached, because serialising a record with a large cohort takes milliseconds, and the journal, the state
+    /// machine and the nodes all need the hash.
     /// </summary>
     private RecordLink OwnLink =>
         _link.Of(this) ?? _link.Keep(this, new RecordLink(Previous, Sha256Digest.Of(RoundRecordJson.Write(this))));
