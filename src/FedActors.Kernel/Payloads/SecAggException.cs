@@ -47,7 +47,8 @@ public enum SecAggRule
     Survivors,
 
     /// <summary>
-    /// The server requested both secrets of one client, or requested a survivor's mask key as if that survivor had dropped out.
+    /// The request contradicts the signed survivor list: it treats a survivor as dropped, or a dropped client as a survivor.
+    /// Answering it could reveal both secrets of that client.
     /// </summary>
     BothSecrets,
 

@@ -1,6 +1,8 @@
 namespace FedActors.Core.Edges;
 
-/// <summary>Stores committed rounds. The journal, not the aggregator, enforces who may commit.</summary>
+/// <summary>
+/// Stores the records of committed rounds. The journal, not the aggregator, enforces that only the current leader can commit.
+/// </summary>
 public interface IRoundJournal
 {
     /// <summary>
@@ -24,7 +26,7 @@ public interface IRoundJournal
 
 /// <summary>
 /// Stores a region's last closed round before the region's sum is sent to the parent run. After a failover, the new leader
-/// commits that round unchanged if the parent run reports that the sum was counted.
+/// commits the stored round unchanged if the parent run reports that it counted the sum.
 /// </summary>
 public interface IClosedRounds
 {
@@ -38,7 +40,10 @@ public interface IClosedRounds
     RoundRecord? Find(string runId);
 }
 
-/// <summary>An append-only store of the privacy cost of each release, by population.</summary>
+/// <summary>
+/// The privacy ledger: an append-only store that records, for each population, the privacy cost of every noisy result that is
+/// released.
+/// </summary>
 public interface IPrivacyLedgerStore
 {
     /// <summary>
@@ -78,8 +83,8 @@ public interface IRunRegistry
     /// </summary>
     /// <param name="run">The run with its new configuration. The run's desired state does not change.</param>
     /// <returns>
-    /// The run's stored entry. The entry keeps the old configuration if a round is committed or another seed node is the
-    /// leader.
+    /// The run's stored entry. The entry keeps the old configuration if a round has already been committed or another seed node
+    /// is the leader.
     /// </returns>
     RegisteredRun Correct(RegisteredRun run, SeedIncarnation holder, Epoch epoch);
 
@@ -122,9 +127,9 @@ public interface ISiteRegistry
 public interface ILeaseStore
 {
     /// <summary>
-    /// Acquires the lease if it is free, has expired, or is held at the epoch that the claim may take over. Renews the lease if
-    /// the claimant already holds it. A renewal keeps the epoch. Every other acquisition gets a higher epoch, which fences all
-    /// earlier epochs, even if the claimant was the previous holder.
+    /// Acquires the lease if it is free, has expired, or is held at the epoch that the claim asks to take over. Renews the
+    /// lease if the claimant already holds it. A renewal keeps the epoch. Every other acquisition gets a higher epoch, which
+    /// fences all earlier epochs, even if the claimant was the previous holder.
     /// </summary>
     /// <returns>The lease after the claim. <see cref="LeaseView.IsHeldBy"/> shows whether the claim succeeded.</returns>
     LeaseView Claim(LeaseClaim claim);

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The late updates from earlier rounds that are added to this round. Their total weight is limited to the capacity of the sum
-/// that the cohort does not need.
+/// The late updates from earlier rounds that are added to this round. Their total weight is limited to the weight capacity that
+/// remains after reserving enough for this round's cohort.
 /// </summary>
 internal sealed class CarriedUpdates
 {
@@ -17,12 +17,13 @@ internal sealed class CarriedUpdates
     {
         (_round, _setting) = (round, setting);
 
-        // The cohort's maximum weight is reserved, so that late updates never displace the selected clients.
+        // Reserve capacity for the cohort's maximum total weight, so that late updates never displace the selected clients'
+        // updates.
         _room = round.Plan.Scale.WeightTotalMax - round.Plan.Slots.Sum(slot => setting.WeightOf(slot.ExamplesMax));
     }
 
     /// <summary>
-    /// The carried-over updates in the sum, ordered by their original rounds. The list is complete once no update is still
+    /// The carried-over updates in the sum, ordered by their original rounds. The list is incomplete while any update is still
     /// being added.
     /// </summary>
     public IReadOnlyList<AcceptedUpdate> Counted => [.. _updates
@@ -54,7 +55,8 @@ internal sealed class CarriedUpdates
         _updates.Exists(update => update.Client == client && (body is null || update.Body == body));
 
     /// <summary>
-    /// The updates that a failed attempt passes on to the next attempt: those already counted and those still being added.
+    /// The updates that are passed on to the next attempt if this attempt fails: the updates already counted and the updates
+    /// still being added.
     /// </summary>
     public IEnumerable<LateUpdate> Left => _updates.Select(update => _offers[update.Key]).Select(
         offer => new LateUpdate(
@@ -105,7 +107,8 @@ internal sealed class CarriedUpdates
         var answer = new ClientMessage.Answer(order.Key, outcome, isMissing ? null : result.Detail);
         _round.Emit(new RoundEffect.Send(order.Client, incarnation, answer));
 
-        // Report neither a missing body, which is not a final outcome, nor an update already reported by a failed attempt.
+        // Do not report a missing body, because that is not a final outcome. Also do not report an update that an earlier,
+        // failed attempt has already reported.
         if (!isMissing && !(isCounted && _offers[order.Key].WasCounted))
         {
             Report(order.Key, order.Client, isCounted, result.Detail, isVersion);

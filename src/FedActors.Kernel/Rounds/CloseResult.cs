@@ -20,7 +20,9 @@ public sealed record CloseResult(
     Sha256Digest NextModel, Sha256Digest SumDigest, double UpdateNorm, Evaluation? Evaluation, double? NextClipNorm = null, Sha256Digest? ServerVectors = null,
     double? Measure = null)
 {
-    /// <summary>The unmasked sum of the sites' <c>MetricDigits</c>; null if there is none.</summary>
+    /// <summary>
+    /// The unmasked sums of the sites' encoded metrics (see <c>MetricDigits</c>); null if the updates contained no metrics.
+    /// </summary>
     internal long[]? MetricSums { get; init; }
 
     /// <summary>The query of a computation's next round; null for training and after the last round.</summary>

@@ -20,8 +20,8 @@ public sealed record FoldOrder(RoundNumber Into, int Attempt, TaskKey Key, Clien
     public bool IsRegion { get; init; }
 
     /// <summary>
-    /// Whether the update was trained for an earlier attempt or round. The client may have started another task, so the body is
-    /// kept until this attempt is committed, and is carried into the next attempt if this one fails.
+    /// Whether the update was trained for an earlier attempt or round. The client may have started another task since then, so
+    /// the body is kept until this attempt is committed, and is passed to the next attempt if this one fails.
     /// </summary>
     public bool IsCarried => Key.Round != Into || Key.Attempt != Attempt;
 }

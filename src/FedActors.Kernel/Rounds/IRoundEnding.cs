@@ -1,6 +1,9 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>A scheduling extension point that ends a round whose next model is not computed by this aggregator.</summary>
+/// <summary>
+/// An extension point through which a schedule ends a round whose next model is computed elsewhere, such as by a region's
+/// parent run.
+/// </summary>
 internal interface IRoundEnding
 {
     /// <summary>
@@ -9,7 +12,8 @@ internal interface IRoundEnding
     ClosedRound? Closed { get; }
 
     /// <summary>
-    /// Called when the sum is complete. Returns <see cref="RoundEffect.Close"/>, or an effect that must precede it.
+    /// Called when the sum is complete. Returns the next effect: either <see cref="RoundEffect.Close"/>, or an effect that must
+    /// be performed before closing.
     /// </summary>
     RoundEffect Close(RoundMachine round);
 

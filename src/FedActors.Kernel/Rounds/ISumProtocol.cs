@@ -9,15 +9,17 @@ internal interface ISumProtocol
     /// <summary>Returns the reason why a cohort of the given size cannot be summed, or null if it can.</summary>
     string? ValidateCohort(int cohort, double clipNorm);
 
-    /// <summary>Adds the protocol's parameters to the plan of a plain round.</summary>
+    /// <summary>Adds the protocol's parameters to a round plan that was built for a plain sum.</summary>
     /// <param name="clipNorm">The round's clip bound, if the protocol adapts it.</param>
     /// <param name="capabilitiesOf">Returns a client's capabilities; null if clients send no metrics in this round.</param>
     RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf);
 
-    /// <summary>Creates the protocol's limits that apply across the rounds of a run.</summary>
+    /// <summary>Creates the object that enforces the protocol's limits across the rounds of a run.</summary>
     SumLimits CreateLimits() => new();
 
-    /// <summary>Creates the protocol's side-effect-free logic for one attempt, which the round's state machine drives.</summary>
+    /// <summary>
+    /// Creates the protocol's logic for one attempt. The logic has no side effects and is driven by the round's state machine.
+    /// </summary>
     ISumSteps CreateSteps(RoundMachine round);
 
     /// <summary>Creates the component that does the protocol's computation and storage for a whole run.</summary>
@@ -45,7 +47,10 @@ internal interface ISumSteps
     /// <summary>Called after the tasks have been sent.</summary>
     void Begin() { }
 
-    /// <summary>Handles an input that the round does not recognise: a client's reply, a timer or the result of a step.</summary>
+    /// <summary>
+    /// Handles an input that the round's state machine does not recognise: a client's reply, a timer or the result of a
+    /// protocol step.
+    /// </summary>
     void Step(RoundInput input) { }
 
     /// <summary>Repeats unanswered requests.</summary>
@@ -71,8 +76,8 @@ internal interface ISumSteps
 }
 
 /// <summary>
-/// A sum protocol's accumulator, together with its other computation and storage. Methods are called one at a time, off the
-/// actor's thread.
+/// The part of a sum protocol that accumulates updates and does the protocol's other computation and storage. Methods are
+/// called one at a time, off the actor's thread.
 /// </summary>
 internal interface ISumWork
 {
@@ -95,7 +100,8 @@ internal interface ISumWork
     IClosedSum Total();
 
     /// <summary>
-    /// Prepares <see cref="Total"/> for release. Returns the next round's clip bound, if the protocol adapts it.
+    /// Prepares <see cref="Total"/> to be released, for example by adding privacy noise. Returns the next round's clip bound,
+    /// if the protocol adapts it.
     /// </summary>
     double? Release(RoundPlan plan) => null;
 

@@ -1,17 +1,20 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The weights and bounds of an aggregation method, from which a round chooses a scale at which the sum cannot overflow.
+/// Supplies an aggregation method's update weights and value bounds. A round uses them to choose a fixed-point scale at which
+/// the sum cannot overflow.
 /// </summary>
 public interface IUpdateWeighting
 {
-    /// <summary>The method's name in records.</summary>
+    /// <summary>The aggregation method's name, as written to round records.</summary>
     string Name { get; }
 
-    /// <summary>The names of the scalars at the end of an update, which have a separate bound.</summary>
+    /// <summary>
+    /// The names of the scalars that the method appends to each update. These scalars have their own magnitude limit.
+    /// </summary>
     IReadOnlyList<string> SharedNumbers { get; }
 
-    /// <summary>The maximum magnitude of the shared scalars.</summary>
+    /// <summary>The maximum magnitude of the scalars that are appended to each update.</summary>
     double SharedNumberMax { get; }
 
     /// <summary>The integer weight of an update in the sum.</summary>

@@ -2,7 +2,7 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>One selected client in a round's plan.</summary>
 /// <param name="ExamplesMax">
-/// The number of examples that the client announced. The client's update must not claim more examples.
+/// The number of examples that the client reported. The example count in the client's update must not exceed this number.
 /// </param>
 /// <param name="Local">This client's training settings if it is given less work than the others; otherwise null.</param>
 /// <param name="Budget">This client's time limit for training; null for no limit.</param>
@@ -10,7 +10,7 @@ namespace FedActors.Core.Rounds;
 /// <param name="LastCounted">
 /// The last committed round that includes an update from this client; null if the client does not need this information.
 /// </param>
-/// <param name="Region">The number and weights of the region's sites; null for a single site.</param>
+/// <param name="Region">The number of sites in the region and their weights; null for a single site.</param>
 public readonly record struct PlannedSlot(
     ClientId Client, Incarnation Incarnation, long ExamplesMax, LocalTraining? Local = null, SlotBudget? Budget = null,
     DeferredUpdate? Deferred = null,
@@ -28,8 +28,8 @@ public readonly record struct PlannedSlot(
     };
 
     /// <summary>
-    /// Returns a copy of the slot for a client that has restarted. A region keeps its example limit, because not all its sites
-    /// may have reconnected to its new leader yet.
+    /// Returns a copy of the slot for a client that has restarted. A region keeps its previous example limit, because some of
+    /// its sites may not have reconnected to the region's new leader yet.
     /// </summary>
     internal PlannedSlot Restarted(Incarnation incarnation, long examples) => this with
     {

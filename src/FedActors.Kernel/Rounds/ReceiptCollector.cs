@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// Collects the receipts of one attempt. The receipts are validated with the updates, covered by the record's Merkle root, and
-/// returned to the sites countersigned.
+/// Collects the receipts of one attempt. Each receipt is validated with its update, included in the record's Merkle tree, then
+/// countersigned and returned to its site.
 /// </summary>
 internal sealed class ReceiptCollector(string runId, ReceiptDemand demand)
 {

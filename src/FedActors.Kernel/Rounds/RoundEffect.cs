@@ -15,7 +15,7 @@ public abstract record RoundEffect
 
     /// <summary>Start an empty sum for this attempt, discarding the sum of any earlier attempt.</summary>
     /// <param name="Centres">
-    /// The number of site updates in each slot's masked body, if some slots are regions; otherwise null.
+    /// For each slot, the number of site updates that its masked body combines. Null unless some slots are regions.
     /// </param>
     public sealed record OpenSum(
         RoundNumber Round, int Attempt, FixedPointScale Scale, RoundPrivacy? Privacy = null, MaskedTask? Masked = null,
@@ -71,7 +71,8 @@ public abstract record RoundEffect
     public abstract record SumStep : RoundEffect
     {
         /// <summary>
-        /// The round number if this step accesses a store, so that a failure is reported as a store failure; otherwise null.
+        /// If this step accesses a store, the round number under which a failure is reported as a store failure; otherwise
+        /// null.
         /// </summary>
         internal virtual RoundNumber? StoreRound => null;
     }
@@ -104,8 +105,8 @@ public abstract record RoundEffect
     internal abstract record Notice : RoundEffect;
 
     /// <summary>
-    /// Work that the schedule requests from the run's aggregation. It shares one FIFO queue with adding updates and committing
-    /// rounds.
+    /// Work that the schedule requests from the run's aggregation. Jobs run in FIFO order, in the same queue as the work of
+    /// adding updates and committing rounds.
     /// </summary>
     internal abstract record Job : RoundEffect
     {

@@ -74,15 +74,18 @@ public abstract record RoundInput
     public sealed record ModelTaken(Sha256Digest Model, string? Trouble) : RoundInput;
 
     /// <summary>
-    /// An input for the round's <c>IRoundEnding</c>, if the schedule has set one. The round only forwards the input.
+    /// An input for the round's <c>IRoundEnding</c>, if the schedule has set one. The round's state machine only forwards the
+    /// input.
     /// </summary>
     public abstract record ForEnding : RoundInput;
 
-    /// <summary>The region's closed round was stored and its sum sent to the parent run, unless the store write failed.</summary>
+    /// <summary>
+    /// The result of storing a region's closed round. If the write succeeded, the region's sum has been sent to the parent run.
+    /// </summary>
     /// <param name="Outcome">Whether the closed round is durable.</param>
     public sealed record HandedUp(CommitOutcome Outcome) : ForEnding;
 
-    /// <summary>The parent run has advanced, and its new model is the result of the region's round.</summary>
+    /// <summary>The parent run has produced its next model, which also becomes the result of the region's round.</summary>
     public sealed record NextGiven(Sha256Digest Model) : ForEnding;
 
     /// <summary>Abandon the attempt.</summary>

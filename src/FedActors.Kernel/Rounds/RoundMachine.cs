@@ -2,7 +2,7 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>
 /// The state machine for one attempt at a round: send tasks to the cohort, accept updates until enough have arrived or the
-/// deadline passes, close, and commit. Start reading at <see cref="Begin"/>. The machine is pure, with no clock, socket or
+/// deadline passes, close, and commit. The entry point is <see cref="Begin"/>. The machine is pure, with no clock, socket or
 /// randomness; the host performs the effects that it emits.
 /// </summary>
 public sealed class RoundMachine
@@ -212,8 +212,8 @@ public sealed class RoundMachine
             {
                 case SlotOutcome.Asked when isAtWork: Slots.SetTraining(slot); break;
                 case SlotOutcome.Asked when isRestarted || input.IsBack: Ask(slot); break;
-                // The client acknowledged the task but has since declined or lost it, and no message about the change has
-                // arrived.
+                // The client acknowledged the task but is no longer working on it. It has declined or lost the task without
+                // this round being notified, so resend the task.
                 case SlotOutcome.Training when !isAtWork: Ask(slot); break;
             }
         }
@@ -236,7 +236,10 @@ public sealed class RoundMachine
 
     // 2. Validate updates and add them to the sum.
 
-    /// <summary>Checks the update's sender, uniqueness and weight. The body is validated when it is added to the sum.</summary>
+    /// <summary>
+    /// Checks that the update comes from the expected sender, is not a duplicate and has a valid weight. The body is validated
+    /// later, when it is added to the sum.
+    /// </summary>
     private void OnUpdateReady(RoundInput.UpdateReady input)
     {
         if (!Plan.Has(input.Key, input.Client, input.Incarnation))
@@ -516,8 +519,8 @@ public sealed class RoundMachine
 
     /// <summary>
     /// Handles a write that the store did not confirm, either because this aggregator is fenced or because the outcome is
-    /// unknown. In the latter case the write is retried indefinitely, because a new attempt would need the same store and would
-    /// discard the updates.
+    /// unknown. An unknown outcome is retried indefinitely: starting a new attempt would discard the updates and would still
+    /// depend on the same store.
     /// </summary>
     internal void OnNotStored(CommitOutcome outcome)
     {
@@ -541,7 +544,7 @@ public sealed class RoundMachine
         }
     }
 
-    // Ending an attempt without a result.
+    // Methods that end an attempt without a result.
 
     internal void Fail(string reason)
     {

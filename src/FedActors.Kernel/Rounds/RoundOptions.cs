@@ -2,12 +2,11 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>
 /// The kernel's settings for a run: the number of rounds, the participants and the timeouts. A derived record adds the settings
-/// for a specific kind of work, and selects implementations of the extension points by overriding the virtual members at the
-/// end.
+/// for a specific kind of run, such as training, and customises the kernel by overriding the virtual members declared last.
 /// </summary>
 public record RoundOptions
 {
-    // .NET timers cannot exceed 49 days.
+    // The upper limit for all timeouts, because .NET timers cannot exceed 49 days.
     private static readonly TimeSpan WaitMax = TimeSpan.FromDays(40);
 
     /// <summary>The run's name in the journal.</summary>
@@ -25,7 +24,7 @@ public record RoundOptions
     public required int RoundsMax { get; init; }
 
     /// <summary>
-    /// m: the target number of updates per round. The round closes as soon as this many updates have been added.
+    /// The target number of updates per round, m. The round closes as soon as this many updates have been added.
     /// </summary>
     public required int CohortSize { get; init; }
 
@@ -54,7 +53,7 @@ public record RoundOptions
     public VersionOptions? Versions { get; init; }
 
     /// <summary>
-    /// The maximum staleness, in rounds or versions, at which an update still counts; 0 if late updates are refused.
+    /// The maximum age, in rounds or model versions, at which a late update is still counted; 0 if late updates are refused.
     /// </summary>
     public int LatenessMax => Versions is not null && !HidesUpdates ? Versions.StalenessMax
         : Late == LateUpdatePolicy.Carry ? StalenessMax : 0;
@@ -109,7 +108,7 @@ public record RoundOptions
     /// </summary>
     public TimeSpan? TimeBudget { get; init; }
 
-    /// <summary>R: the maximum magnitude of a value in an update. It determines the range of the exact sum.</summary>
+    /// <summary>The maximum magnitude of a value in an update, R. It determines the range of the fixed-point sum.</summary>
     public double UpdateValueMax { get; init; } = 1024;
 
     /// <summary>The maximum example count used to compute a site's weight; below 2^29.</summary>
@@ -121,7 +120,7 @@ public record RoundOptions
     /// <summary>Whether sites send signed receipts with their updates.</summary>
     public ReceiptDemand Receipts { get; init; }
 
-    /// <summary>N: the total number of sites, connected or not; 0 if unknown.</summary>
+    /// <summary>The total number of sites, connected or not; 0 if unknown.</summary>
     public int Population { get; init; }
 
     /// <summary>The training settings in every task. The kernel only forwards them.</summary>
@@ -142,8 +141,8 @@ public record RoundOptions
     // Extension points for derived records. The defaults give plain sums and the same task for every site.
 
     /// <summary>
-    /// Whether each task includes the last round in which the site's update was counted. Sites that keep state between rounds
-    /// need this.
+    /// Whether each task includes the number of the last round in which the site's update was counted. Sites that keep state
+    /// between rounds need this number.
     /// </summary>
     public virtual bool TellsLastCounted => false;
 
@@ -156,12 +155,12 @@ public record RoundOptions
     /// <summary>The bound on the norm of an update in the first round; 0 for none.</summary>
     internal virtual double ClipNorm => 0;
 
-    /// <summary>The weight of an update without any staleness discount in an asynchronous run.</summary>
+    /// <summary>In an asynchronous run, the weight of an update before any staleness discount is applied.</summary>
     internal virtual long FullWeight => VersionOptions.FullWeight;
 
     /// <summary>
-    /// Whether the first round waits briefly for all <see cref="Population"/> sites to join, because the run has only one
-    /// round.
+    /// Whether the first round waits briefly for all <see cref="Population"/> sites to join. Used by evaluation runs, which
+    /// have only one round.
     /// </summary>
     internal virtual bool WaitsForPopulation => false;
 
@@ -171,7 +170,7 @@ public record RoundOptions
     /// <summary>Whether a region sends the sum of its sites' updates. If false, a region acts as a single site.</summary>
     internal virtual bool TakesRegionSums => Versions is null && Late == LateUpdatePolicy.Refuse;
 
-    /// <summary>Creates the rules that the state machines use for this kind of work.</summary>
+    /// <summary>Creates the round rules for this kind of run.</summary>
     internal virtual RoundRules CreateRules() => new(this);
 
     /// <summary>The weight of an update that is on time.</summary>

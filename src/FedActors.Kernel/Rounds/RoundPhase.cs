@@ -15,8 +15,8 @@ public enum RoundPhase
     Unmasking,
 
     /// <summary>
-    /// The aggregator is writing to the privacy ledger before noise is drawn, or confirming its leadership before the sum is
-    /// unmasked.
+    /// The aggregator is waiting for the store: either to record the privacy cost before noise is drawn, or to confirm its
+    /// leadership before the sum is unmasked.
     /// </summary>
     Charging,
 

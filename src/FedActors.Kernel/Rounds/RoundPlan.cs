@@ -50,7 +50,9 @@ public sealed record RoundPlan
     /// <summary>The digest of the keys that mask the answers to a query; null until key agreement has finished.</summary>
     internal Sha256Digest? Keys { get; init; }
 
-    /// <summary>How the schedule ends this round; null if the aggregator computes the next model from the sum.</summary>
+    /// <summary>
+    /// The schedule's custom logic for ending this round; null if the aggregator computes the next model from the sum.
+    /// </summary>
     internal IRoundEnding? Ending { get; init; }
 
     /// <summary>The random seed of the tasks; null to use the run's random seed.</summary>

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The side-effect-free rules that the state machines use for a run's kind of work. By default, all members get the same task,
-/// records contain no metrics, and the run ends after its last round. The computation itself is done by an <c>IAggregation</c>.
+/// The side-effect-free rules that adapt the state machines to a kind of run, such as training or a computation. By default,
+/// all members get the same task, records contain no metrics, and the run ends after its last round. The actual work is done by
+/// an <c>IAggregation</c>.
 /// </summary>
 internal class RoundRules(RoundOptions options)
 {
@@ -31,7 +32,7 @@ internal class RoundRules(RoundOptions options)
     {
     }
 
-    /// <summary>Adds the metrics for this kind of work to the record of a closed round.</summary>
+    /// <summary>Adds the metrics that are specific to this kind of run to the record of a closed round.</summary>
     /// <param name="notes">
     /// The metadata of the updates in <see cref="RoundRecord.Accepted"/>, in the same order (late updates first).
     /// </param>

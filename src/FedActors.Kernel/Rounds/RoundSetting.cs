@@ -15,8 +15,8 @@ public sealed record RoundSetting(
     public RoundNumber Committed { get; init; }
 
     /// <summary>
-    /// The digests needed to compute the last committed record's hash, which are sent to nodes; null before the first round and
-    /// for format 1 records.
+    /// The digests that are sent to nodes so that they can compute the last committed record's hash; null before the first
+    /// round and for records in format 1.
     /// </summary>
     public RecordLink? Link { get; init; }
 
@@ -26,7 +26,9 @@ public sealed record RoundSetting(
     /// <summary>The bound on an update's norm in this round; the sum protocol may adapt it.</summary>
     public double ClipNorm { get; init; } = Options.ClipNorm;
 
-    /// <summary>One instance serves the whole run, because it may keep state between rounds.</summary>
+    /// <summary>
+    /// The round rules. A single instance is used for the whole run, because the rules may keep state between rounds.
+    /// </summary>
     internal RoundRules Rules { get; } = Options.CreateRules();
 
     /// <summary>Returns the state and settings for the round that follows the given committed record.</summary>

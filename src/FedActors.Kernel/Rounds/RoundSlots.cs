@@ -35,8 +35,8 @@ internal sealed class RoundSlots
     public Instant Now { get; set; }
 
     /// <summary>
-    /// Returns the durations of the tasks that were assigned only once. A reassigned task is excluded, because its update may
-    /// have been finished much earlier.
+    /// Returns the durations of the tasks that were sent only once. A task that was resent is excluded, because the client may
+    /// have finished its update long before.
     /// </summary>
     public IEnumerable<SlotTime> Times(bool isOverdue)
     {
@@ -68,8 +68,8 @@ internal sealed class RoundSlots
     public long WeightOf(int slot) => _slots[slot].Weight;
 
     /// <summary>
-    /// Returns the answer to an update offered for a slot that is no longer open. Returns null while the slot's update is being
-    /// added, because the answer is sent when the addition completes.
+    /// Returns the answer to an update that is offered for a slot that is no longer open. Returns null while the slot's update
+    /// is still being added to the sum, because the answer is sent once it has been added.
     /// </summary>
     public (UpdateAnswer Outcome, string? Detail)? AnswerOf(int slot, Sha256Digest offered) => _slots[slot].Outcome switch
     {
@@ -155,7 +155,7 @@ internal sealed class RoundSlots
         IEnumerable<string> counts = _slots.GroupBy(slot => slot.Outcome).OrderBy(group => group.Key)
             .Select(group => $"{group.Count()} {Word(group.Key)}");
         int declined = Array.FindIndex(_slots, slot => slot.Outcome is SlotOutcome.Declined or SlotOutcome.Refused && slot.Detail is not null);
-        // If privacy relies on secret sampling, the message must not reveal which sites were sampled.
+        // If the privacy guarantee relies on the sample being secret, the message must not reveal which sites were sampled.
         bool isSecret = plan.Privacy?.Mechanism == PrivacyMechanism.Central;
         string first = declined < 0 ? "" : $" First reason given{(isSecret ? "" : $", by {plan.Slots[declined].Client}")}: {_slots[declined].Detail}";
         string late = Array.Exists(_slots, slot => slot.Outcome == SlotOutcome.Straggler)

@@ -20,7 +20,7 @@ public abstract record RunEvent
     /// <param name="Reason">A description of what the member lacks.</param>
     public sealed record MemberUnfit(ClientId Client, Incarnation Incarnation, string Reason) : RunEvent;
 
-    /// <summary>A member announced zero examples, and is not selected until it announces at least one.</summary>
+    /// <summary>A member reported that it has no examples. It is not selected until it reports at least one.</summary>
     /// <param name="Reason">The reason why the member is not selected; null if the member has examples again.</param>
     public sealed record MemberEmpty(ClientId Client, string? Reason) : RunEvent;
 

@@ -17,7 +17,7 @@ public abstract record RunInput
     /// <param name="Wish">The run's current desired state.</param>
     /// <param name="Privacy">The state of the population's privacy budget; null if the run has no client-level privacy.</param>
     /// <param name="Recent">
-    /// The recent committed records whose late updates may still count; null if late updates are refused.
+    /// The records of the recent rounds for which late updates may still be counted; null if late updates are refused.
     /// </param>
     /// <param name="Known">
     /// The sites' participation history from the committed rounds; null for a new run or if the history is not needed.
@@ -26,7 +26,10 @@ public abstract record RunInput
         Epoch Epoch, Sha256Digest Model, RoundRecord? Last, Instant? Began = null, RunWish Wish = RunWish.Run, PrivacyStanding? Privacy = null,
         IReadOnlyList<RoundRecord>? Recent = null, ParticipationBook? Known = null) : RunInput
     {
-        /// <summary>The last round that any aggregator closed and stored ahead of its commit; null if there is none.</summary>
+        /// <summary>
+        /// The last round that was closed and stored before its next model was known, by this or an earlier aggregator; null if
+        /// there is none.
+        /// </summary>
         internal ClosedRound? Closed { get; init; }
 
         /// <summary>The query of a computation's next round; null for training.</summary>
@@ -40,7 +43,8 @@ public abstract record RunInput
     public sealed record SessionLost(ClientId Client, Incarnation Incarnation) : RunInput;
 
     /// <summary>
-    /// Registers members 0 to count-1 at once. Simulations use this input instead of sending up to a million heartbeats.
+    /// Registers all members with numbers 0 to count - 1 in one step. Simulations use this input instead of sending up to a
+    /// million heartbeats.
     /// </summary>
     public sealed record Population(int Count, Func<ClientId, long> ExamplesOf) : RunInput;
 

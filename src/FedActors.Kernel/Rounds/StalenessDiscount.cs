@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// s(staleness) in (0, 1]: the factor applied to the weight of an update that started from an older model version.
+/// The staleness discount: a factor in (0, 1] that is applied to the weight of an update trained from an older model version.
 /// </summary>
 /// <remarks>
 /// C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated optimization", 2019, section 5.2: constant, polynomial and hinge

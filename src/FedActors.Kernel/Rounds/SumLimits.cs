@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The limits that a sum protocol places on cohort sizes, members and further rounds. The run's state machine notifies this
-/// object of relevant events. A plain sum has no limits.
+/// The limits that a sum protocol places on cohort sizes, on which members can be selected, and on whether more rounds may
+/// start. The run's state machine notifies this object of relevant events. A plain sum has no limits.
 /// </summary>
 internal class SumLimits
 {
@@ -22,7 +22,7 @@ internal class SumLimits
     {
     }
 
-    /// <summary>Called for every round input, even if the input's round has ended.</summary>
+    /// <summary>Called for every input to a round, even if that round has already ended.</summary>
     public virtual void OnRoundInput(RoundInput input)
     {
     }

@@ -14,7 +14,9 @@ internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
 
     public bool HasQuorum => Counted >= round.Plan.UploadsMin;
 
-    /// <summary>Whether the buffer has room for another update, including updates that are still being added.</summary>
+    /// <summary>
+    /// Whether the buffer has room for another update. Updates that are still being added count as occupying the buffer.
+    /// </summary>
     public bool HasRoom => Counted + round.Folding < round.Plan.UploadsWanted;
 
     public void Invite(IReadOnlyList<PlannedSlot> invited)
@@ -43,8 +45,8 @@ internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
     }
 
     /// <summary>
-    /// Restarts the deadline if the buffer is below its quorum, because the deadline applies to the buffer and not to any
-    /// client. Returns true if the deadline was restarted.
+    /// Restarts the deadline if the buffer holds fewer updates than the quorum. In an asynchronous run, the deadline limits the
+    /// wait for a full buffer, not any client's task. Returns true if the deadline was restarted.
     /// </summary>
     public bool ExtendDeadline()
     {

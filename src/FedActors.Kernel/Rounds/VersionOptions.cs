@@ -15,7 +15,7 @@ public sealed record VersionOptions
     /// <summary>The weight of an undiscounted update: the largest power of two that is a valid weight.</summary>
     public const long FullWeight = 1L << 28;
 
-    /// <summary>K: the number of updates per version; at least 1. The sum is always divided by K.</summary>
+    /// <summary>The number of updates per model version, K; at least 1. The sum is always divided by K.</summary>
     public int BufferSize { get; init; } = 10;
 
     /// <summary>How staleness reduces an update's weight.</summary>
@@ -26,11 +26,11 @@ public sealed record VersionOptions
 
     /// <summary>
     /// Whether to use FedAsync: sites send whole models instead of differences, and the server mixes each into the global model
-    /// as x = (1 - a) x + a x_new.
+    /// as x = (1 - a) x + a x_new, where a is the mixing weight.
     /// </summary>
     public bool Mixes { get; init; }
 
-    /// <summary>alpha in (0, 1]: the mixing weight of an update with zero staleness; 1 in FedBuff.</summary>
+    /// <summary>The mixing weight (alpha) of an update with zero staleness, in (0, 1]. It is 1 in FedBuff.</summary>
     public double MixingRate { get; init; } = 1;
 
     /// <summary>Returns the integer weight of an update with the given staleness; at least 1.</summary>

@@ -14,7 +14,9 @@ internal sealed class Assignments(Roster roster)
         _last[client] = (round, attempt);
     }
 
-    /// <summary>Records that a member reports working on an earlier attempt, possibly for a previous aggregator.</summary>
+    /// <summary>
+    /// Records that a member is still working on a task from an earlier attempt, which a previous aggregator may have sent.
+    /// </summary>
     /// <returns>False if the member was given a newer task while its heartbeat was in transit.</returns>
     public bool Resume(ClientId client, TaskKey working)
     {

@@ -44,7 +44,8 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
             : [];
         if (idle.Length > 0)
         {
-            // Pass the number of members invited so far, so that each random draw within one version is different.
+            // Include the number of members invited so far in the draw number, so that each random draw for the same model
+            // version gives a different result.
             Invite(round,
                 Run.Cohorts.Draw(Run.Setting, idle, Math.Min(missing, idle.Length), Run.Attempt + round.Plan.Slots.Count), now);
         }
@@ -55,8 +56,8 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
     }
 
     /// <summary>
-    /// Reassigns the same task to a member that is already working on the open version, so that the member can continue
-    /// training after a failover.
+    /// If a newly joined member is already training from the current model version, invites it to that version, so that it can
+    /// continue training after a failover.
     /// </summary>
     public override void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew)
     {
@@ -68,8 +69,8 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
     }
 
     /// <summary>
-    /// The buffer is still below its quorum. Busy members may never finish, so stop counting them towards the concurrency
-    /// limit.
+    /// Called if the buffer is still below its quorum at the deadline. Busy members may never finish, so they no longer count
+    /// towards the concurrency limit.
     /// </summary>
     public override void OnDeadline()
     {

@@ -3,8 +3,8 @@ namespace FedActors.Core.Runs;
 /// <summary>Selects the members for a round, using their history from the committed rounds.</summary>
 internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members, SumLimits limits)
 {
-    // Empty unless RoundOptions.KeepsBook is set or some members are regions, because a new leader must read the whole journal
-    // to rebuild this history.
+    // The sites' participation history. It is kept only if RoundOptions.KeepsBook is set or some members are regions, because
+    // rebuilding it requires a new leader to read the whole journal.
     private ParticipationBook _book = new();
     private bool _isBookComplete;
 
@@ -30,8 +30,8 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
             var client = new ClientId(cohort[slot]);
             RegionSize? region = members.RegionOf(client);
 
-            // A region always receives its last counted round, because the region's own record states whether its sum was
-            // counted.
+            // A region's task always includes the region's last counted round, because the region records in its own journal
+            // whether its sum was counted.
             bool isTold = setting.Options.TellsLastCounted || (_isBookComplete && region is not null);
             PlannedSlot planned = RoundPlanner.SlotOf(members.Roster, client) with
             {
@@ -56,7 +56,8 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
         });
 
     /// <summary>
-    /// Selects members that are expected to accept the task. Members that would decline are used only to fill up the cohort.
+    /// Selects a cohort, preferring members that are expected to accept the task. Members that would decline are selected only
+    /// if there are too few others.
     /// </summary>
     private int[] DrawWillingFirst(RoundSetting setting, ReadOnlySpan<int> available, int count, int attempt)
     {

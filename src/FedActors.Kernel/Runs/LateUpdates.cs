@@ -11,7 +11,10 @@ internal sealed class LateUpdates(RoundOptions options)
     private readonly PastRounds _past = new(options.LatenessMax > 0 ? options.LatenessMax + FailedAttemptsKept : 2);
     private readonly List<LateUpdate> _waiting = [];
 
-    /// <summary>Records an attempt that has ended. Returns the attempt whose updates are now too late, if any.</summary>
+    /// <summary>
+    /// Records an attempt that has ended. Returns the attempt for which updates can no longer be counted from now on, or null
+    /// if there is none.
+    /// </summary>
     public PastAttempt? Remember(RoundMachine ended)
     {
         var attempt = new PastAttempt(ended.Plan.Round, ended.Plan.Attempt, ended.Plan.Slots);
@@ -20,7 +23,7 @@ internal sealed class LateUpdates(RoundOptions options)
     }
 
     /// <summary>
-    /// Records a round that another aggregator committed, so that late updates for that round may still count and none counts
+    /// Records a round that another aggregator committed, so that late updates for that round can still be counted, but never
     /// twice.
     /// </summary>
     public void Recall(RoundRecord record) => _past.Recall(record);
@@ -73,9 +76,9 @@ internal sealed class LateUpdates(RoundOptions options)
         open is { Phase: RoundPhase.Collecting, HasRoom: true } && !IsOf(open, late.Key);
 
     /// <summary>
-    /// Queues a late update for the next round. The queue is limited to one round's number of slots, because senders repeat
-    /// their offers. Updates counted by a failed attempt are not offered again, so they are always queued; the capacity of that
-    /// attempt's sum limits their number.
+    /// Queues a late update for the next round. The queue holds at most as many updates as a round has slots; an update that
+    /// does not fit is not lost, because its sender offers it again. An update that a failed attempt had counted is always
+    /// queued, because it will not be offered again. The capacity of that attempt's sum limits the number of such updates.
     /// </summary>
     public void Wait(LateUpdate late)
     {
