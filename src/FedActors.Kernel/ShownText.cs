@@ -21,7 +21,8 @@ internal static class ShownText
             end = next;
         }
 
-        // One text element can be arbitrarily long, because it may have any number of combining marks.
+        // The first text element may exceed the limit on its own, because it can have any number of combining marks. In that
+        // case, cut between code points.
         end = end > 0 ? end : char.IsHighSurrogate(text[lengthMax - 1]) ? lengthMax - 1 : lengthMax;
         return text[..end] + ending;
     }

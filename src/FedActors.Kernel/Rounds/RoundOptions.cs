@@ -6,7 +6,7 @@ namespace FedActors.Core.Rounds;
 /// </summary>
 public record RoundOptions
 {
-    // The upper limit for all timeouts, because .NET timers cannot exceed 49 days.
+    // The upper limit for duration settings, because .NET timers cannot exceed 49 days.
     private static readonly TimeSpan WaitMax = TimeSpan.FromDays(40);
 
     /// <summary>The run's name in the journal.</summary>

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// The most recent attempts, kept so that a repeated or late update gets a consistent answer and never counts twice. The
-/// history is bounded: the oldest attempt is evicted first, and its updates are then too late.
+/// The most recent attempts at rounds, kept so that a repeated or late update gets a consistent answer and is never counted
+/// twice. The history is bounded: the oldest attempt is evicted first, and updates for an evicted attempt are refused as too
+/// late.
 /// </summary>
 internal sealed class PastRounds(int attemptsMax)
 {
@@ -70,7 +71,7 @@ internal sealed class PastRounds(int attemptsMax)
             bool isOwn = update.Key.Round == record.Round && update.Key.Attempt == record.Attempt;
             var taken = new TakenUpdate(update.Body, isOwn ? UpdateAnswer.Counted : UpdateAnswer.CountedLate);
 
-            // Record the update in every attempt at the round, because one attempt may be evicted before the others.
+            // Record the update in every attempt of the same round, because one attempt may be evicted before the others.
             foreach (PastAttempt past in _attempts)
             {
                 if (past.Round == update.Key.Round)

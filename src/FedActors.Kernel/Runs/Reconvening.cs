@@ -1,8 +1,9 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// Tracks the wait for the last committed round's cohort after a failover. Members reconnect within a second or two, each with
-/// its finished update. Starting a round with only the first members to reconnect would waste the other members' work.
+/// After a failover, tracks the wait for the last committed round's cohort to reconnect. Members reconnect within a second or
+/// two, each with its finished update. Starting a round with only the first members to reconnect would waste the other members'
+/// work.
 /// </summary>
 /// <param name="Cohort">The last committed round's cohort.</param>
 /// <param name="Until">The time at which the run stops waiting for missing members.</param>

@@ -18,7 +18,8 @@ internal static class RoundPlanner
 
         if (options.Late == LateUpdatePolicy.Carry)
         {
-            // Double the weight capacity to make room for carried-over updates. Updates that do not fit are refused as late.
+            // Double the total weight that the sum can hold, to make room for carried-over updates. Updates that still do not
+            // fit are refused as late.
             weightMax = Math.Max(weightMax, setting.WeightOf(Math.Max(1, options.ExamplesMax >> 8)));
             weightTotal = Math.Max(2 * weightTotal, weightMax);
         }

@@ -2,7 +2,7 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>
 /// The state machine for a whole run: it tracks members, starts one round after another, retries failed rounds and ends the
-/// run. Start reading at <see cref="Step"/>. It is pure, like the <see cref="RoundMachine"/> that it drives. The run's
+/// run. The entry point is <see cref="Step"/>. It is pure, like the <see cref="RoundMachine"/> that it drives. The run's
 /// <see cref="Schedule"/> decides when a round starts and which members take part.
 /// </summary>
 public sealed class RunMachine
@@ -62,7 +62,7 @@ public sealed class RunMachine
     /// <summary>Digest of the model that the next round starts from.</summary>
     internal Sha256Digest Model { get; set; }
 
-    /// <summary>The number of attempts started so far for the next round to be committed.</summary>
+    /// <summary>The number of attempts started so far for the round that follows the last committed one.</summary>
     internal int Attempt { get; private set; }
 
     internal bool IsPaused { get; private set; }
@@ -200,7 +200,7 @@ public sealed class RunMachine
         }
     }
 
-    // Starting the run, or resuming it after the journal's last record.
+    // Methods that start the run, or resume it after the journal's last record.
 
     private void OnStart(Instant now, RunInput.Start start)
     {
@@ -231,7 +231,8 @@ public sealed class RunMachine
     }
 
     /// <summary>
-    /// Restores state after a failover. Updates meant for an earlier aggregator may still count, but never twice.
+    /// Restores state after a failover. Updates that were trained for an earlier aggregator may still be counted, but never
+    /// twice.
     /// </summary>
     private void TakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {
@@ -248,7 +249,7 @@ public sealed class RunMachine
         StopIfFinished(last);
     }
 
-    // Starting a round.
+    // Methods that start a round.
 
     private void StopOrStartRound(Instant now)
     {
@@ -293,8 +294,8 @@ public sealed class RunMachine
     }
 
     /// <summary>
-    /// Reports that the run is waiting for members. The event is raised only once, so the reported number of required members
-    /// must satisfy every constraint.
+    /// Reports that the run is waiting for members. The event is raised only once, so it states the number of members needed to
+    /// satisfy all constraints, not just the first unmet one.
     /// </summary>
     internal void ReportWaiting(int available)
     {
@@ -314,7 +315,8 @@ public sealed class RunMachine
         Effects.Add(new RoundEffect.Report(new RunEvent.WaitingForMembers(present, needed)));
     }
 
-    // Routing updates. An update that the open round does not accept is late: it is queued for the next round or refused.
+    // Methods that route updates. An update that the open round does not accept is late, and is either queued for the next
+    // round or refused.
 
     internal void StepRound(Instant now, RoundInput input)
     {
@@ -349,7 +351,8 @@ public sealed class RunMachine
 
     private void OnLate(LateUpdate late, Instant now)
     {
-        // Mark the sender as free. Otherwise the next round and the sender could wait for each other indefinitely.
+        // Mark the sender as free. Otherwise the run could deadlock, with the next round waiting for a free member and the
+        // sender waiting for that round to answer its update.
         if (!late.WasCounted && !_schedule.IsBusyUntilAnswered)
         {
             Roster.SetBusy(late.Client, Round?.Awaits(late.Client) == true);
@@ -357,7 +360,8 @@ public sealed class RunMachine
 
         if (Round?.IsFolding(late.Client, late.Note.Body) == true)
         {
-            // The answer is sent once the update has been added, and the body is needed until then.
+            // The update is still being added to the sum. The answer is sent when that completes, and the body is needed until
+            // then.
             return;
         }
 
@@ -388,7 +392,7 @@ public sealed class RunMachine
     private void Answer(LateUpdate late, UpdateAnswer outcome, string? detail) =>
         Effects.Add(new RoundEffect.Send(late.Client, late.Incarnation, new ClientMessage.Answer(late.Key, outcome, detail)));
 
-    // Ending a round, and retrying it if it failed.
+    // Methods that end a round, and retry it if it failed.
 
     private void OnRoundEnded(Instant now, RoundMachine ended)
     {
@@ -430,8 +434,8 @@ public sealed class RunMachine
     }
 
     /// <summary>
-    /// Records task durations. In a retry or in the first round after a failover, already finished updates arrive immediately,
-    /// so only tasks that missed the deadline are recorded.
+    /// Records task durations. In a retry or in the first round after a failover, updates that were finished earlier arrive
+    /// immediately and would distort the durations, so only tasks that missed the deadline are recorded.
     /// </summary>
     private void LearnTimes(RoundMachine ended)
     {
@@ -475,7 +479,7 @@ public sealed class RunMachine
         }
     }
 
-    // Membership changes.
+    // Methods that handle membership changes.
 
     private void OnPopulation(Instant now, RunInput.Population population)
     {
@@ -496,8 +500,8 @@ public sealed class RunMachine
         bool isNew = outcome != JoinOutcome.StillHere;
         StepRound(now, new RoundInput.Greeted(client, incarnation, hello.Examples, hello.Working, IsBack: isNew || wasAway));
 
-        // A member is busy if the round is waiting for its update. A member without a task is free, even if it is a straggler
-        // whose task was lost.
+        // A member is busy if the round is waiting for its update. A member that reports no task is free, even if it is a
+        // straggler that has lost its task.
         bool isAwaited = Round?.Awaits(client) == true || HasLateTask(client, hello.Working);
         if (isAwaited || isNew || hello.Working is null)
         {
@@ -579,12 +583,12 @@ public sealed class RunMachine
     }
 
     /// <summary>
-    /// Whether an upload from the given client is still needed, either by the open round or by the next attempt, which will not
-    /// receive a new offer.
+    /// Whether an upload from the given client is still needed, either by the open round or by the next attempt. In the latter
+    /// case, the client will not offer the update again.
     /// </summary>
     private bool Holds(ClientId client) => Round?.Holds(client) == true || _late.Holds(client);
 
-    // Pausing, resuming and ending the run.
+    // Methods that pause, resume and end the run.
 
     private void OnDesiredState(RunWish desired)
     {
@@ -603,8 +607,8 @@ public sealed class RunMachine
         (Setting, _hasReportedWaiting) = (Setting with { Options = change.ApplyTo(Options).Validated() }, false);
 
     /// <summary>
-    /// Steps down without notifying the clients. The next aggregator sends the same tasks, and the clients answer with their
-    /// finished updates.
+    /// Steps down without notifying the clients. The next aggregator resends the same tasks, and the clients answer with the
+    /// updates that they have already finished.
     /// </summary>
     private void OnStepDown(string reason)
     {
@@ -619,8 +623,8 @@ public sealed class RunMachine
     {
         if (Round is { Phase: RoundPhase.Committing } && _stopReason is null)
         {
-            // The journal may already have the record, and the run's result must state which rounds are committed. Wait for the
-            // commit, unless this is a second stop request.
+            // A commit is in progress and may already have reached the journal. Wait for it, so that the run's result lists the
+            // committed rounds correctly. A second stop request does not wait.
             _stopReason = reason;
             return;
         }

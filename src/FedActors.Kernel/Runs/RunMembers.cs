@@ -21,15 +21,13 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
 
     public Roster Roster { get; } = new();
 
-    /// <summary>
-    /// The number of heartbeats and member losses so far, which lets a region detect when its size may have changed.
-    /// </summary>
+    /// <summary>A counter of heartbeats and lost members. A region uses it to detect that its size may have changed.</summary>
     public long Changes { get; private set; }
 
     /// <summary>Returns the member's reported capabilities, or null if the member has not reported valid capabilities.</summary>
     public Capabilities? CapabilitiesOf(ClientId client) => _capabilities.GetValueOrDefault(client);
 
-    /// <summary>Returns the number and weights of a region's sites, or null if the member is a single site.</summary>
+    /// <summary>Returns the number of sites in a region and their weights, or null if the member is a single site.</summary>
     public RegionSize? RegionOf(ClientId client) => _regions.GetValueOrDefault(client);
 
     public bool HasRegions => _regions.Count > 0;
@@ -157,7 +155,8 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
     {
         if (now - _silenceDue is var standstill && standstill > StandstillMin)
         {
-            // This process was suspended, so the members' messages from that time are still queued.
+            // This process was suspended, so messages that the members sent in the meantime are still queued. Do not count the
+            // suspension as silence.
             Roster.Excuse(standstill, now);
         }
 

@@ -1,9 +1,9 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// The scheduling extension point: decides when a round starts and which members take part. <see cref="RunMachine"/> does
-/// everything else and calls these methods; only <see cref="StartRound"/> has no default. Like the state machine, a schedule
-/// must have no side effects.
+/// The scheduling extension point, which decides when a round starts and which members take part. <see cref="RunMachine"/>
+/// calls these methods and does everything else. Only <see cref="StartRound"/> must be overridden. Like the state machine, a
+/// schedule must have no side effects.
 /// </summary>
 internal abstract class Schedule(RunMachine run)
 {
@@ -25,7 +25,9 @@ internal abstract class Schedule(RunMachine run)
     /// </summary>
     public abstract void StartRound(Instant now);
 
-    /// <summary>Called when this aggregator takes over a run from another aggregator, after the given record.</summary>
+    /// <summary>
+    /// Called when this aggregator takes over a run from another aggregator and resumes after the given record.
+    /// </summary>
     public virtual void OnTakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {
     }
@@ -60,7 +62,10 @@ internal abstract class Schedule(RunMachine run)
     {
     }
 
-    /// <summary>Called after every input, once any ended round has been handled and before the next one may start.</summary>
+    /// <summary>
+    /// Called after every input. At that point, a round that has ended has been handled, and the next round has not started
+    /// yet.
+    /// </summary>
     public virtual void OnStepEnded(Instant now)
     {
     }

@@ -16,8 +16,8 @@ public interface ICohortSampler
 public sealed record CohortDraw(ulong Seed, RoundNumber Round, int Attempt)
 {
     /// <summary>
-    /// Each site's history from the committed rounds. The history is kept only for the selection methods in
-    /// <see cref="SelectionOptions.Learns"/>; for other methods, reading this property throws.
+    /// Each site's participation history from the committed rounds. The history is kept only if
+    /// <see cref="SelectionOptions.Learns"/> is true; otherwise, reading this property throws.
     /// </summary>
     [AllowNull]
     public ParticipationBook Known

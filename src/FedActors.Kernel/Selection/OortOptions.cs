@@ -2,7 +2,10 @@ namespace FedActors.Core.Selection;
 
 public sealed record OortOptions
 {
-    /// <summary>epsilon: the fraction of the first cohort that is reserved for unexplored sites, in [0, 1].</summary>
+    /// <summary>
+    /// The exploration factor (epsilon in the Oort paper): the fraction of the first cohort that is reserved for sites that
+    /// have not been tried yet, in [0, 1].
+    /// </summary>
     public double Exploration { get; init; } = 0.9;
 
     /// <summary>The factor by which the exploration fraction decays each round, in (0, 1].</summary>
@@ -10,19 +13,27 @@ public sealed record OortOptions
 
     public double ExplorationMin { get; init; } = 0.2;
 
-    /// <summary>The initial fraction of explored sites that count as fast enough, in (0, 1].</summary>
+    /// <summary>The initial fraction of the previously tried sites that Oort treats as fast enough, in (0, 1].</summary>
     public double InTime { get; init; } = 0.3;
 
-    /// <summary>alpha: the utility of a site that is k times too slow is divided by k^alpha. Zero disables the penalty.</summary>
+    /// <summary>
+    /// The straggler penalty (alpha in the Oort paper): the utility of a site that is k times too slow is divided by k^alpha.
+    /// Zero disables the penalty.
+    /// </summary>
     public double SlowPenalty { get; init; } = 2;
 
-    /// <summary>W: the number of rounds over which the pacer compares utility; at least 1.</summary>
+    /// <summary>The number of rounds over which Oort's pacer compares the total utility (W in the paper); at least 1.</summary>
     public int PacerRounds { get; init; } = 20;
 
-    /// <summary>Delta: the amount by which the pacer raises <see cref="InTime"/> if utility has fallen, in [0, 1].</summary>
+    /// <summary>
+    /// The amount by which Oort's pacer raises <see cref="InTime"/> if the total utility has fallen (Delta in the paper), in
+    /// [0, 1].
+    /// </summary>
     public double PacerStep { get; init; } = 0.1;
 
-    /// <summary>f: the weight of fairness (preferring rarely selected sites) relative to utility, in [0, 1].</summary>
+    /// <summary>
+    /// The weight of fairness (preferring rarely selected sites) relative to utility, in [0, 1]. This is f in the Oort paper.
+    /// </summary>
     public double Fairness { get; init; }
 
     /// <summary>

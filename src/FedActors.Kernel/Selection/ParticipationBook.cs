@@ -17,7 +17,8 @@ public sealed class ParticipationBook
     public IReadOnlyDictionary<int, Participation> Centres => _centres;
 
     /// <summary>
-    /// The utility of each round, in order: the sum of examples times loss over its updates; 0 if losses are not recorded.
+    /// The utility of each round, in round order. The utility is the sum of (example count * loss) over the round's updates, or
+    /// 0 if losses are not recorded.
     /// </summary>
     public IReadOnlyList<double> Utilities => _utilities;
 
@@ -69,7 +70,8 @@ public sealed class ParticipationBook
 
     public void Enter(RoundRecord record)
     {
-        // In a retry, or in a round that another aggregator started, the work may have been done before the task was sent.
+        // Durations are unreliable in a retry and in a round that another aggregator started, because the work may have been
+        // done before the task was sent.
         bool isTimed = record.Attempt == 1 && (record.Epoch == _epoch || _utilities.Count == 0);
         _epoch = record.Epoch;
         Last = record.Round;

@@ -5,7 +5,8 @@ public sealed record SelectionOptions
     public SelectionKind Kind { get; init; }
 
     /// <summary>
-    /// d/m: the number of candidates that <see cref="SelectionKind.PowerOfChoice"/> samples per selected site, 1 to 1000.
+    /// The number of candidates that <see cref="SelectionKind.PowerOfChoice"/> samples per selected site (d/m in the paper),
+    /// from 1 to 1000.
     /// </summary>
     public double PowerOfChoiceCandidates { get; init; } = 2;
 

@@ -1,7 +1,10 @@
 namespace FedActors.Core.Selection;
 
 /// <summary>Draws a cohort uniformly without replacement.</summary>
-/// <remarks>B. McMahan et al., "Communication-efficient learning of deep networks from decentralized data", AISTATS 2017, Algorithm 1: S_t.</remarks>
+/// <remarks>
+/// B. McMahan et al., "Communication-efficient learning of deep networks from decentralized data", AISTATS 2017. The cohort is
+/// the set S_t in Algorithm 1.
+/// </remarks>
 internal sealed class UniformSampler : ICohortSampler
 {
     public int[] Sample(ReadOnlySpan<int> available, int slots, CohortDraw draw) => Draw(available, slots, draw.Stream());

@@ -36,8 +36,8 @@ internal static class FixedPointRing
         return greatest <= BitConverter.SingleToInt32Bits(bound);
     }
 
-    // Each implementation returns the bit pattern of the largest |x|. Without the sign bit, floats sort in the same order as
-    // integers, with infinities and NaN last.
+    // Each implementation returns the bit pattern of the largest |x|. With the sign bit cleared, float bit patterns compare in
+    // the same order as the floats, with infinities and NaN above all finite values.
     internal static int AddAvx512(ReadOnlySpan<float> x, Span<long> ring, double factor)
     {
         ref float source = ref MemoryMarshal.GetReference(x);

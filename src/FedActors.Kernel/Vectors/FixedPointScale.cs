@@ -6,10 +6,11 @@ namespace FedActors.Core.Vectors;
 /// threads or vector width.
 /// </summary>
 /// <remarks>
-/// x has 24 significant bits and w fewer than 30, so x * w is exact in float64, and so is the scaling by 2^s: q is rounded
-/// once. Each q has an error of at most half a unit (2^-s), so the weighted mean of n updates of total weight W has an error of
-/// at most (n / 2) * 2^-s / W. Every weight is at least 1, so n is at most W, and <see cref="ErrorBound"/> holds for any round.
-/// Reading the mean as float64 adds a relative error of at most 2^-52 (one conversion, one division).
+/// The value x has 24 significant bits and the weight w has fewer than 30, so x * w is exact in float64. Scaling by 2^s is also
+/// exact, so q is rounded only once. Each q therefore has an error of at most half a unit, where a unit is 2^-s. The weighted
+/// mean of n updates with total weight W has an error of at most (n / 2) * 2^-s / W. Every weight is at least 1, so n is at
+/// most W, and <see cref="ErrorBound"/> holds for any round. Reading the mean as float64 adds a relative error of at most 2^-52
+/// (one conversion and one division).
 /// </remarks>
 public readonly record struct FixedPointScale
 {
@@ -18,12 +19,12 @@ public readonly record struct FixedPointScale
     /// </summary>
     public const long WeightEnd = 1L << 29;
 
-    // The maximum number of bits in one term. Below 2^51, converting by adding 1.5 * 2^52 is exact, so processors without an
-    // int64 conversion instruction give identical results.
+    // The maximum number of bits in one term of the sum. A value below 2^51 can be converted to int64 exactly by adding 1.5 *
+    // 2^52, so processors without an int64 conversion instruction give identical results.
     private const int TermBits = 51;
 
-    // The maximum number of bits in a sum. Rounding adds at most half the total weight, which is less than 2^62, to a sum below
-    // 2^62, so int64 cannot overflow.
+    // The maximum number of bits in a sum. The unrounded sum is below 2^62, and rounding adds at most half the total weight,
+    // which is also below 2^62. An int64 therefore cannot overflow.
     private const int SumBits = 62;
 
     private FixedPointScale(int exponent, float valueMax, long weightMax, long weightTotalMax)
@@ -38,7 +39,7 @@ public readonly record struct FixedPointScale
     public int Exponent { get; }
 
     /// <summary>
-    /// R: the maximum magnitude of an update value; finite and positive. NaN and infinities are always refused.
+    /// The maximum magnitude of an update value, R; finite and positive. NaN and infinities are always refused.
     /// </summary>
     public float ValueMax { get; }
 
@@ -48,27 +49,30 @@ public readonly record struct FixedPointScale
     public long WeightTotalMax { get; }
 
     /// <summary>
-    /// The number of trailing elements that are strategy scalars instead of parameters. They use the scale
-    /// <see cref="OfNumbers()"/>.
+    /// The number of trailing elements that are scalars appended by the strategy, not model parameters. They use the scale
+    /// returned by <see cref="OfNumbers()"/>.
     /// </summary>
     public int Numbers { get; private init; }
 
     public float NumberMax { get; private init; }
 
     /// <summary>
-    /// Returns the scale of the strategy scalars, which has the same weight limits but a separate bound and unit.
+    /// Returns the scale for the scalars that the strategy appends to an update. It has the same weight limits as this scale,
+    /// but its own value bound and unit.
     /// </summary>
     public FixedPointScale OfNumbers() => For(NumberMax, WeightMax, WeightTotalMax);
 
-    /// <summary>2^-s: the value of one unit of the ring.</summary>
+    /// <summary>The value of one fixed-point unit: 2^-s, where s is the scale exponent.</summary>
     public double Unit => Math.ScaleB(1, -Exponent);
 
-    /// <summary>2^-(s + 1): the maximum error of the weighted mean, for any number of updates.</summary>
+    /// <summary>
+    /// The maximum error of the weighted mean, for any number of updates: 2^-(s + 1), where s is the scale exponent.
+    /// </summary>
     public double ErrorBound => Math.ScaleB(1, -Exponent - 1);
 
     /// <summary>Chooses the finest scale at which no term exceeds 51 bits and no sum can overflow.</summary>
     /// <param name="valueMax">
-    /// R: the maximum magnitude of an update value, positive and finite in float32. It is rounded up to the next float32.
+    /// The maximum magnitude of an update value, positive and finite in float32. It is rounded up to the next float32.
     /// </param>
     /// <param name="weightMax">The maximum weight of one update: at least 1 and below <see cref="WeightEnd"/>.</param>
     /// <param name="weightTotalMax">The maximum sum of all weights; at least <paramref name="weightMax"/>.</param>
@@ -108,7 +112,10 @@ public readonly record struct FixedPointScale
         ? this
         : new FixedPointScale(exponent, ValueMax, WeightMax, WeightTotalMax) { Numbers = Numbers, NumberMax = NumberMax };
 
-    /// <summary>Returns a copy of this scale for updates that end in <paramref name="count"/> strategy scalars.</summary>
+    /// <summary>
+    /// Returns a copy of this scale for updates whose last <paramref name="count"/> elements are scalars appended by the
+    /// strategy.
+    /// </summary>
     /// <param name="max">The bound on the scalars' magnitude, positive and finite in float32.</param>
     public FixedPointScale WithNumbers(int count, double max) => count == 0
         ? this

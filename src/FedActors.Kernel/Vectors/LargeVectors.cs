@@ -10,7 +10,8 @@ internal static class LargeVectors
     /// <summary>The number of values per chunk: 4 MiB of float32.</summary>
     public const int PieceValues = 1 << 20;
 
-    // The allocation size in bytes from which a full garbage collection costs less than filling the vector.
+    // Allocations of at least this many bytes are preceded by a full garbage collection. At this size, the collection costs
+    // less than filling the vector.
     private const long CollectedBytesMin = 1 << 27;
 
     /// <summary>Receives the next chunk of bytes.</summary>
@@ -65,7 +66,9 @@ internal static class LargeVectors
         }
     }
 
-    /// <summary>Subtracts the model from the values, without keeping a memory-mapped model resident.</summary>
+    /// <summary>
+    /// Subtracts the model from the values in place. If the model is memory-mapped, each chunk is evicted from RAM after use.
+    /// </summary>
     public static void Subtract(Span<float> values, ReadOnlySpan<float> model)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(values.Length, model.Length);

@@ -3,7 +3,7 @@ using System.IO.Enumeration;
 
 namespace FedActors.Core.Vectors;
 
-/// <summary>The named tensors of a model, laid out consecutively in a flat float32[d].</summary>
+/// <summary>The named tensors of a model, laid out consecutively in one flat float32 vector.</summary>
 public sealed class ModelShape : IEquatable<ModelShape>
 {
     /// <summary>
@@ -23,13 +23,15 @@ public sealed class ModelShape : IEquatable<ModelShape>
         Buffers = [.. tensors.Where(tensor => tensor.IsBuffer)];
     }
 
-    /// <summary>d: the total number of float32 elements in all tensors.</summary>
+    /// <summary>The total number of float32 elements in all tensors, d.</summary>
     public int Dimension { get; }
 
     /// <summary>The tensors, in their order in the flat vector.</summary>
     public IReadOnlyList<TensorShape> Tensors => _tensors;
 
-    /// <summary>The buffer tensors, which are averaged directly and bypass the strategy's server step.</summary>
+    /// <summary>
+    /// The buffer tensors, such as running statistics. They are averaged directly and bypass the strategy's server step.
+    /// </summary>
     internal IReadOnlyList<TensorShape> Buffers { get; }
 
     /// <summary>Returns the shape of a model that is a single flat vector.</summary>
@@ -120,7 +122,7 @@ public sealed class ModelShape : IEquatable<ModelShape>
 /// <summary>One named tensor of a model: its dimensions in row-major (C) order and its offset in the flat vector.</summary>
 /// <param name="Name">The name, unique within the model, as it appears in Python; for example <c>layers.0.weight</c>.</param>
 /// <param name="Dimensions">The size of each dimension, all positive; empty for a scalar.</param>
-/// <param name="Offset">Index of the first element in the flat float32[d].</param>
+/// <param name="Offset">The index of the tensor's first element in the flat vector.</param>
 /// <param name="Length">Number of elements: the product of the dimensions.</param>
 public sealed record TensorShape(string Name, IReadOnlyList<int> Dimensions, int Offset, int Length)
 {

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Vectors;
 
-/// <summary>A model's parameters: one flat float32[d] and the names of its parts.</summary>
+/// <summary>A model's parameters: one flat float32 vector, and the layout of the named tensors within it.</summary>
 public sealed class ModelVector
 {
     private readonly Memory<float> _values;
@@ -32,7 +32,7 @@ public sealed class ModelVector
     /// <summary>All elements. Only the vector's owner may modify them.</summary>
     public Span<float> Values => _values.Span;
 
-    /// <summary>All elements as memory, for work that crosses threads.</summary>
+    /// <summary>All elements as a memory region, which unlike a span can be passed to other threads.</summary>
     public Memory<float> Memory => _values;
 
     public Span<float> this[TensorShape tensor] => Values.Slice(tensor.Offset, tensor.Length);

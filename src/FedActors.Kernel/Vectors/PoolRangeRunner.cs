@@ -64,8 +64,8 @@ internal sealed class PoolRangeRunner : IRangeRunner, IThreadPoolWorkItem
 
     private void QueueHelpers(int wanted)
     {
-        // Work items still queued from an earlier call also serve this call, so at most Width - 1 items are ever queued in the
-        // pool.
+        // Work items that are still queued from an earlier call will pick up this call's parts too, so at most Width - 1 items
+        // are ever queued in the pool.
         while (Volatile.Read(ref _helpersQueued) < wanted)
         {
             Interlocked.Increment(ref _helpersQueued);
@@ -77,8 +77,8 @@ internal sealed class PoolRangeRunner : IRangeRunner, IThreadPoolWorkItem
     {
         while (TryClaim(out int part))
         {
-            // A call cannot end while one of its parts is claimed, so the delegate read here belongs to the same call as the
-            // claimed part.
+            // A call to Run cannot return while one of its parts is claimed, so the delegate read here belongs to the same call
+            // as the claimed part.
             try
             {
                 _body!(part);

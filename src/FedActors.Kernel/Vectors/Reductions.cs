@@ -4,8 +4,8 @@ namespace FedActors.Core.Vectors;
 
 /// <summary>
 /// Computes sums over float32 vectors in a fixed order, so that every machine gives bit-identical results. Element i is added
-/// in float64 to accumulator i mod 16, and the accumulators are combined in a fixed tree (j with j + 8, then j + 4, j + 2 and j
-/// + 1).
+/// in float64 to accumulator i mod 16. The 16 accumulators are then combined pairwise: accumulator j with j + 8, then with j +
+/// 4, j + 2 and j + 1.
 /// </summary>
 internal static class Reductions
 {

@@ -2,7 +2,9 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Simulation.Attacks;
 
-/// <summary>Computes malicious updates, with one function per attack. All return float32[d].</summary>
+/// <summary>
+/// Computes malicious updates, with one function per attack. Each function returns a float32 vector of the model's length.
+/// </summary>
 internal static class Forgeries
 {
     /// <summary>
@@ -42,8 +44,9 @@ internal static class Forgeries
     }
 
     /// <summary>
-    /// Returns the largest z that keeps the attackers closer to the mean than s of the honest updates. With n updates and m
-    /// attackers, s = floor(n / 2 + 1) - m and Phi(z) = (n - m - s) / (n - m).
+    /// Returns the largest shift z, in standard deviations, that keeps the attackers' updates closer to the mean than s of the
+    /// honest updates. With n updates and m attackers, s = floor(n / 2 + 1) - m and Phi(z) = (n - m - s) / (n - m), where Phi
+    /// is the standard normal distribution function.
     /// </summary>
     public static double AlieDistance(int updates, int attackers)
     {

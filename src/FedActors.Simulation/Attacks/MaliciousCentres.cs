@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Attacks;
 
 /// <summary>
-/// Simulates malicious sites. They follow the protocol and forge only their updates, after training, so the task's clip bound
-/// does not restrict them. Colluding attackers are omniscient: they know the round's honest updates. Honest training is a pure
-/// function of task, model and data, so it runs once and is shared with the attackers.
+/// Simulates malicious sites. They follow the protocol but forge their updates after training, so the task's clip bound does
+/// not restrict them. Colluding attackers know all of the round's honest updates. Honest training is a pure function of task,
+/// model and data, so it runs once and its result is shared with the attackers.
 /// </summary>
 internal sealed class MaliciousCentres
 {
@@ -47,7 +47,8 @@ internal sealed class MaliciousCentres
         }
 
         Sha256Digest digest = ModelFile.Digest(model);
-        // A site's saved state is private, so attackers see the update that the site would send without that state.
+        // A site's saved state is private, so attackers can only compute the update that the site would send if it had no saved
+        // state.
         bool isForgetful = !_task.Strategy.NeedsMemory(asked.Local);
         Lazy<LocalUpdate> own = isForgetful ? Honest(asked, model, digest) : new(() => LocalRound.Run(centre, asked, model, CancellationToken.None));
         Lazy<LocalUpdate>[] others = !Has(asked.Client) || plan is null || plan.Round != asked.Round ? [] :

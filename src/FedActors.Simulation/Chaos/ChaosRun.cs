@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Runs one simulated world for a chaos test: injects faults, ends them, and requires the runs to make progress afterwards.
+/// Runs one simulated world for a chaos test: injects faults, clears them, and requires the runs to make progress afterwards.
 /// Checkers verify the invariants throughout.
 /// </summary>
 internal sealed class ChaosRun
@@ -60,8 +60,8 @@ internal sealed class ChaosRun
     }
 
     /// <summary>
-    /// Ends all faults and requires every run to make progress: first the active runs, then the paused runs once resumed, then
-    /// the runs waiting for another run of the same privacy population.
+    /// Clears all faults and requires every run to make progress. Active runs are checked first, then paused runs after they
+    /// are resumed, and finally runs that were waiting for another run with the same privacy budget.
     /// </summary>
     private void Heal()
     {

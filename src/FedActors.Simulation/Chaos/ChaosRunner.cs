@@ -4,17 +4,20 @@ namespace FedActors.Simulation.Chaos;
 internal static class ChaosRunner
 {
     /// <summary>
-    /// The interval between determinism checks: every nth world is run twice and must behave identically both times.
+    /// The interval between determinism checks. One in this many simulated worlds is run twice and must behave identically both
+    /// times.
     /// </summary>
     public const int RepeatEvery = 20;
 
     private const int FailuresMax = 10;
 
-    // The number of worlds per thread that may run ahead of the slowest one, so that results do not accumulate.
+    // The number of simulated worlds per thread that may be started ahead of the oldest unfinished one. The limit keeps
+    // finished results from piling up.
     private const int AheadPerThread = 16;
 
     /// <summary>
-    /// Runs the worlds of consecutive random seeds, starting at <paramref name="firstSeed"/>. Stops after ten failures.
+    /// Runs one simulated world for each consecutive random seed, starting at <paramref name="firstSeed"/>. Stops after ten
+    /// failures.
     /// </summary>
     /// <param name="progress">
     /// An optional callback that receives the numbers of completed and failed worlds after each world.
@@ -41,7 +44,8 @@ internal static class ChaosRunner
         long events = 0, rounds = 0;
         double virtualSeconds = 0;
         int width = narrate is not null ? 1 : threads == 0 ? Environment.ProcessorCount : threads;
-        // The calling thread runs no worlds unless it is the only thread; it just collects the results.
+        // With several threads, the calling thread only collects results and runs no simulations, so one extra thread is
+        // requested.
         using var jobs = new ParallelJobs(width == 1 ? 1 : width + 1);
         var ahead = new Queue<ParallelJobs.Job<Outcome>>();
         int begun = 0;
@@ -115,7 +119,7 @@ internal sealed record ChaosSummary(
     IReadOnlyDictionary<string, long> FaultCounts,
     IReadOnlyList<ChaosFailure> Failures);
 
-/// <summary>A random seed whose world violated an invariant.</summary>
+/// <summary>A random seed whose simulated world violated an invariant.</summary>
 /// <param name="Detail">What was found and what was expected.</param>
 /// <param name="Faults">A minimal set of faults that reproduces the failure, one per line.</param>
 /// <param name="FaultsBefore">The number of faults before the list was minimised.</param>

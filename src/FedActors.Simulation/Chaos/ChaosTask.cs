@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>The training task of chaos worlds: a tiny model with randomly generated updates.</summary>
+/// <summary>The training task for chaos tests: a tiny model with randomly generated updates.</summary>
 internal static class ChaosTask
 {
     public const int ExamplesMax = 150, Dimension = 3;

@@ -27,21 +27,21 @@ internal sealed record ChaosWorld
     /// <summary>Whether some machines may be too slow ever to meet a deadline.</summary>
     public bool HasSlowTail { get; init; }
 
-    /// <summary>The runs in addition to the first; see <see cref="ConcurrentWorlds"/>.</summary>
+    /// <summary>The runs that execute concurrently with the first run; see <see cref="ConcurrentWorlds"/>.</summary>
     public IReadOnlyList<RunSetup> Concurrent { get; init; } = [];
 
     /// <summary>The computation that the single run performs instead of training; see <see cref="ComputingWorlds"/>.</summary>
     public SimulatedComputation? Computation { get; init; }
 
-    // An attempt uses two key pairs per site. Most worlds reuse cached keys, because fresh keys make a world ten times as
-    // expensive.
+    // An attempt uses two key pairs per site. Most simulated worlds reuse cached keys, because generating fresh keys makes the
+    // simulation ten times slower.
     private const int KeysPerCentre = 8, FreshKeysEvery = 8;
 
     private static readonly KnownAgreements Reused = new(KeysPerCentre);
 
     private static readonly WorldSize Full = new(CentresMax: 10, CentresMaxRarely: 40, SpanSeconds: 30, SpanSecondsMore: 170, FaultsMax: 25);
 
-    /// <summary>Generates the single-run world for a random seed.</summary>
+    /// <summary>Generates a simulated world with a single run from a random seed.</summary>
     public static ChaosWorld Draw(ulong seed) => Draw(seed, Full);
 
     public static ChaosWorld Draw(ulong seed, WorldSize size)
@@ -64,8 +64,8 @@ internal sealed record ChaosWorld
             Centres = centres,
             FaultSpan = faultSpan,
             RoundsAfterHealing = 2 + random.NextInt(3),
-            // Each round takes at most one deadline. Before the first round, the leader also needs time to detect unresponsive
-            // sites and resend tasks.
+            // Each round takes at most the round deadline. Before the first round, the leader also needs time to detect
+            // unresponsive sites and resend tasks.
             LivenessLimit = (deadline * 12) + TimeSpan.FromSeconds(120),
             Cluster = new ClusterOptions
             {
@@ -139,8 +139,8 @@ internal sealed record ChaosWorld
     };
 
     /// <summary>
-    /// Generates machines that can meet the deadline. The slowest machine, or the median one if the speeds have a slow tail,
-    /// needs at most a third of the deadline.
+    /// Generates machine speeds that allow the deadline to be met. The slowest machine needs at most a third of the deadline.
+    /// If the speed distribution has a tail of slow machines, this holds for the median machine instead.
     /// </summary>
     private static DeviceOptions DrawDevices(SeededRandom random, bool hasTail, int centres, ulong seed, TimeSpan deadline)
     {
@@ -166,8 +166,8 @@ internal sealed record ChaosWorld
     {
         FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(kind => !kind.StrikesRun())];
         var faults = new List<Fault>();
-        // Most worlds leave time to recover between faults; one world in ten has up to four times as many faults and leaves
-        // hardly any time.
+        // Most simulated worlds leave time to recover between faults. One in ten has up to four times as many faults, which
+        // leaves hardly any recovery time.
         int count = random.NextInt(random.NextBool(0.1) ? 4 * countMax : countMax);
         for (int i = 0; i < count; i++)
         {
@@ -183,7 +183,7 @@ internal sealed record ChaosWorld
 }
 
 /// <summary>
-/// The bounds for generating a world. Faults occur for <paramref name="SpanSeconds"/> plus a random part of
-/// <paramref name="SpanSecondsMore"/>.
+/// The size limits for a generated world. Faults are injected during a period of <paramref name="SpanSeconds"/> plus a random
+/// fraction of <paramref name="SpanSecondsMore"/>.
 /// </summary>
 internal sealed record WorldSize(int CentresMax, int CentresMaxRarely, int SpanSeconds, int SpanSecondsMore, int FaultsMax);

@@ -41,7 +41,7 @@ internal sealed class CommitChecker : WorldChecker
 
     public override void Finish()
     {
-        // On-demand sites keep no state.
+        // Skip this check for on-demand sites, which exist only for one task and keep no state.
         for (int centre = 0; centre < Run.Task.Centres && !Cluster.Options.OnDemand; centre++)
         {
             string? flaw = Run.DiskOf(new ClientId(centre)).Seen.Find(Options.RunId)?.Flaw;

@@ -23,7 +23,7 @@ internal static class ComputingWorlds
         var computation = new ChaosComputation(rounds: 2 + random.NextInt(30));
         bool isMasked = world.Centres >= SecAggSetting.CohortMin && random.NextBool(0.75);
 
-        // Every round waits for the slowest machine.
+        // Every round of a computation waits for the slowest machine.
         double slowest =
             Enumerable.Range(0, world.Centres).Min(site => Device.Draw(world.Cluster.Devices, seed, site).ExamplesPerSecond);
         TimeSpan round = TimeSpan.FromSeconds(5 + (4 * ChaosTask.ExamplesMax / slowest));

@@ -1,13 +1,15 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Generates worlds with several concurrent runs. They are smaller and shorter than other worlds, because each run adds events.
+/// Generates simulated worlds with several concurrent runs. These worlds are smaller and shorter than single-run worlds,
+/// because each run adds events to simulate.
 /// </summary>
 internal static class ConcurrentWorlds
 {
     public const int RunsMax = 4;
 
-    // Spreads the runs' random seeds, so that no run repeats the random numbers of a neighbouring world.
+    // The spacing between the random seeds of a world's runs. It is large, so that no run reuses the random numbers of the
+    // world with the next random seed.
     private const ulong SeedStride = 0x9E37_79B9_7F4A_7C15;
 
     private const int AttemptsOfFailingRun = 3;
@@ -16,7 +18,9 @@ internal static class ConcurrentWorlds
         new(CentresMax: 6, CentresMaxRarely: 6, SpanSeconds: 15, SpanSecondsMore: 45, FaultsMax: 10);
 
     /// <summary>Generates the world for a random seed.</summary>
-    /// <param name="runs">The number of runs. If null, the random seed decides, and half of the worlds get more than one.</param>
+    /// <param name="runs">
+    /// The number of runs. If null, the number is derived from the random seed, and half of the worlds have more than one run.
+    /// </param>
     public static ChaosWorld Draw(ulong seed, int? runs = null)
     {
         var random = new SeededRandom(seed, 0, 8, RandomPurpose.World);
@@ -47,7 +51,8 @@ internal static class ConcurrentWorlds
             ShareBudget(setups, random);
         }
 
-        // Deadlines include the time that a task spends waiting for other runs' tasks.
+        // Choose the number of training slots per site, then extend the deadlines by the time that a task spends waiting for
+        // other runs' tasks.
         int slots = 1 + random.NextInt(random.NextBool(0.5) ? 1 : count);
         double load = (double)count / slots;
         setups = Array.ConvertAll(setups, setup => setup with { Run = setup.Run with { Deadline = setup.Run.Deadline * load } });
@@ -66,7 +71,8 @@ internal static class ConcurrentWorlds
     }
 
     /// <summary>
-    /// Generates a concurrent run. Most have the first run's model shape, so that a misrouted update would pass validation.
+    /// Generates an additional concurrent run. Most such runs have the same model shape as the first run, so that an update
+    /// routed to the wrong run would pass validation.
     /// </summary>
     private static RunSetup DrawRun(ChaosWorld world, ulong runSeed, SeededRandom random)
     {
@@ -78,7 +84,7 @@ internal static class ConcurrentWorlds
         return new RunSetup(
             task, run with { HeartbeatInterval = cluster.Client.HeartbeatInterval }, cluster.Client, cluster.ModelsKept)
         {
-            // Runs that start together have the same round numbers at the same time.
+            // Some runs start at time zero, so that several runs use the same round numbers at the same time.
             StartsAt = random.NextBool(0.4) ? TimeSpan.Zero : world.FaultSpan * (0.7 * random.NextDouble()),
         };
     }
@@ -89,7 +95,10 @@ internal static class ConcurrentWorlds
     private static RunOptions Named(RunOptions run, string name) =>
         run with { RunId = name, Privacy = run.Privacy is { } privacy ? InPopulation(privacy, name) : null };
 
-    /// <summary>The noise multiplier is rounded: the accountant caches its costly first computation for each value.</summary>
+    /// <summary>
+    /// The noise multiplier is rounded to limit the number of distinct values, because the privacy accountant does a costly
+    /// computation for each new value and caches the result.
+    /// </summary>
     private static ClientPrivacy InPopulation(ClientPrivacy privacy, string population) =>
         privacy with { Population = population, NoiseMultiplier = Math.Round(privacy.NoiseMultiplier * 2) / 2 };
 

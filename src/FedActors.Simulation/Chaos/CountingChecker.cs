@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks how updates are counted. Each client's work for a round counts at most once, either in that round or within the
-/// staleness bound. Every counted client was selected, and the quorum was met. No update's weight exceeds what its site
-/// announced, and in an asynchronous run the weight matches the update's staleness.
+/// Checks how updates are counted. Each client's work for a round is counted at most once, either in that round or in a later
+/// round within the staleness limit. Every counted client was selected, and the quorum was met. No update's weight exceeds what
+/// its site reported, and in an asynchronous run the weight matches the update's staleness.
 /// </summary>
 internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report) : WorldChecker(run, report)
 {

@@ -5,8 +5,8 @@ namespace FedActors.Simulation.Chaos;
 internal static class FaultShrinker
 {
     /// <summary>
-    /// The maximum number of subsets to try. Each try simulates a whole world, and after this many the list is short enough to
-    /// read.
+    /// The maximum number of subsets to try. Each try is expensive, because it simulates a whole world, and after this many
+    /// tries the fault list is short enough to read.
     /// </summary>
     private const int TriesMax = 300;
 

@@ -8,7 +8,8 @@ internal sealed class IsolationChecker : WorldChecker
 {
     private const string Invariant = "runs-are-isolated";
 
-    // For each update body, a bit mask of the runs that produced it. Compressed updates of two runs can be identical.
+    // For each update digest, a bit mask of the runs that produced that update. Several bits may be set, because compressed
+    // updates of two runs can be identical.
     private readonly Dictionary<Sha256Digest, ulong> _trainedFor = [];
 
     public IsolationChecker(SimulatedCluster cluster, Action<Violation> report)

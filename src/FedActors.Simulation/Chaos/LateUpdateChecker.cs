@@ -20,8 +20,9 @@ internal sealed class LateUpdateChecker : WorldChecker
 
             _committed = happened is RunEvent.RoundCommitted committed ? committed.Record.Round.Value : _committed;
 
-            // Skip updates for the open round, which sites resend whenever that round is requested. Also skip an update that a
-            // leader counted on resuming from a pause, after its successor had refused it.
+            // Track each late update that was counted, with two exceptions. Updates for the open round are skipped, because
+            // sites resend them whenever that round is requested. An update is also skipped if a newer leader had already
+            // refused it, and a stale leader counted it after resuming from a pause.
             if (happened is RunEvent.UpdateLate { Counted: true } late && late.Key.Round.Value <= _committed
                 && !(_refused.TryGetValue(late.Key, out Epoch refused) && refused.CompareTo(aggregator.Epoch) > 0) && ProcessOf(late) is { } centre)
             {
@@ -52,8 +53,8 @@ internal sealed class LateUpdateChecker : WorldChecker
         HashSet<(int Round, ClientId Client)> counted = [.. Run.Journal.ReadDisk().SelectMany(record => record.Accepted).Select(update => (update.TrainedFor.Value, update.Client))];
         foreach (((TaskKey key, ClientId client), Promise promise) in _promises)
         {
-            // A real session never reorders messages. With simulated reordering, a client may be notified of an earlier commit
-            // after being notified that its update was counted.
+            // A real session never reorders messages, but the simulated network may. A client may then learn of an earlier
+            // commit after learning that its update was counted, so the check does not apply.
             bool isOpen = promise.Committed == _committed || Cluster.Options.Network.Reorder > 0;
             bool isKept = promise.Centre.Machine.Keeps(key) || promise.Centre.Machine.LentGivenUp > promise.GivenUp;
             Require(
@@ -72,8 +73,8 @@ internal sealed class LateUpdateChecker : WorldChecker
     }
 
     /// <summary>
-    /// Returns the process that holds the update or, failing that, the process that received the task. Returns null if that
-    /// process has died and no newer one holds the update.
+    /// Returns the site process that holds the update or, if none does, the process that received the task. Returns null if the
+    /// process that received the task has died and no newer process holds the update.
     /// </summary>
     private SiteClient? ProcessOf(RunEvent.UpdateLate late)
     {

@@ -32,7 +32,10 @@ internal sealed class LeaderChecker : WorldChecker
         };
     }
 
-    /// <summary>Inputs that were queued before the step-down are still processed, but only within the same instant.</summary>
+    /// <summary>
+    /// After a step-down, an aggregator may still process inputs that were already queued, but only within the same instant of
+    /// virtual time.
+    /// </summary>
     private void RequireNotStale(AggregatorProcess process, string does, object what) => Require(
         "stepped-down-is-silent", Cluster.Loop.Microseconds <= process.SteppedDownAt,
         $"aggregator {process.Number} {does} {what} although its seed node has stepped down in epoch {process.Epoch}");
@@ -45,8 +48,8 @@ internal sealed class LeaderChecker : WorldChecker
             $"aggregator {process.Number} leads in epoch {process.Epoch} and starts round {plan.Round}; the journal ends with round {last}");
         if (IsOverdue(process))
         {
-            // A leader detects a clock jump or a process pause in the same virtual instant, but possibly after this check would
-            // run, so check one microsecond later.
+            // After a clock jump or a process pause, a leader steps down within the same instant of virtual time, but possibly
+            // after this code has run. The check therefore runs one microsecond later.
             Cluster.Loop.After(TimeSpan.FromMicroseconds(1), () => Require(
                 "leader-stops-in-time", !IsOverdue(process),
                 $"aggregator {process.Number} started round {plan.Round} in epoch {process.Epoch} at {process.Seed.Time.Now}; "

@@ -12,8 +12,8 @@ internal sealed class LivenessChecker : WorldChecker
     private int _from;
     private int _goal;
 
-    // Training can diverge over the many rounds of a world with concurrent runs. The run then correctly keeps refusing the same
-    // update.
+    // Whether training has diverged, which can happen over the many rounds of a world with concurrent runs. The run then keeps
+    // refusing the same update, which is correct behaviour.
     private bool _hasDiverged;
 
     public LivenessChecker(SimulatedRun run, Action<Violation> report)
@@ -38,12 +38,14 @@ internal sealed class LivenessChecker : WorldChecker
 
     public int Committed { get; private set; }
 
-    /// <summary>Whether the run finally stalled because the sites reached their limit on unmasking a round.</summary>
+    /// <summary>
+    /// Whether the run stalled permanently because the sites reached the limit on how often they help to unmask the same round.
+    /// </summary>
     public bool IsSpent { get; private set; }
 
     /// <summary>
-    /// Whether the run can be expected to make progress: it is not paused, it is not waiting for another run of its privacy
-    /// population, and its trainer works.
+    /// Whether the run can be expected to make progress: it is not paused, it is not waiting for another run with the same
+    /// privacy budget, and its trainer works.
     /// </summary>
     public bool CanAdvance => Run is { DesiredState: not RunWish.Pause, IsTrainerBroken: false, WaitsFor: null };
 
@@ -73,8 +75,8 @@ internal sealed class LivenessChecker : WorldChecker
     };
 
     /// <summary>
-    /// Whether too few sites can still help unmask the open round's sum. This happens if leaders crash between unmasking and
-    /// commit often enough to exhaust the sites' limit on unmasking a round.
+    /// Whether too few sites are still willing to help unmask the open round's sum. Each site helps to unmask a round only a
+    /// limited number of times. Repeated leader crashes between unmasking and commit can exhaust this limit.
     /// </summary>
     private bool HasReachedRevealLimit()
     {

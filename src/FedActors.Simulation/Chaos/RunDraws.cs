@@ -17,7 +17,9 @@ internal static class RunDraws
         return WithStrategy(Compressed(WithoutRounds(Robust(run, seed), seed, centres), seed), seed, centres);
     }
 
-    /// <param name="hasSlowTail">Whether some machines are always too slow. A quorum above one might then never be met.</param>
+    /// <param name="hasSlowTail">
+    /// Whether some machines are always too slow for the deadline. If so, a quorum above one might never be met.
+    /// </param>
     public static RunOptions Basic(SeededRandom random, ulong seed, int cohort, bool hasSlowTail, TimeSpan deadline) => new()
     {
         UploadsMin = hasSlowTail ? 1 : 1 + random.NextInt(cohort),
@@ -37,7 +39,7 @@ internal static class RunDraws
         Local = new LocalTraining(),
     };
 
-    /// <summary>Enables adaptive deadlines and task sizing in some worlds.</summary>
+    /// <summary>Enables adaptive deadlines and per-site task sizing in some simulated worlds.</summary>
     private static RunOptions Unequal(RunOptions run, ulong seed)
     {
         var random = new SeededRandom(seed, 0, 1, RandomPurpose.World);
@@ -65,8 +67,8 @@ internal static class RunDraws
                 PopulationSize = centres,
                 ClipNorm = 0.01 + random.NextDouble(),
                 NoiseMultiplier = 0.5 + (3 * random.NextDouble()),
-                // The privacy budget is unlimited, because a world must keep running until its faults have ended and a few more
-                // rounds are committed.
+                // The privacy budget is unlimited, because the run must continue until all faults have ended and a few more
+                // rounds have been committed.
                 EpsilonMax = double.MaxValue,
                 Delta = 0.5 / centres,
                 Accountant = AccountantKind.Rdp,
@@ -108,7 +110,10 @@ internal static class RunDraws
         };
     }
 
-    /// <summary>Enables a randomly chosen robust rule in half of the worlds whose quorum is large enough for that rule.</summary>
+    /// <summary>
+    /// Enables a randomly chosen robust aggregation rule in half of the simulated worlds whose quorum is large enough for that
+    /// rule.
+    /// </summary>
     private static RunOptions Robust(RunOptions run, ulong seed)
     {
         var random = new SeededRandom(seed, 0, 4, RandomPurpose.World);
@@ -122,7 +127,7 @@ internal static class RunDraws
         return isPossible && random.NextBool(0.5) ? run with { Rule = rule } : run;
     }
 
-    /// <summary>Makes the run asynchronous in some worlds without privacy.</summary>
+    /// <summary>Makes the run asynchronous in some of the simulated worlds that do not use differential privacy.</summary>
     private static RunOptions WithoutRounds(RunOptions run, ulong seed, int centres)
     {
         var random = new SeededRandom(seed, 0, 5, RandomPurpose.World);
@@ -164,7 +169,7 @@ internal static class RunDraws
         return !isPossible || !random.NextBool(0.5) ? (run, new FedAvg()) : (run with
         {
             Population = centres,
-            // If all sites have weight 1, a late update cannot be discounted.
+            // If every site has weight 1, the weight of a late update cannot be reduced, so late updates are refused.
             Late = strategy.WeightOf(ChaosTask.ExamplesMax) == 1 ? LateUpdatePolicy.Refuse : run.Late,
             Local = run.Local with { Strategy = strategy.TrainsPlainly ? null : terms },
         }, strategy);

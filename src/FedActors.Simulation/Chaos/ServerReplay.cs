@@ -18,15 +18,15 @@ internal sealed class ServerReplay(SimulatedRun run)
     public ModelVector Next(ModelVector model, RoundRecord record, double? whole, Func<AcceptedUpdate, float[]> valuesOf)
     {
         var next = new ModelVector(model.Shape);
-        // Both bounds are powers of two, so the scalars' fixed-point unit exceeds the parameters' unit by exactly the ratio of
-        // the bounds.
+        // Both value bounds are powers of two, so the scale exponents of the strategy's scalars and of the parameters differ by
+        // exactly log2 of the ratio of the bounds.
         int coarser = Math.ILogB(_strategy.SharedNumberMax) - Math.ILogB(_options.UpdateValueMax);
         var sum = new PlainSum(model.Dimension, record, valuesOf, model.Dimension - _strategy.SharedNumbers.Count, record.ScaleExponent - coarser);
         RoundClose.Run(_strategy, sum, model.Values, next.Values, whole, _options.ServerRoundOf(record.Round, sum.Count), _own is null ? default : _own.Values, shape: model.Shape);
         return next;
     }
 
-    /// <summary>A naive, element-by-element implementation of the ring sum.</summary>
+    /// <summary>A naive, element-by-element reference implementation of the fixed-point sum.</summary>
     private sealed class PlainSum(int dimension, RoundRecord record, Func<AcceptedUpdate, float[]> valuesOf, int numbersAt, int numbersExponent) : IClosedSum
     {
         public int Dimension => dimension;
@@ -55,9 +55,9 @@ internal sealed class ServerReplay(SimulatedRun run)
 }
 
 /// <summary>
-/// Replays the sites' side of a run without any failure, keeping state only for updates that committed rounds counted. The real
-/// sites' updates must match bit for bit, which shows that no control variate or compression residual was lost or applied
-/// twice.
+/// Replays the sites' side of a run without any failures. A site's state advances only with updates that were counted in
+/// committed rounds. The real sites' updates must match the replay bit for bit, which shows that no control variate or
+/// compression residual was lost or applied twice.
 /// </summary>
 internal sealed class CentreReplay(SimulatedRun run)
 {
@@ -89,8 +89,8 @@ internal sealed class CentreReplay(SimulatedRun run)
     }
 
     /// <summary>
-    /// Returns an error if SCAFFOLD's control variate c is not the mean of all c_i; otherwise null. The check is skipped if
-    /// updates or models are compressed.
+    /// Returns an error if SCAFFOLD's server control variate is not the mean of the sites' control variates; otherwise null.
+    /// The check is skipped if updates or models are compressed.
     /// </summary>
     public string? FlawOfControl(ModelVector model)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks that runs that share a privacy population execute one at a time, and that their released models together stay within
-/// the budget. The cost is computed from the journals, independently of the ledger.
+/// Checks that runs with a shared privacy budget execute one at a time, and that the total cost of their released models stays
+/// within that budget. The cost is computed from the journals, independently of the ledger.
 /// </summary>
 internal sealed class SharedBudgetChecker : WorldChecker
 {

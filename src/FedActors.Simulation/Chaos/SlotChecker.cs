@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks that a site never runs more tasks at once than it has slots, and that no run starves. While a task waits, another run
-/// may start tasks only until those tasks have taken as long as the waiting run's last task. A slot may stay idle for at most a
-/// second.
+/// Checks that a site never runs more tasks at once than it has training slots, and that no run starves. While one run's task
+/// is waiting, another run may overtake it only until the overtaking tasks have taken as long as the waiting run's previous
+/// task. A slot may stay idle for at most a second.
 /// </summary>
 internal sealed class SlotChecker : WorldChecker
 {

@@ -7,7 +7,7 @@ namespace FedActors.Simulation.Chaos;
 /// </summary>
 internal sealed class SumChecker : WorldChecker
 {
-    // In practice, noise never exceeds this many standard deviations by chance, however many worlds are run.
+    // The bound on the noise, in standard deviations. In practice, chance never exceeds it, however many worlds are simulated.
     private const double DeviationsMax = 12;
 
     private readonly Dictionary<Sha256Digest, float[]> _bodies = [];
@@ -96,7 +96,7 @@ internal sealed class SumChecker : WorldChecker
 
         if (Options.Rule is not null && record.Accepted.Count == 0)
         {
-            // A rule cannot combine zero updates. Another checker reports the missed quorum.
+            // A robust aggregation rule needs at least one update. The missed quorum is reported by another checker.
             return null;
         }
 
@@ -107,7 +107,7 @@ internal sealed class SumChecker : WorldChecker
         {
             if (!_released.TryGetValue(record.NextModel, out ModelVector? noisy))
             {
-                // The commit was discovered by reading the journal after its model had been evicted, so there is nothing to
+                // The round's model had already been evicted when the commit was found in the journal, so there is nothing to
                 // compare.
                 return null;
             }

@@ -85,8 +85,8 @@ internal sealed class ModelChecker : WorldChecker
 
     public override void Finish()
     {
-        // A robust rule that starts from the model's last change also retains the initial model, so the store keeps one fewer
-        // recent model.
+        // If the robust aggregation rule starts from the model's previous change, the store also retains the initial model,
+        // which leaves room for one fewer recent model.
         int kept = Run.ModelsKept - (Options.Rule is { StartsFromLastChange: true } ? 1 : 0);
         foreach (RoundRecord record in Run.Journal.ReadDisk().TakeLast(kept))
         {
@@ -100,9 +100,9 @@ internal sealed class ModelChecker : WorldChecker
 }
 
 /// <summary>
-/// Checks that no model is released without its privacy cost being recorded. Every committed private round must refer to its
-/// own ledger entry, which must follow the entries of earlier rounds. The round must also state the correct total cost up to
-/// that entry.
+/// Checks that no model is released without its privacy cost being recorded. Every committed round with differential privacy
+/// must refer to its own ledger entry, and that entry must follow the entries of earlier rounds. The round's record must also
+/// state the correct total cost up to that entry.
 /// </summary>
 internal sealed class ChargeChecker(SimulatedRun run, Action<Violation> report) : WorldChecker(run, report)
 {

@@ -70,8 +70,8 @@ internal sealed class AggregatorProcess : IClientLinks
     public void Resume() => _process.Resume();
 
     /// <summary>
-    /// Forwards the desired state that the operator has set. This is unnecessary before the run is opened, because the state is
-    /// read on opening.
+    /// Forwards an operator's change of the run's desired state. Nothing needs to be forwarded before the run is opened,
+    /// because opening reads the state from the store.
     /// </summary>
     public void Request(RunWish state)
     {
@@ -109,7 +109,7 @@ internal sealed class AggregatorProcess : IClientLinks
     {
         Kill();
 
-        // A leader that was replaced without noticing may fail to find a model that its successors have evicted.
+        // A stale leader may fail to find a model, because a newer leader has evicted it.
         if (cause is StoreTroubleException || (cause is MalformedInputException && _cluster.Store.Lease.Epoch != Epoch))
         {
             // An aggregator that cannot read its journal cannot lead, so the seed node releases the lease and retries later.

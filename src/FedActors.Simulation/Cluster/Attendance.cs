@@ -9,7 +9,7 @@ internal sealed class Attendance(SimulatedCluster cluster)
     private readonly HashSet<int> _asleep = [];
     private readonly HashSet<int> _goneForGood = [];
 
-    /// <summary>Whether a process of the given site may be started now.</summary>
+    /// <summary>Whether the given site is available now, so that its process may be started.</summary>
     public bool Allows(ClientId client) =>
         cluster.MayHave(client) && !_notYetThere.Contains(client.Value) && !_asleep.Contains(client.Value) && !_goneForGood.Contains(client.Value);
 
@@ -78,8 +78,8 @@ internal sealed class Attendance(SimulatedCluster cluster)
     }
 
     /// <summary>
-    /// Starts a site's first day-night cycle. Depending on its phase, the site is either available now or unavailable until its
-    /// next day begins.
+    /// Starts a site's first day-night cycle. Depending on the cycle's phase, the site is either available now or unavailable
+    /// until its next daytime period.
     /// </summary>
     private void BeginDay(ClientId client, double phase, DeviceOptions devices)
     {

@@ -54,7 +54,7 @@ internal sealed record ClusterOptions
 
     public SimulatedStoreOptions Store { get; init; } = new();
 
-    /// <summary>The virtual time that the aggregator needs to close or commit a round.</summary>
+    /// <summary>The virtual time that the aggregator takes to close or commit a round.</summary>
     public TimeSpan WorkTime { get; init; } = TimeSpan.FromMicroseconds(100);
 
     /// <summary>
@@ -62,14 +62,16 @@ internal sealed record ClusterOptions
     /// </summary>
     public bool ClosesInPlace { get; init; }
 
-    /// <summary>A cache of key pairs for masked rounds, shared with other worlds; null to generate fresh keys.</summary>
+    /// <summary>
+    /// A cache of key pairs for secure aggregation, shared with other simulated worlds; null to generate fresh keys.
+    /// </summary>
     internal KnownAgreements? Agreements { get; init; }
 
     /// <summary>The number of models that the store retains.</summary>
     public int ModelsKept { get; init; } = 4;
 }
 
-/// <summary>The sites that are present at the start, and the joins and departures after it.</summary>
+/// <summary>The sites that are present at the start, and the sites that join or leave later.</summary>
 internal sealed record MembershipOptions
 {
     public required int Initial { get; init; }

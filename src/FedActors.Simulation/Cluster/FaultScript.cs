@@ -65,7 +65,8 @@ internal static class FaultScript
                 run.Request(RunWish.Pause);
                 run.Cluster.Loop.After(fault.Duration, () =>
                 {
-                    // Once all faults have been ended, the chaos test decides when paused runs resume.
+                    // After the chaos test has cleared all faults, the test itself resumes paused runs, so do not resume the
+                    // run here.
                     if (--run.Pauses == 0 && !run.Cluster.FaultsAreOver)
                     {
                         run.Request(RunWish.Run);

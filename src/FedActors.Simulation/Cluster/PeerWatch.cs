@@ -11,7 +11,9 @@ internal sealed class PeerWatch(SimulatedCluster cluster)
 
     public void OnResigned(SeedProcess leader, Epoch epoch) => TellOthers(leader, new LeadershipInput.LeaderResigned(epoch));
 
-    /// <summary>Connects to a newly discovered leader. If its process no longer exists, the connection is refused.</summary>
+    /// <summary>
+    /// Connects a seed node to a newly discovered leader. If the leader's process no longer exists, the connection is refused.
+    /// </summary>
     public void Watch(SeedProcess watcher, SeedIncarnation leader, Epoch epoch)
     {
         SeedComputer host = cluster.HostOf(leader);

@@ -1,12 +1,12 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// Splits a single-level world into two levels: a parent run whose participants are regions, and one run per region for that
+/// Splits a simulated world into two levels: a parent run whose participants are regions, and one run per region for that
 /// region's sites.
 /// </summary>
 internal static class RegionSplit
 {
-    // Spreads the regions' random seeds, so that their random streams differ.
+    // The spacing between the regions' random seeds, so that their random streams differ.
     private const ulong SeedStride = 0x9E37_79B9_7F4A_7C15;
 
     public static ClusterTask TaskAbove(ClusterTask task, ClusterOptions options) => options.Regions == 0 ? task : task with { Centres = options.Regions };
@@ -29,8 +29,8 @@ internal static class RegionSplit
     public static ClusterTask TaskBelow(ClusterTask task) => task with { Evaluator = null };
 
     /// <summary>
-    /// Returns the options of one region. Its sites are selected as often as in a world without regions, and the parent run
-    /// decides when the run ends.
+    /// Returns the options of one region. The cohort is divided among the regions, so that sites are selected as often as they
+    /// would be without regions. The parent run decides when the region's run ends.
     /// </summary>
     public static ClusterOptions Below(ClusterOptions options, RegionPlace place)
     {
@@ -51,7 +51,7 @@ internal static class RegionSplit
         };
     }
 
-    /// <summary>Returns the exclusive end of a part when the total is divided evenly.</summary>
+    /// <summary>Returns the exclusive end index of the given part when a total is divided into equal parts.</summary>
     public static int End(int total, int part, int parts) => (int)((long)total * (part + 1) / parts);
 
     /// <summary>Returns the number of the region that contains the given site.</summary>
@@ -61,7 +61,7 @@ internal static class RegionSplit
 }
 
 /// <summary>A region's position in a two-level world.</summary>
-/// <param name="Above">The parent world, in which the region is one site.</param>
+/// <param name="Above">The parent cluster, in which the region takes part as a single site.</param>
 /// <param name="First">
 /// The number of the region's first site. Sites keep the numbers that they would have in a world without regions.
 /// </param>

@@ -47,7 +47,7 @@ internal sealed class SeedComputer
         }
     }
 
-    /// <summary>Ends the machine's faults: restores its clock rate, and resumes or restarts its process.</summary>
+    /// <summary>Clears all faults on this machine: restores its clock rate, and resumes or restarts its process.</summary>
     public void Heal()
     {
         Time.Rate = _rate;
@@ -64,7 +64,8 @@ internal sealed class SeedComputer
 }
 
 /// <summary>
-/// Options for the differences between the seed nodes' clocks. Each clock is derived from the world's random seed.
+/// Options for clock offset and drift among the seed nodes. Each clock's parameters are derived from the simulation's random
+/// seed.
 /// </summary>
 internal sealed record SeedClockOptions
 {
