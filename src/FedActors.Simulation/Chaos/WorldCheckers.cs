@@ -49,7 +49,8 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
 internal sealed record Violation(string Invariant, string Detail);
 
 /// <summary>
-/// Checks that no inbox overflowed, no process failed, update bodies did not accumulate, and no process outlived its client.
+/// Checks that no inbox overflowed, no process failed, update bodies did not accumulate, and no site process remained after its
+/// client had stopped.
 /// </summary>
 internal sealed class BoundsChecker : WorldChecker
 {

@@ -1,13 +1,14 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// The state that one seed node process holds for one run: the sessions and, while the seed node is the leader, the aggregator.
+/// The state that one seed node process holds for one run: the sites' sessions and, while the seed node is the leader, the
+/// run's aggregator.
 /// </summary>
 internal sealed class SeedLane
 {
     /// <summary>
-    /// The number of recent aggregators to track, because they may still have work in progress. Older aggregators have finished
-    /// all their work.
+    /// The number of recent aggregators that are tracked, because they may still have work in progress. Older aggregators have
+    /// finished all their work.
     /// </summary>
     private const int AggregatorsMax = 3;
 
@@ -30,7 +31,7 @@ internal sealed class SeedLane
     /// <summary>The aggregator of the seed node's current epoch; null if the seed node is not leading this run.</summary>
     public AggregatorProcess? Aggregator { get; private set; }
 
-    /// <summary>Starts, updates or closes the run according to its state in the store.</summary>
+    /// <summary>Starts, notifies or stops the run's aggregator, according to the run's state in the store.</summary>
     public void Refresh(Epoch epoch)
     {
 #if FEDACTORS_PLANTED_BUG
@@ -70,7 +71,10 @@ internal sealed class SeedLane
 
     public void Resume() => _aggregators.ForEach(aggregator => aggregator.Resume());
 
-    /// <summary>Releases the lease for all runs, because an aggregator was fenced or cannot use the store.</summary>
+    /// <summary>
+    /// Called when an aggregator was fenced or cannot use the store. The seed node then gives up the lease, and with it the
+    /// leadership of all runs.
+    /// </summary>
     public void OnAggregatorGone(AggregatorProcess aggregator, string reason)
     {
         _aggregators.Remove(aggregator);

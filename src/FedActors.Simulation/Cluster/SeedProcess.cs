@@ -130,7 +130,7 @@ internal sealed class SeedProcess
 
         if (input is LeadershipInput.Stop)
         {
-            // Requests sent before the exit, such as the lease release, are still delivered.
+            // Requests sent before the process exits, such as the lease release, are still delivered.
             Kill();
             Host.BootLater(_restartAfter);
         }

@@ -4,7 +4,7 @@ namespace FedActors.Simulation.Cluster;
 /// One aggregator's connection to the store. A call may succeed, fail without effect, or appear to fail even though the store
 /// executes it, immediately or later.
 /// </summary>
-/// <param name="process">The aggregator's number.</param>
+/// <param name="process">The number that identifies the aggregator process.</param>
 internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
     : IRoundJournal, IModelStore, IPrivacyLedgerStore, IClosedRounds
 {
@@ -45,8 +45,8 @@ internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
         return Write("a model", () => run.Models.Put(sent), isCarriedOutLate: false);
     }
 
-    // Marks a model as retained. The aggregator tracks retention itself and only asks the store to delete the other models. At
-    // worst, a timed-out request delays a deletion or leaves an extra model, and both are harmless.
+    // Marks a model as retained. The aggregator tracks retention itself and only asks the store to delete the other models. If
+    // the request times out, at worst a deletion is delayed or an extra model is kept, and both are harmless.
     public void Keep(Sha256Digest digest) => Ask("a model's mark", () =>
     {
         run.Models.Keep(digest);
@@ -80,7 +80,7 @@ internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
         TimeSpan delay = _store.DrawQuestionDelay();
         if (delay > _store.Timeout)
         {
-            // The caller times out, but the statement is still in flight.
+            // The caller times out, but the request is still in flight and the store executes it later.
             if (isCarriedOutLate)
             {
                 seed.Cluster.Loop.After(delay, () => Forget(question));
@@ -113,7 +113,7 @@ internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
         }
         catch (StoreTroubleException)
         {
-            // The caller has already timed out, so the error is lost.
+            // The caller has already timed out, so nobody receives this error.
             _store.LostAnswers++;
         }
     }

@@ -50,7 +50,9 @@ internal sealed class SimulatedCluster : IDisposable
     /// <summary>All runs, ordered by start time.</summary>
     public IReadOnlyList<SimulatedRun> Runs { get; }
 
-    /// <summary>The run configured on the seed nodes. It is the only run in a cluster with regions or on-demand sites.</summary>
+    /// <summary>
+    /// The run that is defined in the seed nodes' configuration. A cluster with regions or on-demand sites has no other runs.
+    /// </summary>
     public SimulatedRun FirstRun { get; }
 
     public IEnumerable<SimulatedRun> RunsUnderWay => Runs.Where(run => run is { IsSubmitted: true, End: null });
@@ -97,7 +99,7 @@ internal sealed class SimulatedCluster : IDisposable
 
     public Action<Fault>? FaultStruck { get; set; }
 
-    /// <summary>Receives each aggregator request that the store has executed, before the answer is sent.</summary>
+    /// <summary>Called for each aggregator request that the store has executed, before the answer is sent.</summary>
     public Action<SeedProcess, string>? StoreAnswers { get; set; }
 
     /// <summary>The first unhandled exception in a process, which indicates a bug.</summary>
@@ -155,11 +157,15 @@ internal sealed class SimulatedCluster : IDisposable
     public SimulatedCluster WorldOf(ClientId centre) => Regions.FirstOrDefault(region => region.Place!.Has(centre)) ?? this;
 
     /// <summary>
-    /// Whether the given site belongs to this world and can be present now. A region is present while it has a leader.
+    /// Whether the given site belongs to this cluster and may be present now. A site that represents a region is present only
+    /// while the region has a leader.
     /// </summary>
     public bool MayHave(ClientId client) => Regions.Count == 0 ? Place?.Has(client) != false : Regions[client.Value].LeadingSeed is not null;
 
-    /// <summary>Registers an initial site before the run starts. The site's own first message then acts as a heartbeat.</summary>
+    /// <summary>
+    /// Registers a site that is present from the start, before the run begins. The site's own first message is then treated as
+    /// an ordinary heartbeat.
+    /// </summary>
     private void Greet(ClientId client)
     {
         if (!_attendance.Allows(client))
@@ -173,7 +179,7 @@ internal sealed class SimulatedCluster : IDisposable
         FirstRun.Leader?.Inbox.Tell(new RunInput.FromClient(client, first.Incarnation, hello));
     }
 
-    /// <summary>Whether all faults have been ended, after which no further faults are injected.</summary>
+    /// <summary>Whether the chaos test has cleared all faults. After that, no further faults are injected.</summary>
     public bool FaultsAreOver { get; private set; }
 
     /// <summary>
@@ -193,7 +199,7 @@ internal sealed class SimulatedCluster : IDisposable
     }
 
     /// <summary>
-    /// Ends all faults: restores all links, makes the network and the journal reliable, and restarts every process.
+    /// Clears all faults: restores all links, makes the network and the journal reliable, and restarts every process.
     /// </summary>
     public void Heal()
     {
@@ -213,7 +219,10 @@ internal sealed class SimulatedCluster : IDisposable
         }
     }
 
-    /// <summary>Runs until all runs have ended, a process has failed, nothing is pending, or the limit is reached.</summary>
+    /// <summary>
+    /// Runs the simulation until all runs have ended, a process has failed, no events are pending, or the time limit is
+    /// reached.
+    /// </summary>
     public void Run(TimeSpan limit, Func<bool>? until = null) =>
         Loop.Run(limit.Ticks / TimeSpan.TicksPerMicrosecond, () => (HasEnded && HaveRegionsEnded) || Failure is not null || (until?.Invoke() ?? false));
 
@@ -222,7 +231,7 @@ internal sealed class SimulatedCluster : IDisposable
     /// </summary>
     private bool HaveRegionsEnded => Regions.All(region => region.HasEnded || region.LeadingSeed is null) || Loop.Microseconds - _endedAt > RegionsEndMax.TotalMicroseconds;
 
-    /// <summary>Returns each site's participation, from the regions' journals.</summary>
+    /// <summary>Returns each site's participation history, read from the regions' journals.</summary>
     public ParticipationBook ParticipationInRegions()
     {
         var book = new ParticipationBook();
@@ -247,7 +256,7 @@ internal sealed class SimulatedCluster : IDisposable
 
     public SeedComputer HostOf(SeedIncarnation seed) => Seeds.First(host => host.Name == seed.Name);
 
-    /// <summary>Crashes a seed node. If it is the only one, the store is on the same machine and crashes too.</summary>
+    /// <summary>Crashes a seed node. If it is the only seed node, the store is on the same machine and crashes too.</summary>
     public void CrashSeed(SeedComputer host, TimeSpan restartAfter)
     {
         if (host.Process is { IsAlive: true } process)
@@ -286,7 +295,10 @@ internal sealed class SimulatedCluster : IDisposable
         return process;
     }
 
-    /// <summary>Starts the process of an on-demand site for one task. Such a site always has incarnation 1.</summary>
+    /// <summary>
+    /// Starts the process of an on-demand site, which exists only for the duration of one task. Such a site always has
+    /// incarnation 1.
+    /// </summary>
     private void BootFor(ClientId client, ClientMessage.TrainTask task)
     {
         var process = new SiteProcess(this, client, new Incarnation(1), (task.Key.Round.Value * 31) + task.Key.Attempt);
@@ -298,8 +310,8 @@ internal sealed class SimulatedCluster : IDisposable
     public void BootLater(ClientId client, TimeSpan delay) => Loop.After(delay, () => BootIfNone(client));
 
     /// <summary>
-    /// Starts a process for the given site, unless one is already running or the site is unavailable: not yet joined, in its
-    /// night period, or permanently gone.
+    /// Starts a process for the given site, unless one is already running or the site is unavailable. A site is unavailable
+    /// before it joins, during the night of its day-night cycle, and after it has left permanently.
     /// </summary>
     public void BootIfNone(ClientId client)
     {
@@ -310,8 +322,8 @@ internal sealed class SimulatedCluster : IDisposable
     }
 
     /// <summary>
-    /// Keeps a site that has dropped out offline for the given duration. Afterwards the site restarts or, if it is an on-demand
-    /// site, accepts tasks again.
+    /// Keeps a site offline for the given duration after it has dropped out. Afterwards the site restarts or, if it is an
+    /// on-demand site, accepts tasks again.
     /// </summary>
     public void StayAway(ClientId client, TimeSpan duration)
     {

@@ -51,7 +51,7 @@ internal sealed class SimulatedRun
 
     public MemoryModelStore Models { get; }
 
-    /// <summary>The round that a region last sent to its parent run.</summary>
+    /// <summary>The record of the last round whose sum this region sent to its parent run.</summary>
     public RoundRecord? Closed { get; set; }
 
     public ModelSteps Steps { get; } = new();
@@ -61,7 +61,7 @@ internal sealed class SimulatedRun
 
     public long DownloadedBytes { get; set; }
 
-    /// <summary>The attackers; null if there are none.</summary>
+    /// <summary>The simulated malicious sites; null if there are none.</summary>
     public MaliciousCentres? Malicious { get; }
 
     /// <summary>Whether the operator has started the run.</summary>
@@ -82,12 +82,13 @@ internal sealed class SimulatedRun
     public RunEnd? End { get; private set; }
 
     /// <summary>
-    /// Whether seed nodes refuse sessions for this run, which they do once it has ended on a cluster with concurrent runs.
+    /// Whether seed nodes refuse new sessions for this run. This is the case once the run has ended, if the cluster has
+    /// concurrent runs.
     /// </summary>
     public bool IsClosed => End is not null && Cluster.HasConcurrentRuns;
 
     /// <summary>
-    /// The earlier run of the same privacy population that must end before this one begins; null if there is none.
+    /// An earlier run that shares this run's privacy budget and must end before this run can begin; null if there is none.
     /// </summary>
     public RunOptions? WaitsFor => PrivacyTurns.WaitsFor(Options, Cluster.RunsUnderWay.Select(run => run.Options));
 
@@ -157,8 +158,8 @@ internal sealed class SimulatedRun
 
     public void OnEnded(AggregatorProcess aggregator, RunEnd end)
     {
-        // Ending a concurrent run is a fenced write, so that a stale leader cannot unblock the next run of the same privacy
-        // population.
+        // Only the current lease holder can record the end of a concurrent run. Otherwise a stale leader could unblock the next
+        // run that shares the privacy budget.
         bool isFenced = Cluster.HasConcurrentRuns && !Cluster.Store.Lease.IsFenceOf(aggregator.Seed.Self, aggregator.Epoch);
         if (end.Reason == RunEndReason.SteppedDown || isFenced)
         {

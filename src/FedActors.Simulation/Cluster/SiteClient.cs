@@ -29,8 +29,8 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             Memory = cluster.Options.OnDemand ? null : run.DiskOf(client).Seen,
             Queries = run.Options.Queries is { } queries ? new QuerySite(queries.IsMasked, run.Task.Configuration) : null,
         }.CreateClient(client, run.Task.ExamplesOf(client), run.Client, Claims(run), isRegion: Region is not null);
-        // A region does not save finished updates, because its sites save their own. Answers to queries are recomputed instead
-        // of saved.
+        // A region does not save finished updates, because each of its sites saves its own update. Answers to queries are
+        // recomputed instead of saved.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
         _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);
         if (!cluster.Options.OnDemand)
@@ -60,7 +60,8 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     public IInbox<ClientInput> Inbox => _process;
 
     /// <summary>
-    /// The client's session with the presumed leader; null while the client is disconnected, and for on-demand sites.
+    /// The client's session with the seed node that it assumes is the leader; null while the client is disconnected, and for
+    /// on-demand sites.
     /// </summary>
     public SiteSession? Session => _dialler?.Session;
 
@@ -162,8 +163,8 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         Process.Device.DurationOf(local, Run.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random);
 
     /// <summary>
-    /// Randomly decides whether the site drops out and, if so, schedules that for a random time between now and shortly after
-    /// the task's expected end.
+    /// Randomly decides whether the site drops out during this task. If it does, the dropout is scheduled for a random time
+    /// between now and shortly after the task's expected end.
     /// </summary>
     private void MayVanish(ClientMessage.TrainTask task)
     {

@@ -8,7 +8,10 @@ internal sealed class SiteDisk : IFinishedUpdates
     /// <summary>The state that the site keeps between rounds.</summary>
     public VolatileMemory Memory { get; } = new();
 
-    /// <summary>The site's record of its runs, so that contradictions between leaders are detected in simulations too.</summary>
+    /// <summary>
+    /// The commit history that the site has seen for each run. As on a real node, it is used to detect leaders that report
+    /// conflicting histories.
+    /// </summary>
     public SiteMemory Seen { get; } = new(() => default);
 
     public void Save(FinishedUpdate update) => _kept = update;
@@ -19,8 +22,8 @@ internal sealed class SiteDisk : IFinishedUpdates
 }
 
 /// <summary>
-/// Buffers the writes that one training task makes to the site's saved state. The real job may finish long before the task ends
-/// in virtual time, and its writes must be lost if the site drops out in between.
+/// Buffers the writes that one training task makes to the site's saved state. The actual computation may finish long before the
+/// task ends in virtual time, and its writes must be discarded if the site drops out in between.
 /// </summary>
 internal sealed class StagedMemory(VolatileMemory memory) : ICentreMemory
 {

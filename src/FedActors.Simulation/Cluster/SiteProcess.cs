@@ -15,7 +15,9 @@ internal sealed class SiteProcess
     private readonly SiteClient?[] _clients;
     private bool _isLeaving;
 
-    /// <param name="stream">Separates this incarnation's random numbers from those of the site's other incarnations.</param>
+    /// <param name="stream">
+    /// The index of this incarnation's random stream, so that each incarnation of the site gets different random numbers.
+    /// </param>
     public SiteProcess(SimulatedCluster cluster, ClientId client, Incarnation incarnation, int stream)
     {
         (_cluster, Client, Incarnation, Stream) = (cluster, client, incarnation, stream);
@@ -37,10 +39,12 @@ internal sealed class SiteProcess
 
     public bool IsAlive { get; private set; } = true;
 
-    /// <summary>Whether the next update, of any run, will contain NaN.</summary>
+    /// <summary>Whether the site's next update, in any run, will contain NaN.</summary>
     public bool PoisonNext { get; set; }
 
-    /// <summary>Whether the next update, of any run, will claim a thousand times its real example count.</summary>
+    /// <summary>
+    /// Whether the site's next update, in any run, will report an example count that is a thousand times too high.
+    /// </summary>
     public bool ForgeNext { get; set; }
 
     public SiteClient? ClientOf(SimulatedRun run) => _clients[run.Index];
@@ -48,7 +52,7 @@ internal sealed class SiteProcess
     /// <summary>Creates the client of a run, without a session.</summary>
     public SiteClient Add(SimulatedRun run) => _clients[run.Index] = new SiteClient(this, run);
 
-    /// <summary>Joins a run that is in progress. The new client looks for the leader.</summary>
+    /// <summary>Joins a run that is in progress. The new client then connects to the leader.</summary>
     public void Join(SimulatedRun run)
     {
         if (IsAlive && !_isLeaving && run is { HasBegun: true, IsClosed: false } && ClientOf(run) is null)

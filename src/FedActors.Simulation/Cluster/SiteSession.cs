@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// One run's connection between a site's process and a seed node's process. Either side may close it without the other
-/// noticing: a cut link produces no notification, and only the keep-alive timeout detects it.
+/// One run's connection between a site's process and a seed node's process. One side may close it without the other noticing: a
+/// cut link produces no notification, so only the keep-alive timeout detects the closure.
 /// </summary>
 internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, SeedLane lane)
 {
@@ -77,7 +77,10 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
         }
     }
 
-    /// <summary>Called before each send. Closes the session if it has been blocked for too long.</summary>
+    /// <summary>
+    /// Called before each send. Closes the session if a cut link or a paused seed node has blocked it for longer than the
+    /// keep-alive timeout.
+    /// </summary>
     private void KeepAlive()
     {
         bool isWayOpen = !cluster.Network.IsCut(centre.Client.Value, LinkDirection.Both, Host);

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// One training task. Once the task gets a slot at its site, the real job runs on real threads, and the result is collected
-/// when the task ends in virtual time.
+/// One training task. Once the task gets a training slot at its site, the actual computation runs on real threads, and the
+/// result is collected when the task ends in virtual time.
 /// </summary>
 internal sealed class SiteTraining(
     SiteClient client, TaskKey key, TrainingTask task, ModelVector model, TimeSpan duration, IInbox<ClientInput> replyTo)
@@ -21,7 +21,7 @@ internal sealed class SiteTraining(
 
     public TrainingPhase Phase { get; private set; }
 
-    /// <summary>The virtual time since the task got its slot.</summary>
+    /// <summary>The virtual time since the task was given a training slot.</summary>
     public TimeSpan Elapsed => TimeSpan.FromMicroseconds(Cluster.Loop.Microseconds - _beganAt);
 
     private SimulatedRun Run => client.Run;
@@ -145,8 +145,8 @@ internal sealed class SiteTraining(
         }
         else if (Run.Malicious is not null)
         {
-            // An attack depends on the currently open round, so create the attacker's work now. Other synthetic work is created
-            // when its result is due.
+            // A forged update depends on the round that is open now, so the work must be created now if there are attackers.
+            // Otherwise, synthetic work is created only when its result is due.
             _work = WorkOf(asked);
         }
     }

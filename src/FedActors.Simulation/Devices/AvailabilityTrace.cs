@@ -77,7 +77,7 @@ internal static class AvailabilityTrace
     }
 }
 
-/// <summary>One line of a trace: a site becomes reachable or unreachable.</summary>
+/// <summary>One line of an availability trace file: the time at which a site becomes reachable or unreachable.</summary>
 internal sealed record AvailabilityChange(TimeSpan At, int Centre, bool Up);
 
 internal enum AvailabilityKind

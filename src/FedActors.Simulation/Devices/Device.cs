@@ -89,6 +89,8 @@ internal enum DistributionKind
     Constant,
     LogNormal,
 
-    /// <summary>The median divided by a Pareto variable, which gives a heavy tail of slow sites.</summary>
+    /// <summary>
+    /// The speed is the configured value divided by a Pareto-distributed variable, which gives a heavy tail of slow sites.
+    /// </summary>
     Pareto,
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// A one-shot timer on one machine's clock. The timer is reset far more often than it fires, so a reset leaves the old event in
-/// the heap. When that event occurs, the timer checks whether it is due.
+/// A one-shot timer on one machine's clock. The timer is reset far more often than it fires, so a reset does not remove the old
+/// event from the event queue. Instead, when that event occurs, the timer checks whether it is really due.
 /// </summary>
 internal abstract class ClockTimer(DriftingTime time) : LoopEvent
 {
@@ -35,7 +35,8 @@ internal abstract class ClockTimer(DriftingTime time) : LoopEvent
     }
 
     /// <summary>
-    /// Converts the due time to world time and schedules a check for then. The conversion changes if the clock drifts or jumps.
+    /// Converts the due time to the simulation's reference time and schedules a check for that time. The result of the
+    /// conversion changes if the clock drifts or jumps.
     /// </summary>
     public void Schedule()
     {

@@ -11,10 +11,12 @@ internal sealed class DriftingTime
     private long _anchorOwn;
     private double _rate;
 
-    /// <summary>Creates the world's reference clock. It never drifts, so it need not track its timers.</summary>
+    /// <summary>Creates the simulation's reference clock. It never drifts, so it need not track its timers.</summary>
     public DriftingTime(EventLoop loop) => (Loop, _rate) = (loop, 1);
 
-    /// <summary>Creates a clock that is ahead of the world's reference clock by the offset and runs at the given rate.</summary>
+    /// <summary>
+    /// Creates a clock that is ahead of the simulation's reference clock by the offset and runs at the given rate.
+    /// </summary>
     public DriftingTime(EventLoop loop, TimeSpan offset, double rate)
     {
         (Loop, _timers, _rate) = (loop, [], rate);
@@ -27,7 +29,7 @@ internal sealed class DriftingTime
 
     public Instant Now => new(Microseconds);
 
-    /// <summary>The clock's rate relative to the world's reference clock.</summary>
+    /// <summary>The clock's rate relative to the simulation's reference clock.</summary>
     public double Rate
     {
         get => _rate;
@@ -40,7 +42,7 @@ internal sealed class DriftingTime
     /// </summary>
     public void Jump(TimeSpan forward) => SetAnchor(Microseconds + (forward.Ticks / TimeSpan.TicksPerMicrosecond), _rate);
 
-    /// <summary>Converts a time on this clock to world time.</summary>
+    /// <summary>Converts a time on this clock to the simulation's reference time.</summary>
     public long WorldTimeOf(long own)
     {
         double left = (own - _anchorOwn) / _rate;

@@ -37,7 +37,7 @@ internal sealed class EventLoop
 
     public int PendingMax { get; private set; }
 
-    /// <summary>A running hash of the event times. Two runs of the same world must give the same value.</summary>
+    /// <summary>A running hash of the event times. Simulating the same world twice must give the same value.</summary>
     public ulong Trace { get; private set; } = 14695981039346656037UL;
 
     public void After(TimeSpan delay, LoopEvent happening) => At(Microseconds + Math.Max(0, delay.Ticks / TimeSpan.TicksPerMicrosecond), happening);
@@ -58,7 +58,8 @@ internal sealed class EventLoop
     /// </summary>
     public LoopMoment MomentAt(long microseconds)
     {
-        // Sixteen random bits above the sequence number shuffle simultaneous events and keep every key unique.
+        // The tie-breaker has 16 random high bits, which shuffle simultaneous events, and a 48-bit sequence number, which keeps
+        // every key unique.
         ulong tie = ((_ties?.NextUInt32() ?? 0) & 0xFFFFUL) << 48 | (_sequence++ & 0xFFFF_FFFF_FFFFUL);
         return new LoopMoment(Math.Max(microseconds, Microseconds), tie);
     }
@@ -70,7 +71,7 @@ internal sealed class EventLoop
 
     public void Mix(ulong value) => Trace = (Trace ^ value) * 1099511628211UL;
 
-    /// <summary>Runs until nothing is pending, the limit is reached, or the condition is true.</summary>
+    /// <summary>Runs events until none are pending, the time limit is reached, or the stop condition is true.</summary>
     /// <param name="limitMicroseconds">Events after this moment stay pending.</param>
     /// <param name="until">A stop condition, checked after every event; null for none.</param>
     public void Run(long limitMicroseconds, Func<bool>? until)
@@ -104,8 +105,8 @@ internal sealed class LoopAction(Action action) : LoopEvent
 }
 
 /// <summary>
-/// An event in virtual time. This is an abstract class because, with a dozen implementations, virtual calls are cheaper than
-/// interface calls.
+/// An event in virtual time. This is an abstract class instead of an interface because, with a dozen implementations, virtual
+/// calls are cheaper than interface calls.
 /// </summary>
 internal abstract class LoopEvent
 {
@@ -113,7 +114,7 @@ internal abstract class LoopEvent
     public abstract void Occur();
 }
 
-/// <summary>The ordering key of an event: its world time in microseconds, and its position among simultaneous events.</summary>
+/// <summary>The ordering key of an event: its virtual time in microseconds, and its position among simultaneous events.</summary>
 internal readonly record struct LoopMoment(long Microseconds, ulong Tie) : IComparable<LoopMoment>
 {
     public int CompareTo(LoopMoment other) => Microseconds != other.Microseconds ? Microseconds.CompareTo(other.Microseconds) : Tie.CompareTo(other.Tie);

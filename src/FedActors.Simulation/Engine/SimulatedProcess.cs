@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Engine;
 
 /// <summary>
-/// A simulated process that hosts an executor: it delivers inputs in order, fires timers by its machine's clock, and lets work
-/// take virtual time. A paused process handles nothing until it resumes. A killed process handles nothing more, and its pending
-/// work is lost without any clean-up.
+/// A simulated process that hosts an executor. It delivers inputs in order, fires timers according to its machine's clock, and
+/// simulates the duration of work in virtual time. A paused process handles no inputs until it resumes. A killed process
+/// handles no further inputs, and its pending work is lost without any clean-up.
 /// </summary>
 /// <param name="failed">Receives any exception from the executor, which then stops.</param>
 internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput, IExecutorHost<TInput>> take, Action<Exception> failed)
@@ -147,7 +147,7 @@ internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput,
 
     private interface IOwn
     {
-        /// <summary>Returns the input, or null if it has been cancelled.</summary>
+        /// <summary>Returns the input that this timer or work item produces, or null if it has been cancelled.</summary>
         TInput? Open();
     }
 
@@ -183,8 +183,8 @@ internal sealed class SimulatedProcess<TInput>(DriftingTime time, Action<TInput,
     }
 
     /// <summary>
-    /// A work item. It executes when the process next runs after the item's virtual duration has elapsed, which is
-    /// indistinguishable from running in the background.
+    /// A work item. It is executed the first time the process runs after the item's virtual duration has elapsed. To the
+    /// executor, this is indistinguishable from work that ran in the background.
     /// </summary>
     private sealed class Work<TResult>(SimulatedProcess<TInput> process, Func<TResult> work, Func<WorkOutcome<TResult>, TInput> toInput) : LoopEvent, IOwn
     {

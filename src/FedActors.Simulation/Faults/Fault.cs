@@ -8,15 +8,15 @@ namespace FedActors.Simulation.Faults;
 internal sealed record Fault(TimeSpan At, FaultKind Kind, int Target, TimeSpan Duration)
 {
     /// <summary>
-    /// The region whose seed nodes or store are affected; null for those of the top-level run. For a site fault, a value means
-    /// that the region itself is affected as a site of the parent run, and null means that the target site is affected,
-    /// whichever region it is in.
+    /// The region that the fault applies to. For a seed node or store fault, null means the top-level run's seed nodes or
+    /// store. For a site fault, a non-null value targets the region in its role as a site of the parent run, and null targets
+    /// the given site, whichever region it is in.
     /// </summary>
     public int? Region { get; init; }
 
     /// <summary>
-    /// Whether the duration is an even number of milliseconds. Faults with two variants use this to choose one; for generated
-    /// faults, both are equally likely.
+    /// Whether the duration is an even number of milliseconds. Faults that have two variants use this flag to choose a variant.
+    /// For generated faults, both variants are equally likely.
     /// </summary>
     internal bool IsEven => (long)Duration.TotalMilliseconds % 2 == 0;
 

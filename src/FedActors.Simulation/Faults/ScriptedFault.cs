@@ -22,8 +22,8 @@ internal sealed record ScriptedFault
     public int Seed { get; init; }
 
     /// <summary>
-    /// The region whose seed nodes or store are affected or, for a site fault, the region that is affected as a site of the
-    /// parent run; null for none.
+    /// The region that the fault applies to; null for none. A seed node or store fault affects that region's seed nodes or
+    /// store. A site fault affects the region in its role as a site of the parent run.
     /// </summary>
     public int? Region { get; init; }
 
@@ -62,8 +62,8 @@ internal sealed record ScriptedFault
     }
 
     /// <summary>
-    /// Validates the fault's target. A site fault needs a site, a fraction of the sites or a region; only a seed node fault may
-    /// name a seed node.
+    /// Validates the fault's target. A site fault must specify a site, a fraction of the sites or a region. Only a seed node
+    /// fault may specify a seed node.
     /// </summary>
     private static ScriptedFault RefuseTarget(ConfigSection entry, ScriptedFault fault)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Network;
 
 /// <summary>
-/// Tracks the compressed difference that can be downloaded instead of the latest model, and which sites have the model to which
-/// that difference applies.
+/// Tracks the compressed difference between the two latest models, and which model each site has. A site that has the previous
+/// model can download the difference instead of the whole latest model.
 /// </summary>
 internal sealed class ModelSteps
 {
@@ -21,7 +21,8 @@ internal sealed class ModelSteps
     {
         if (_last is not { } step)
         {
-            // If no model difference is ever published, downloads are not tracked, which saves memory with a million sites.
+            // No model difference has been published, so downloads are not tracked. This saves memory in simulations with a
+            // million sites.
             return whole;
         }
 

@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Network;
 
 /// <summary>
-/// Tracks which links between seed nodes, and between seed nodes and the store, are cut. Each direction is separate.
+/// Tracks which links between seed nodes, and between seed nodes and the store, are cut. Each direction is tracked separately.
 /// </summary>
 internal sealed class SeedLinks(int seeds)
 {
@@ -10,7 +10,9 @@ internal sealed class SeedLinks(int seeds)
 
     private readonly int[] _cuts = new int[(seeds + 1) * (seeds + 1)];
 
-    /// <summary>Adds a cut to one direction of a link. That direction is restored once every cut has been removed.</summary>
+    /// <summary>
+    /// Cuts one direction of a link. Cuts are counted, so the direction is restored only when every cut has been removed.
+    /// </summary>
     public void Cut(int from, int to) => _cuts[PlaceOf(from, to)]++;
 
     /// <summary>Removes one cut from one direction of a link.</summary>

@@ -13,8 +13,8 @@ internal sealed class SimulatedNetwork
 
     private readonly EventLoop _loop;
     private readonly SeededRandom _random;
-    // The number of cuts, by direction, seed node and site. An extra first row counts the cuts that disconnect a site from all
-    // seed nodes.
+    // The number of active link cuts, indexed by direction, seed node and site. An extra first row counts the cuts that
+    // disconnect a site from all seed nodes.
     private readonly int[] _cuts;
     private readonly long[] _lastDown, _lastUp;
     private readonly int _centres, _ways;
@@ -38,21 +38,21 @@ internal sealed class SimulatedNetwork
 
     public long Duplicated { get; private set; }
 
-    /// <summary>The number of messages that were allowed to overtake others.</summary>
+    /// <summary>The number of messages that were allowed to overtake earlier messages.</summary>
     public long Reordered { get; private set; }
 
     /// <summary>Replaces the network's delay and fault options for all subsequent messages.</summary>
     public void Become(NetworkOptions options) => _options = options;
 
     /// <summary>
-    /// Adds a cut between a site and all seed nodes, or between a site and one seed node. The link is restored once every cut
-    /// has been removed.
+    /// Cuts the link between a site and one seed node, or between a site and all seed nodes. Cuts are counted, so the link is
+    /// restored only when every cut has been removed.
     /// </summary>
     public void Cut(int centre, LinkDirection direction, int? seed = null) => Count(centre, direction, seed, 1);
 
     public void Mend(int centre, LinkDirection direction, int? seed = null) => Count(centre, direction, seed, -1);
 
-    /// <summary>Removes all cuts. Later calls that remove those cuts individually have no effect.</summary>
+    /// <summary>Restores all cut links. Later calls that remove the same cuts individually have no effect.</summary>
     public void MendAll()
     {
         Array.Clear(_cuts);

@@ -1,7 +1,8 @@
 namespace FedActors.Simulation.Scenarios;
 
 /// <summary>
-/// Demonstrates attacks on the published round models of a federated run, with and without client-level privacy.
+/// Demonstrates privacy attacks on the models that a federated run publishes after each round, with and without client-level
+/// privacy.
 /// </summary>
 /// <param name="pictures">The sites' images: one set per run.</param>
 /// <param name="seed">
@@ -22,7 +23,10 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> picture
         MembershipOf(FormattableString.Invariant($"run with client privacy, noise multiplier {NoiseMultiplier}"), NoiseMultiplier),
     ];
 
-    /// <summary>Reconstructs the images of sites that have one image each, from one round's change to the model.</summary>
+    /// <summary>
+    /// Runs a reconstruction attack that recovers the sites' images from one round's change to the model. Each site has a
+    /// single image.
+    /// </summary>
     public IReadOnlyList<InversionRow> Inversion() =>
     [
         InversionOf($"mlp, two models of a run, {AttackImages.Few} sites", null), InversionOf("mlp, the same with client privacy, noise multiplier 1", 1),
@@ -36,8 +40,8 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> picture
         ModelSpec spec = ModelSpec.SoftmaxRegression(set.Members.FeatureCount, 10, Initialisation.PyTorch);
         var local = new LocalTraining { BatchSize = PicturesEach, Epochs = 5, LearningRate = 0.2 };
 
-        // The reference run uses different noise, because the attacker does not know the real noise. Identical noise would
-        // cancel out.
+        // The attacker's reference run uses different noise, because the attacker does not know the real noise. Identical noise
+        // would cancel out in the comparison.
         (ModelVector model, double? epsilon) = Play(spec, set.Members, PicturesEach, new FedAvg(), local, Rounds, noise, seed);
         (ModelVector reference, _) = Play(spec, set.Own, PicturesEach, new FedAvg(), local, Rounds, noise, seed + 1);
         return new MembershipTrial(

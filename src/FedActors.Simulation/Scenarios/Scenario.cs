@@ -52,7 +52,9 @@ internal sealed class Scenario
     /// <summary>The run's start time; zero for the scenario's main run.</summary>
     public TimeSpan StartsAt { get; private init; }
 
-    /// <summary>The additional runs, ordered by start time. Each is represented as a scenario with only that run.</summary>
+    /// <summary>
+    /// The additional runs, ordered by start time. Each is represented as a scenario that contains only that run.
+    /// </summary>
     public IReadOnlyList<Scenario> Concurrent { get; private init; } = [];
 
     public IReadOnlyList<Scenario> Runs => field ??= [this, .. Concurrent];
@@ -118,10 +120,12 @@ internal sealed class Scenario
     }
 
     /// <summary>
-    /// Returns the settings, from the file or the overrides, that have no effect on any run that uses them. The result depends
-    /// on where the scenario is run.
+    /// Returns the settings, from the file or the overrides, that have no effect on any of the runs that they apply to. The
+    /// result depends on the command that runs the scenario.
     /// </summary>
-    /// <exception cref="HoconException">A setting is invalid, unknown, or not allowed where the scenario is run.</exception>
+    /// <exception cref="HoconException">
+    /// A setting is invalid, unknown, or not allowed for the command that runs the scenario.
+    /// </exception>
     public static IneffectiveSetting[] Ineffective(string path, ScenarioOverrides overrides, SettingPlace place = SettingPlace.Simulate)
     {
         SettingFile? world = place == SettingPlace.Simulate ? ScenarioSettings.Reference : null;

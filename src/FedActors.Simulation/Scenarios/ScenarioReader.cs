@@ -8,7 +8,8 @@ internal static class ScenarioReader
     private const int ModelsKeptOfRounds = 4, ModelsKeptOfVersions = 64;
 
     /// <summary>
-    /// A single seed node has no competitor, so it renews its lease rarely. This speeds up long runs without affecting results.
+    /// The lease timings for a cluster with a single seed node. No other seed node competes for the lease, so it is renewed
+    /// rarely. This speeds up long simulations without affecting results.
     /// </summary>
     private static readonly LeadershipOptions AloneLease = new()
     {
@@ -21,7 +22,7 @@ internal static class ScenarioReader
     {
         int centres = options.Data.Centres;
         ClusterOptions read = ScenarioSettings.Section.Read(root, ScenarioSettings.Defaults);
-        // The upper bound, which is the number of sites, is not known until this point, so the setting is validated here.
+        // This setting is validated here because its upper bound, the number of sites, is not known earlier.
         int initial = root.Section("membership").Int("initial", centres, min: 1, max: centres);
         string[] runs = RunNames(root.Section("concurrent"), read, options.Name);
         var cluster = read with
@@ -32,7 +33,7 @@ internal static class ScenarioReader
             Membership = initial == centres && read.Membership!.LeaveShare == 0 ? null : read.Membership! with { Initial = initial },
             Faults = FaultsOf(root.Section("faults").SectionList("script"), read, runs, centres, options.Seed),
             Leadership = (read.Seeds == 1 ? AloneLease : new LeadershipOptions()) with { ResignedWait = read.Leadership.ResignedWait, ResignedWaitMax = TimeSpan.FromHours(1) },
-            // Asynchronous runs need a longer history, because versions can advance faster than a site downloads its model.
+            // Asynchronous runs must retain more models, because new versions can be created faster than a site downloads one.
             ModelsKept = options.Run.Versions is null ? ModelsKeptOfRounds : ModelsKeptOfVersions,
             Threads = options.ThreadCount,
         };

@@ -20,7 +20,9 @@ internal static class ScenarioRun
         RunAll(scenario, [log], stop, wantsContributions, surveysCentres)[0];
 
     /// <summary>Like <see cref="Run"/>, but continues until every run that has a log has ended.</summary>
-    /// <param name="logs">One log per run, for the first runs in <see cref="Scenario.Runs"/>.</param>
+    /// <param name="logs">
+    /// One log for each run to record. The logs correspond, in order, to the first entries of <see cref="Scenario.Runs"/>.
+    /// </param>
     public static SimulationResult[] RunAll(
         Scenario scenario, IReadOnlyList<RunLog> logs, CancellationToken stop, bool wantsContributions =
             false, bool surveysCentres = true)

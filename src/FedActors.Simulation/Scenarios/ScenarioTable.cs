@@ -7,7 +7,9 @@ internal sealed record ScenarioTable(TableAxis Rows, TableAxis Columns)
 {
     internal static ScenarioTable None { get; } = new(new TableAxis("", []), new TableAxis("", []));
 
-    /// <summary>Returns the table that a scenario file requests, or null for a single run.</summary>
+    /// <summary>
+    /// Returns the table of setting combinations that a scenario file defines, or null if the file defines a single run.
+    /// </summary>
     public static ScenarioTable? Find(string path, ScenarioOverrides overrides) =>
         ScenarioSettings.Table.Read(ConfigurationLoader.Load(path, overrides.Settings).Section("table"), None) is { Rows.Values.Count: > 0 } table ? table : null;
 

@@ -3,7 +3,8 @@ namespace FedActors.Simulation.Scenarios;
 /// <summary>Runs a computation in a simulated world.</summary>
 internal static class SimulatedQueries
 {
-    // A computation waits indefinitely for a missing site, but a simulation has to end.
+    // The virtual time without progress after which the simulation is abandoned. A real computation waits indefinitely for a
+    // missing site, but a simulation has to end.
     private static readonly TimeSpan StallMax = TimeSpan.FromHours(48);
 
     /// <summary>Runs until the computation ends, is stuck or is asked to stop.</summary>

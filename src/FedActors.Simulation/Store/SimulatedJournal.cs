@@ -64,7 +64,7 @@ internal sealed class SimulatedJournal
     }
 
     /// <summary>Returns one aggregator's view of the journal.</summary>
-    /// <param name="process">The aggregator's number, which distinguishes committers.</param>
+    /// <param name="process">The number that identifies the aggregator process, so that commits can be attributed to it.</param>
     /// <param name="holder">The seed node under whose lease the aggregator commits.</param>
     public IRoundJournal OpenedBy(int process, SeedIncarnation holder) => new View(this, process, holder);
 
@@ -98,7 +98,7 @@ internal sealed class SimulatedJournal
 
     private IReadOnlyList<RoundRecord> Read()
     {
-        // A reader may act on any record that it reads, so any unacknowledged write is made durable first.
+        // Make any unacknowledged write durable before it is read, because the reader may act on it.
         Sync();
         return [.. _records];
     }
@@ -181,7 +181,10 @@ internal sealed class SimulatedJournal
         }
     }
 
-    /// <summary>Truncates a line at a random point, and asserts that the result is detected as damaged.</summary>
+    /// <summary>
+    /// Simulates a torn write by truncating a journal line at a random point, and asserts that the result is detected as
+    /// damaged.
+    /// </summary>
     private void CutOffTorn(byte[] line)
     {
         byte[] torn = line[..(1 + _random.NextInt(line.Length - 1))];

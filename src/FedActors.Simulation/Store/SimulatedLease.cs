@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Store;
 
-/// <summary>The lease in the virtual store: one row, timed by the store's clock.</summary>
+/// <summary>The lease in the simulated store. It is a single row whose expiry is measured by the store's clock.</summary>
 /// <param name="clock">Returns the store's current time, in microseconds.</param>
 internal sealed class SimulatedLease(Func<long> clock) : ILeaseStore
 {

@@ -38,7 +38,7 @@ internal sealed class SimulatedStore
     /// <summary>Whether requests may still be delayed beyond their timeout; false once all faults have ended.</summary>
     public bool IsLate { get; set; } = true;
 
-    /// <summary>The number of requests that arrived after their seed node had timed out.</summary>
+    /// <summary>The number of requests that reached the store after the sending seed node had timed out.</summary>
     public long LateQuestions { get; private set; }
 
     public long LostAnswers { get; set; }
@@ -107,9 +107,11 @@ internal sealed record SimulatedStoreOptions
     /// <summary>How long a seed node waits for an answer before it treats the outcome as unknown.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The fraction of requests that reach the store long after their seed node has timed out, in [0, 1).</summary>
+    /// <summary>
+    /// The fraction of requests that reach the store long after the sending seed node has timed out, in [0, 1).
+    /// </summary>
     public double LateShare { get; init; }
 
-    /// <summary>The rate of the store's clock, in store seconds per world second.</summary>
+    /// <summary>The rate of the store's clock relative to the simulation's reference clock.</summary>
     public double ClockRate { get; init; } = 1;
 }

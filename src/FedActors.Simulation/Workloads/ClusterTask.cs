@@ -8,15 +8,16 @@ internal sealed record ClusterTask
     public required Func<ClientId, long> ExamplesOf { get; init; }
 
     /// <summary>
-    /// Returns the example count that determines a site's task duration. It differs from the announced count if the announced
-    /// count is only an upper bound.
+    /// Returns the example count from which a site's task duration is computed. It differs from the count that the site reports
+    /// if that count is only an upper bound.
     /// </summary>
     internal Func<ClientId, long> ExpectedExamplesOf { get => field ?? ExamplesOf; init; }
 
     public required Func<ClientId, ITrainer> TrainerOf { get; init; }
 
     /// <summary>
-    /// Returns a trainer that uses a site's examples with wrong labels, for attacks; null if nothing is trained.
+    /// Returns a trainer that uses a site's examples with deliberately wrong labels, for attacks; null if the run does no
+    /// training.
     /// </summary>
     public Func<ClientId, ITrainer>? MisledTrainerOf { get; init; }
 
@@ -29,7 +30,7 @@ internal sealed record ClusterTask
     /// <summary>Evaluates each new model; null if there are no test examples.</summary>
     public IEvaluator? Evaluator { get; init; }
 
-    /// <summary>Whether training takes negligible real time, so that it runs on the loop's own thread.</summary>
+    /// <summary>Whether training takes negligible real time, in which case it runs on the event loop's thread.</summary>
     public bool IsSynthetic { get; init; }
 
     /// <summary>The computation that the run performs instead of training; null for training.</summary>
@@ -41,7 +42,10 @@ internal sealed record ClusterTask
 
     internal const string TrainerKind = "simulated";
 
-    /// <summary>The number of blobs stored per round. Server state is kept in the same virtual store as the models.</summary>
+    /// <summary>
+    /// The number of blobs stored per round. Server state adds a second blob, because it is kept in the same simulated store as
+    /// the models.
+    /// </summary>
     internal int BlobsPerRound => Strategy.ServerVectors.Count > 0 || Computation is not null ? 2 : 1;
 
     public long ModelBytes => 4L * InitialModel.Dimension;

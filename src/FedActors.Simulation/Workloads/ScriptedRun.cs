@@ -8,7 +8,8 @@ namespace FedActors.Simulation.Workloads;
 internal sealed record ScriptedRun
 {
     /// <summary>
-    /// The maximum number of runs in a scenario, including the main run. It equals a seed node's default limit.
+    /// The maximum number of runs in a scenario, including the main run. It equals a real seed node's default limit on the
+    /// number of runs.
     /// </summary>
     public const int RunsMax = 16;
 
@@ -33,9 +34,10 @@ internal sealed record ScriptedRun
             + "threads.");
 
     /// <summary>
-    /// Returns the configuration of an entry's run as if it were the only run in the scenario, without scripted faults.
+    /// Returns the configuration of the entry's run, as if it were the only run in the scenario and there were no scripted
+    /// faults.
     /// </summary>
-    /// <exception cref="HoconException">The entry changes something that all runs share.</exception>
+    /// <exception cref="HoconException">The entry changes a setting that all runs must share.</exception>
     public static ConfigSection Configuration(ConfigSection root, ConfigSection entry)
     {
         var changes = entry.Value.Fields.GetValueOrDefault("settings").Value as HoconObject ?? HoconObject.Empty;
