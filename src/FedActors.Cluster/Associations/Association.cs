@@ -68,7 +68,8 @@ internal sealed class Association(ulong id, MemberName peer, AssociationTable po
 
             if (lane.Keep(payload.Memory) is not { } number)
             {
-                // Akka buffers rejected writes without a limit, so user messages for an unreachable member are dropped instead.
+                // Akka buffers rejected writes without a limit, so a user message for an unreachable member is dropped instead
+                // of rejected.
                 return !isUrgent && port.Time.GetElapsedTime(_lastWord) > port.Options.WaitMax;
             }
 
@@ -144,7 +145,8 @@ internal sealed class Association(ulong id, MemberName peer, AssociationTable po
 
     /// <summary>Notifies Akka that the association has ended. Returns false if it had already ended.</summary>
     /// <param name="isSystemOver">
-    /// Whether an actor system has shut down. Akka treats that as normal and logs a warning for any other cause.
+    /// Whether the association ends because an actor system has shut down. Akka treats a shutdown as normal and logs a warning
+    /// for any other cause.
     /// </param>
     public bool End(bool isSystemOver)
     {

@@ -24,7 +24,7 @@ internal sealed class AssociationTable : IDisposable
 
     public MemberName Self { get; }
 
-    /// <summary>Called with the reason when an association ends without this side having closed it.</summary>
+    /// <summary>Called with the peer and the reason when an association ends, unless this member closed it.</summary>
     public Action<MemberName, string>? Ended { get; set; }
 
     /// <summary>Called when another member refuses a message from this member, with the refusing member and the reason.</summary>
@@ -88,7 +88,8 @@ internal sealed class AssociationTable : IDisposable
     }
 
     /// <summary>
-    /// Removes a route. If it was the current route, frames use the newest remaining route, or wait until a route is added.
+    /// Removes a route. If it was the current route, frames use the newest remaining route; if none remains, they wait until a
+    /// route is added.
     /// </summary>
     internal void Disconnect(IFrameRoute route)
     {
@@ -267,7 +268,8 @@ internal sealed class AssociationTable : IDisposable
 internal interface IFrameRoute
 {
     /// <summary>
-    /// Sends a frame, or drops it if that is not possible now; its association retransmits it. Must not block or call back.
+    /// Sends a frame, or drops it if it cannot be sent now; the association retransmits dropped frames. Must not block or call
+    /// back into the caller.
     /// </summary>
     void Send(in Frame frame);
 }

@@ -15,7 +15,7 @@ internal sealed class OrderedStream(int bytesMax)
     /// <summary>The highest sequence number received without a gap.</summary>
     public long Taken { get; private set; }
 
-    /// <summary>Whether an acknowledgement is owed to the peer.</summary>
+    /// <summary>Whether an acknowledgement still has to be sent to the peer.</summary>
     public bool OwesWord { get; private set; }
 
     /// <summary>The unacknowledged payloads, in order.</summary>

@@ -70,7 +70,7 @@ internal readonly record struct Frame
     }
 
     /// <summary>Parses a frame without copying its payload.</summary>
-    /// <returns>Null on success; otherwise the error, as the rest of a sentence that begins with "a frame".</returns>
+    /// <returns>Null on success; otherwise the error, worded to complete a sentence that begins with "a frame".</returns>
     public static string? Read(ReadOnlyMemory<byte> bytes, out Frame frame)
     {
         frame = default;
@@ -130,8 +130,8 @@ internal readonly record struct Frame
 internal enum FrameKind : byte
 {
     /// <summary>
-    /// A seed node's first frame on a connection. It identifies the seed node and gives the UID by which the cluster knows the
-    /// receiver. It is sent again when the seed node joins the cluster.
+    /// A seed node's first frame on a connection. It identifies the seed node and contains the actor system UID that the
+    /// cluster has on record for the receiver. It is sent again when the seed node joins the cluster.
     /// </summary>
     Greeting = 1,
 
@@ -145,19 +145,26 @@ internal enum FrameKind : byte
     Missing = 4,
 
     /// <summary>
-    /// The association has ended; the payload is the reason. The number is 1 if the sender's actor system has terminated too.
+    /// The association has ended; the payload is the reason. The sequence number field is 1 if the sender's actor system has
+    /// terminated too.
     /// </summary>
     Closed = 5,
 
-    /// <summary>The member named as sender is connected to the announcing seed node. Sent only between seed nodes.</summary>
+    /// <summary>
+    /// Announces that the member in the frame's sender field is connected to the seed node that sent the frame. Sent only
+    /// between seed nodes.
+    /// </summary>
     Here = 6,
 
     /// <summary>
-    /// The member named as sender has disconnected from the announcing seed node. Sent only between seed nodes.
+    /// Announces that the member in the frame's sender field has disconnected from the seed node that sent the frame. Sent only
+    /// between seed nodes.
     /// </summary>
     Gone = 7,
 
-    /// <summary>A message from the receiver was refused; the payload is the reason. The association stays open.</summary>
+    /// <summary>
+    /// A message that this frame's receiver sent earlier was refused; the payload is the reason. The association stays open.
+    /// </summary>
     Refused = 8,
 
     /// <summary>

@@ -1,10 +1,12 @@
 namespace FedActors.Cluster.Frames;
 
-/// <summary>The first frame that a seed node sends on a connection, repeated when it joins the cluster.</summary>
+/// <summary>
+/// The first frame that a seed node sends on a connection. It is sent again when the seed node joins the cluster.
+/// </summary>
 /// <param name="Seed">The sending seed node.</param>
 /// <param name="Known">
-/// The actor system UID by which the cluster knows the receiver; 0 if the receiver is unknown, or null if the seed node is not
-/// a cluster member yet.
+/// The actor system UID that the cluster has on record for the receiver; 0 if there is none, or null if the seed node is not a
+/// cluster member yet.
 /// </param>
 /// <param name="SeedProcess">The UID of the seed node's own actor system; null if it sends none.</param>
 internal readonly record struct Greeting(MemberName Seed, int? Known, int? SeedProcess)

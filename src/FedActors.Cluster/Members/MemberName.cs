@@ -22,7 +22,8 @@ internal readonly record struct MemberName(PeerRole Role, string Name)
     /// <summary>The cluster role of the sites' nodes.</summary>
     public const string CentreRole = "centre";
 
-    // Akka makes the member with the lowest address its leader. These prefixes ensure that it is always a seed node.
+    // Akka.Cluster elects the member with the lowest address as its leader. These host prefixes make seed nodes sort before
+    // sites' nodes.
     private const string SeedPrefix = "seed.", CentrePrefix = "site.";
 
     public bool IsSeed => Role == PeerRole.Seed;

@@ -112,7 +112,7 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
             : null;
 
     /// <summary>
-    /// Messages can arrive without a sender: the relay prevents impersonation, but allows a node to omit the sender.
+    /// Whether the current message has a sender. The relay prevents a node from forging the sender, but not from omitting it.
     /// </summary>
     private bool HasSender() => !Sender.Equals(Context.System.DeadLetters);
 

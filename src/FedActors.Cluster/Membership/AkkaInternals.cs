@@ -34,7 +34,7 @@ internal static class AkkaInternals
         RefuseIfAny([.. bindings.Where(binding => !binding.Exists()).Select(binding => $"{binding}")]);
 
     /// <summary>
-    /// Verifies that Akka.NET applied the settings that the trust between members depends on. Akka silently ignores unknown
+    /// Verifies that Akka.NET applied the settings on which the cluster's security depends. Akka silently ignores unknown
     /// settings.
     /// </summary>
     /// <exception cref="MalformedInputException">A setting was not applied.</exception>

@@ -25,6 +25,6 @@ internal sealed class NoLogger : MinimalLogger
 {
     protected override void Log(object message)
     {
-        // The host programs have their own logs.
+        // Discard the message, because the host programs write their own logs.
     }
 }

@@ -6,7 +6,8 @@ namespace FedActors.Cluster.Membership;
 /// </summary>
 internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
 {
-    // Leaving takes several round trips, and the seed node may wait four seconds for another node that is unresponsive.
+    // The timeout for leaving the cluster while connected. Leaving takes several round trips, and the seed node may wait four
+    // seconds for another, unresponsive node.
     private static readonly TimeSpan LeaveConnectedMax = TimeSpan.FromSeconds(5);
 
     private readonly AssociationTable _port;

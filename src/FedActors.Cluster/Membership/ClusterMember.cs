@@ -11,9 +11,9 @@ namespace FedActors.Cluster.Membership;
 /// A process's cluster membership and its actor system, which is restarted if the cluster removes the member. Thread-safe.
 /// </summary>
 /// <param name="port">The member's associations; disposed with this instance.</param>
-/// <param name="seed">The state from which a seed node detects failed members; null on a site's node.</param>
+/// <param name="seed">The state that a seed node uses to detect failed members; null on a site's node.</param>
 /// <param name="say">Receives log messages about membership changes.</param>
-/// <param name="options">The operator's or host program's additions to the actor system.</param>
+/// <param name="options">The settings and actors that the operator or the host program adds to the actor system.</param>
 internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Action<string> say, MemberOptions? options = null) : IAsyncDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);
@@ -37,13 +37,15 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     /// </summary>
     public Func<RunState?> Run { get; set; } = () => null;
 
-    /// <summary>The runs of this process. Their actors move to each new actor system of this member.</summary>
+    /// <summary>
+    /// The actors of this process's runs. They move to the new actor system whenever this member restarts its actor system.
+    /// </summary>
     public ActorTree Tree { get; } = new();
 
     /// <summary>The actor system if a cluster has admitted it; otherwise null.</summary>
     private ActorSystem? Admitted => _system is { } system && IsMember(system) ? system : null;
 
-    /// <summary>Starts the actor system before there is a cluster to join. Runs do not wait for it.</summary>
+    /// <summary>Starts the actor system before there is a cluster to join. Runs do not wait for the cluster to form.</summary>
     public Task BeginAsync() => InTurnAsync(async () =>
     {
         if (!_isOver)
@@ -53,19 +55,20 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     });
 
     /// <summary>
-    /// Joins the given seed node's cluster unless already a member. A seed node that passes itself forms a new cluster.
+    /// Joins the given seed node's cluster, unless this process is already a member. A seed node that passes its own name forms
+    /// a new cluster.
     /// </summary>
     /// <param name="known">
-    /// The UID by which the seed node's cluster knows this member. A different UID means that this actor system was evicted.
-    /// Null if the seed node does not know.
+    /// The actor system UID that the seed node's cluster has on record for this member. If it differs from the current UID,
+    /// this actor system was evicted. Null if the seed node does not know the UID.
     /// </param>
     /// <param name="contactProcess">The UID of the seed node's own actor system; null if it did not send one.</param>
     public Task JoinAsync(MemberName contact, int? known = null, int? contactProcess = null) =>
         JoinAsync(new Greeting(contact, known, contactProcess), Admitted);
 
     /// <summary>
-    /// Returns the UID by which the cluster knows a member: 0 if it is unknown, or null if this process is not a member yet. A
-    /// restarted seed node knows no members, so they must all join again.
+    /// Returns the actor system UID that the cluster has on record for a member: 0 if there is none, or null if this process
+    /// has not joined the cluster yet. A restarted seed node has no record of any member, so all members must join again.
     /// </summary>
     internal int? ProcessOf(MemberName name) => _system is { } system && Akka.Cluster.Cluster.Get(system) is var cluster && cluster.SelfMember.Status == MemberStatus.Up
         ? cluster.State.Members.FirstOrDefault(member => member.Address == name.Address && member.Status != MemberStatus.Down)?.UniqueAddress.Uid ?? 0
@@ -84,7 +87,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     }
 
     /// <summary>
-    /// Restarts the actor system if the evicted UID is the current one. Notices about earlier actor systems are ignored.
+    /// Restarts the actor system if the evicted UID belongs to the current actor system. Eviction notices for earlier actor
+    /// systems are ignored.
     /// </summary>
     internal void OnPutOut(int? process)
     {
@@ -109,7 +113,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
             }
             while (!leaving.IsCompleted && port.IsConnected && port.Time.GetElapsedTime(began) < connectedMax);
 
-            // Shut down while still connected, so that the other members are notified and do not treat it as a failure.
+            // Shut down while still connected, so that the other members are notified and do not treat the shutdown as a
+            // failure.
             await EndAsync();
         }
     });
@@ -153,8 +158,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         admitted is not null && admitted == _system && Akka.Cluster.Cluster.Get(admitted).SelfUniqueAddress.Uid != known;
 
     /// <summary>
-    /// Whether the given seed node is missing from this member's cluster. Akka ignores gossip from unknown members, even gossip
-    /// that announces their joining.
+    /// Whether the given seed node is missing from this member's cluster. Akka ignores gossip from an unknown member, even if
+    /// the gossip announces that the member has joined.
     /// </summary>
     private bool IsStranger(MemberName contact, int? process) => _system is { } system && IsMember(system) && !Akka.Cluster.Cluster.Get(system).State.Members.Any(
         member => member.Address == contact.Address && member.Status != MemberStatus.Down && (process is null || member.UniqueAddress.Uid == process));
@@ -219,7 +224,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     {
         var system = new ActorSystemImpl(MemberName.System, settings, ActorSystemSetup.Create(setups));
 
-        // Akka normally sets the level when it starts its loggers. Without loggers, it would generate events at every level.
+        // Akka normally sets the log level when it starts its loggers. Without loggers, it would generate log events at every
+        // level.
         system.EventStream.SetLogLevel(Logging.LogLevelFor(system.Settings.LogLevel));
         system.Start();
         return system;
@@ -238,7 +244,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
         if (_contact is { } contact && MemberName.Of(contact) is { } seed && ProcessOf(seed) == 0)
         {
-            // Another seed node has become leader meanwhile and has its own cluster.
+            // Another seed node has become leader in the meantime and formed a separate cluster, so join that cluster.
             await JoinAsync(seed, known: 0);
             return;
         }

@@ -13,15 +13,15 @@ internal sealed class CoreDaemon(ActorSystem system)
     private readonly ActorSelection _daemon = system.ActorSelection("/system/cluster/core/daemon");
 
     /// <summary>
-    /// Excludes a member from gossip convergence, so that joins, leaves and removals no longer wait for it. This uses the exit
-    /// confirmation: Akka skips confirmed members, and does not change their status unless they are leaving. The exclusion is
-    /// permanent.
+    /// Permanently excludes a member from gossip convergence, so that joins, leaves and removals no longer wait for it. This is
+    /// done by sending an ExitingConfirmed message for the member: Akka then skips the member when checking convergence, and
+    /// changes its status only if it is leaving.
     /// </summary>
     public void GoOnWithout(UniqueAddress member) => _daemon.Tell(ExitingConfirmed(member));
 
     /// <summary>
-    /// Marks an actor system as permanently unreachable, even if a successor responds at its address. An Akka.Remote quarantine
-    /// has this effect only until a message is sent to the successor.
+    /// Marks an actor system as permanently unreachable, even if a new actor system responds at the same address. An
+    /// Akka.Remote quarantine has this effect only until a message is sent to the new actor system.
     /// </summary>
     public void MarkEnded(UniqueAddress member) => _daemon.Tell(new QuarantinedEvent(member.Address, member.Uid));
 
@@ -38,8 +38,8 @@ internal sealed class CoreDaemon(ActorSystem system)
 }
 
 /// <summary>
-/// Notifies the seed nodes that this node is leaving. Akka gossips to a random member, but a site's node can reach only seed
-/// nodes.
+/// Notifies the seed nodes that this node is leaving. Akka would gossip the change to a random member, but a site's node can
+/// reach only seed nodes.
 /// </summary>
 internal sealed class Farewell : ReceiveActor
 {

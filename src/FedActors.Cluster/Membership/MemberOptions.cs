@@ -4,7 +4,7 @@ using Akka.Configuration;
 
 namespace FedActors.Cluster.Membership;
 
-/// <summary>The operator's or host program's additions to a member's actor system.</summary>
+/// <summary>The settings and actors that the operator or the host program adds to a member's actor system.</summary>
 internal sealed record MemberOptions
 {
     /// <summary>The <c>akka</c> section of the member's configuration file, as HOCON or JSON.</summary>

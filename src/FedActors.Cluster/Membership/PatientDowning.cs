@@ -16,7 +16,8 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
 
     private sealed class Judge : ReceiveActor, IWithTimers
     {
-        // Gossip reaches every healthy member within this time. A member that has not seen it by then is busy or unreachable.
+        // Gossip reaches every healthy member within this time. A member that has not seen the latest state by then is busy or
+        // unreachable.
         private static readonly TimeSpan UnseenMax = TimeSpan.FromSeconds(3);
 
         private readonly Dictionary<UniqueAddress, long> _here = [], _seen = [];
@@ -29,8 +30,8 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
             (_cluster, _setup) = (cluster, setup);
             Receive<Look>(_ => OnLook(cluster.State));
 
-            // A member excluded from convergence is removed as soon as it leaves, so it must be sent the final state
-            // explicitly.
+            // A member that is excluded from gossip convergence is removed as soon as it leaves, so send it the final cluster
+            // state explicitly.
             Receive<ClusterEvent.MemberExited>(exited => _daemon.Inform(exited.Member.Address));
         }
 
@@ -68,8 +69,8 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
                     _daemon.GoOnWithout(member.UniqueAddress);
                 }
 
-                // Akka removes a downed member and admits its successor only after the member becomes unreachable. The
-                // connection may still be open, so mark the member as unreachable explicitly.
+                // Akka removes a downed member, and admits a new actor system at the same address, only after the member
+                // becomes unreachable. The connection may still be open, so mark the member as unreachable explicitly.
                 if (member.Status == MemberStatus.Down && !isAway)
                 {
                     _daemon.MarkEnded(member.UniqueAddress);

@@ -10,10 +10,12 @@ namespace FedActors.Cluster.Membership;
 /// </summary>
 internal sealed class PromptGossip : ReceiveActor, IWithTimers
 {
-    // Each message carries the whole state, so the larger the cluster, the fewer members are notified at once.
+    // Limits the total number of member entries gossiped at once. Each message lists all members, so the larger the cluster,
+    // the fewer members are notified at once.
     private const int RowsAtOnceMax = 1000;
 
-    // During a burst of joins, gossip is stale on arrival. Wait for a short quiet period, up to a limit.
+    // During a burst of joins, gossip would be out of date when it arrives, so it is delayed until a short quiet period or a
+    // maximum delay has passed.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100), CalmMax = TimeSpan.FromSeconds(1), Patience = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<Address, (int Change, long At)> _told = [];
@@ -48,7 +50,8 @@ internal sealed class PromptGossip : ReceiveActor, IWithTimers
             LookSoon();
         });
 
-        // Reacts to SeenChanged, an internal Akka type. A converged cluster raises no events, so the timer stays off.
+        // Subscribes to all cluster events in order to catch SeenChanged, which is internal to Akka. A converged cluster raises
+        // no events, so the timer stays off.
         Receive<ClusterEvent.IClusterDomainEvent>(_ => LookSoon());
         _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IClusterDomainEvent));
     }

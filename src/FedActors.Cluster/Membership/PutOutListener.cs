@@ -11,7 +11,7 @@ internal sealed class PutOutListener : ReceiveActor
     private readonly SeedSetup? _seed;
 
     /// <param name="putOut">Called when this member has been evicted.</param>
-    /// <param name="seed">Null on a site's node.</param>
+    /// <param name="seed">The seed node's failure detection state; null on a site's node.</param>
     public PutOutListener(Action putOut, SeedSetup? seed)
     {
         _seed = seed;
@@ -19,7 +19,7 @@ internal sealed class PutOutListener : ReceiveActor
         Receive<ClusterEvent.CurrentClusterState>(_ => { });
         Receive<ClusterEvent.MemberDowned>(downed => OnDowned(downed.Member));
 
-        // A standby may receive only the removal event, without the preceding down event.
+        // A standby seed node may receive only the MemberRemoved event, without the preceding MemberDowned event.
         Receive<ClusterEvent.MemberRemoved>(removed => TellCentre(removed.Member));
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
         _cluster.Subscribe(Self, typeof(ClusterEvent.MemberDowned), typeof(ClusterEvent.MemberRemoved));
@@ -33,7 +33,8 @@ internal sealed class PutOutListener : ReceiveActor
         }
         else if (member.Address != _cluster.SelfAddress)
         {
-            // An evicted seed node needs no notice: it learns of the quarantine when it next sends a message.
+            // An evicted seed node needs no separate notification, because it learns of the quarantine when it next sends a
+            // message.
             ((IRemoteActorRefProvider)((ExtendedActorSystem)Context.System).Provider).Quarantine(member.Address, member.UniqueAddress.Uid);
         }
     }

@@ -1,8 +1,8 @@
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// The cluster membership of a seed node. Its relay and actor system start immediately. The seed nodes form a cluster when the
-/// first member node connects, by joining the lease holder. Thread-safe.
+/// The cluster membership of a seed node. Its relay and actor system start immediately. When the first site's node connects as
+/// a member, the seed nodes form a cluster by joining the seed node that holds the lease. Thread-safe.
 /// </summary>
 internal sealed class SeedMembership : IAsyncDisposable
 {
@@ -17,7 +17,8 @@ internal sealed class SeedMembership : IAsyncDisposable
     /// <summary>Creates the membership of a seed node that is neither leader nor standby yet.</summary>
     /// <param name="awayMax">How long a member may be unreachable before it is evicted.</param>
     /// <param name="options">
-    /// Additions to the actor system. If they include a host program's actors, the cluster forms without waiting for nodes.
+    /// Extra settings and actors for the actor system. If they include a host program's actors, the cluster forms without
+    /// waiting for nodes.
     /// </param>
     public SeedMembership(PeerIdentity identity, PeerTransport transport, Action<string> say, RefusalHandler refused, TimeSpan? awayMax = null, MemberOptions? options = null)
     {
@@ -100,8 +101,8 @@ internal sealed class SeedMembership : IAsyncDisposable
     }
 
     /// <summary>
-    /// If leadership changes while the first members join, two seed nodes may each have formed a cluster. The leader's cluster
-    /// survives: the standbys and their nodes find that they are not members of it, and rejoin.
+    /// If leadership changes while the first members join, two seed nodes may each have formed a cluster. Only the leader's
+    /// cluster is kept: the standbys and their nodes detect that they are not members of that cluster, and join it.
     /// </summary>
     private void OnGreeting(Greeting greeting)
     {

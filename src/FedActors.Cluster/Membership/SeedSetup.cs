@@ -11,7 +11,7 @@ namespace FedActors.Cluster.Membership;
 /// <param name="awayMax">How long a member may be unreachable before it is evicted.</param>
 internal sealed class SeedSetup(Relay relay, MemberName self, Func<MemberName?> leader, TimeSpan awayMax) : Setup
 {
-    /// <summary>The default time for which a member may be unreachable.</summary>
+    /// <summary>The default time for which a member may be unreachable before it is evicted.</summary>
     public static readonly TimeSpan AwayUsual = TimeSpan.FromMinutes(2);
 
     internal Relay Relay => relay;
@@ -22,7 +22,7 @@ internal sealed class SeedSetup(Relay relay, MemberName self, Func<MemberName?> 
 
     internal TimeSpan AwayMax => awayMax;
 
-    /// <summary>Starts failure detection and prompt gossip for a seed node's new actor system.</summary>
+    /// <summary>Starts failure detection and immediate gossip of membership changes for a seed node's new actor system.</summary>
     internal static void Begin(ActorSystem system, Relay relay)
     {
         ConnectionDetector.Follow(system, relay);

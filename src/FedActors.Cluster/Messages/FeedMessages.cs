@@ -4,11 +4,12 @@ namespace FedActors.Cluster.Messages;
 /// <param name="Id">Identifies the request among those of its sender.</param>
 /// <param name="Run">The run to follow; null for all runs.</param>
 /// <param name="Feed">
-/// The id of the feed that the subscription has been reading. A feed with another id replies with the list of runs.
+/// The id of the event feed that the subscription has been reading. If the leader's feed has a different id, the leader replies
+/// with the list of runs.
 /// </param>
-/// <param name="Position">The number of events already read from that feed.</param>
+/// <param name="Position">The number of events that the subscription has already read from the feed.</param>
 /// <param name="CommitsAfter">
-/// If set, requests the commits of <paramref name="Run"/> after this round from the journal instead.
+/// If set, requests the journal's commits of <paramref name="Run"/> after this round, instead of events from the feed.
 /// </param>
 internal sealed record FeedRequest(long Id, string? Run, long Feed, long Position, int? CommitsAfter = null);
 

@@ -68,7 +68,7 @@ internal sealed class NamedMessages : SerializerWithStringManifest
         }
         catch (Exception error)
         {
-            // This also handles exceptions thrown by the message type's constructor.
+            // Catch every exception, because the message type's constructor can throw too.
             throw new SerializationException($"The message {manifest} does not match the type registered here: {error.Message}");
         }
     }

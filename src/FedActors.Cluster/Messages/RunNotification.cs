@@ -14,14 +14,18 @@ public abstract record RunNotification(string Run);
 /// <param name="Round">The round, counted from 1.</param>
 public sealed record RoundStarted(string Run, int Round) : RunNotification(Run);
 
-/// <summary>A site was still working when its round closed.</summary>
+/// <summary>A site was still working on its task when the round closed.</summary>
 /// <param name="Round">The round, counted from 1.</param>
-/// <param name="Site">The site's name. Null on another site's node, and in runs with secret sampling.</param>
+/// <param name="Site">
+/// The site's name. Null if the subscriber is on another site's node, or if the run's sampling is secret.
+/// </param>
 public sealed record SiteStraggled(string Run, int Round, string? Site) : RunNotification(Run);
 
 /// <summary>A site disconnected, left or declined before it delivered its update.</summary>
 /// <param name="Round">The round, counted from 1.</param>
-/// <param name="Site">The site's name. Null on another site's node, and in runs with secret sampling.</param>
+/// <param name="Site">
+/// The site's name. Null if the subscriber is on another site's node, or if the run's sampling is secret.
+/// </param>
 public sealed record SiteDroppedOut(string Run, int Round, string? Site) : RunNotification(Run);
 
 /// <summary>An attempt at a round has failed, for example without a quorum. The aggregator tries again or ends the run.</summary>

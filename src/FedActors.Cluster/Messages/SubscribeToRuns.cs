@@ -8,7 +8,10 @@ namespace FedActors.Cluster.Messages;
 /// </summary>
 /// <param name="Subscriber">The actor that receives the events.</param>
 /// <param name="Run">The name of one run, which need not exist yet; null for all runs.</param>
-/// <param name="AfterRound">The aggregator first replays the commits after this round; 0 for all, null for none.</param>
+/// <param name="AfterRound">
+/// The round after which past commits are replayed before new events are delivered; 0 replays all commits, and null replays
+/// none.
+/// </param>
 public sealed record SubscribeToRuns(IActorRef Subscriber, string? Run = null, int? AfterRound = null)
     : INoSerializationVerificationNeeded
 {

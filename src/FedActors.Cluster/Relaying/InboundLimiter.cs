@@ -9,8 +9,8 @@ internal sealed class InboundLimiter : IDisposable
     /// <summary>The rate limit. Each frame is charged <see cref="FrameBytes"/> in addition to its size.</summary>
     public const int BytesPerSecond = 8_000_000, FrameBytes = 1000;
 
-    // A burst of four seconds lets a reconnecting member send its backlog. The queue is large enough for all unacknowledged
-    // data of a well-behaved member.
+    // The burst allowance is four seconds of traffic, which lets a reconnecting member send its backlog. The queue is large
+    // enough for all unacknowledged data of a well-behaved member.
     private const int BurstBytes = 4 * BytesPerSecond, WaitingBytesMax = 1 << 21;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);

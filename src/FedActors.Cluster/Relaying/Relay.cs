@@ -9,7 +9,7 @@ internal sealed class Relay : IFrameRoute
     private const int LocalBytesMax = 1 << 24;
 
     // Held while connections are added or removed. It ensures that the closing of a member's last connection is detected, and
-    // that a new connection misses no notice after its greeting frame.
+    // that a new connection receives every notification issued after its greeting frame.
     private readonly Lock _changing = new();
     private readonly ConcurrentDictionary<MemberName, RelayConnection[]> _lines = new();
     private readonly ChannelQueue _local = new(LocalBytesMax);
@@ -28,8 +28,8 @@ internal sealed class Relay : IFrameRoute
     public Action? CentreSeen { get; init; }
 
     /// <summary>
-    /// Returns the UID by which the cluster knows a member: 0 if it is unknown, or null if this seed node has not joined a
-    /// cluster.
+    /// Returns the actor system UID that the cluster has on record for a member: 0 if there is none, or null if this seed node
+    /// has not joined a cluster.
     /// </summary>
     public Func<MemberName, int?> ProcessOf { get; init; } = _ => null;
 
@@ -75,8 +75,8 @@ internal sealed class Relay : IFrameRoute
     }
 
     /// <summary>
-    /// Notifies a connected node that its actor system was evicted. Akka notifies only members that send messages, and nodes
-    /// only reply.
+    /// Notifies a connected node that its actor system was evicted. Akka reports an eviction only when the evicted member sends
+    /// a message, and a node sends messages only in reply.
     /// </summary>
     public void TellPutOut(MemberName centre, int process)
     {
@@ -198,7 +198,7 @@ internal sealed class Relay : IFrameRoute
         }
 
         // Frames from nodes were validated on arrival. Validate frames from other seed nodes too, because a compromised seed
-        // node must not be able to instantiate arbitrary types.
+        // node must not be able to make this process instantiate arbitrary types.
         if (frame.Sender.IsSeed && FrameGuard.Objection(frame) is { } objection)
         {
             _refused(frame.Sender, Reasons.WrongRole, objection);

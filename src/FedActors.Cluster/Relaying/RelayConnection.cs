@@ -4,8 +4,8 @@ namespace FedActors.Cluster.Relaying;
 internal sealed class RelayConnection : IChannelEnd
 {
     /// <summary>
-    /// The per-second limit on a node's association requests and Akka.Cluster messages. Each of them can trigger a full state
-    /// reply and gossip to all members.
+    /// The per-second limit on a node's association requests and Akka.Cluster messages. Each one can trigger a reply with the
+    /// full cluster state, and gossip to all members.
     /// </summary>
     public const int NewsPerSecond = 50;
     private const int NewsBurst = 10 * NewsPerSecond, NoticesPerSecond = 5, NoticesBurst = 20;

@@ -1,6 +1,8 @@
 namespace FedActors.Cluster.Relaying;
 
-/// <summary>A node's route into the cluster: its connection to the seed node with which it has a session. Thread-safe.</summary>
+/// <summary>
+/// A node's route into the cluster: the connection to the seed node that hosts the node's session. Thread-safe.
+/// </summary>
 internal sealed class Uplink(AssociationTable port)
 {
     /// <summary>Called for each greeting frame from the seed node.</summary>
@@ -65,7 +67,7 @@ internal sealed class Uplink(AssociationTable port)
 
         private void Carry()
         {
-            // The greeting frame can arrive after this end has closed.
+            // The greeting frame can arrive after this end of the connection has closed.
             lock (_lock)
             {
                 if (!_isGreeted && !outgoing.IsClosed)

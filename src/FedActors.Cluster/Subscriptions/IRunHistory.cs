@@ -6,7 +6,9 @@ internal interface IRunHistory
     /// <summary>A number that changes each time this seed node becomes leader; null while it is not the leader.</summary>
     long? Term { get; }
 
-    /// <summary>A value that changes whenever a run starts or ends on this seed node. It does not access the store.</summary>
+    /// <summary>
+    /// A value that changes whenever a run starts or ends on this seed node. Reading it does not access the store.
+    /// </summary>
     string Revision { get; }
 
     /// <summary>Returns the site's name, or null if the run's selection of sites is secret.</summary>

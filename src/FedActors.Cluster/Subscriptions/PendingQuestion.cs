@@ -48,7 +48,7 @@ internal sealed class PendingQuestion(IActorRef self, Action ask, Func<Exception
             return;
         }
 
-        // Only local requesters are sent the failure, because other members' proxies retry automatically.
+        // Report the failure only to local requesters, because other members' proxies retry automatically.
         while (_askers.TryDequeue(out IActorRef? asker))
         {
             if (asker.Path.Address.HasLocalScope)

@@ -14,7 +14,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
     private const int EventsPerReplyMax = 256, RunsMax = 500;
     private const int EventsKept = 4096, WaitingMax = 4096, ReadsPerMemberMax = 8, TicksPerEndCheck = 20;
 
-    // The feed id has a random base, because a restarted actor system starts a new feed within the same leadership term.
+    // Feed ids start at a random value, because a restarted actor system starts a new feed within the same leadership term.
     private readonly long _firstFeed = Random.Shared.NextInt64(1, long.MaxValue / 2);
     private readonly Dictionary<(IActorRef Asker, long Id), FeedRequest> _waiting = [];
     private readonly Dictionary<Address, int> _reads = [];
@@ -26,7 +26,9 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
 
     public bool IsLeading => history.Term is not null;
 
-    /// <summary>Whether any subscription has been received. Until then, rounds publish no events.</summary>
+    /// <summary>
+    /// Whether any subscription has been received. Round events are published only after the first subscription.
+    /// </summary>
     public bool IsActive => _ring.Length > 0;
 
     private long Feed => _firstFeed + history.Term.GetValueOrDefault();
@@ -42,7 +44,10 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         }
     }
 
-    /// <summary>Replies immediately, after reading the store, or when the next event occurs. A standby does not reply.</summary>
+    /// <summary>
+    /// Replies to a request either immediately, after a read from the store, or when the next event occurs. A standby does not
+    /// reply.
+    /// </summary>
     public void Answer(FeedRequest request, IActorRef asker)
     {
         if (!IsLeading)
@@ -59,7 +64,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         }
         else if (request.Feed != feed || request.Position < Math.Max(0, _count - EventsKept) || request.Position > _count)
         {
-            // The position is captured before the store is read, so that no commit in between is missed.
+            // The feed position is captured before the store is read, so that a commit made during the read is not missed.
             Read(asker, () => Runs(request.Run), list => asker.Tell(new FeedReply(request.Id, feed, position, [], list), self));
         }
         else if (request.Position < _count)
@@ -75,7 +80,9 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
     /// <summary>Reads the list of runs and passes it to the callback on the hosting actor's thread.</summary>
     public void List(Action<RunList> answer) => Read(self, () => new RunList(Runs(null)), answer);
 
-    /// <summary>Polls for runs that have ended. It reads the store, because a run can end before it has an aggregator.</summary>
+    /// <summary>
+    /// Polls for runs that have ended. This reads the store, because a run can end before its aggregator is created.
+    /// </summary>
     public void Tick()
     {
         if (!IsActive || !IsLeading)
@@ -157,7 +164,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
     }
 
     /// <summary>
-    /// Reads the store off the actor's thread. A skipped or failed read gets no reply, and the requester retries.
+    /// Reads the store on a background thread. If the read is skipped or fails, no reply is sent and the requester retries.
     /// </summary>
     private void Read<T>(IActorRef asker, Func<T> read, Action<T> then)
     {

@@ -2,11 +2,15 @@ using Akka.Actor;
 
 namespace FedActors.Cluster.Subscriptions;
 
-/// <summary>The subscriptions of one member's actors to the aggregator. It runs within <c>/user/aggregator</c>.</summary>
+/// <summary>
+/// The subscriptions that one member's actors hold with the aggregator. This class runs within the <c>/user/aggregator</c>
+/// actor.
+/// </summary>
 /// <param name="leader">Returns the current target for requests, or null if no leader is known.</param>
 internal sealed class Subscribers(IActorContext context, Func<ICanTell?> leader)
 {
-    // Retries become less frequent, because a seed node of an earlier release logs every request that it cannot read.
+    // After the first retries, the retry interval increases, because a seed node of an earlier release logs every request that
+    // it cannot read.
     private const int PromptRepeatsMax = 20, TicksPerSlowRepeat = 10;
 
     private readonly Dictionary<long, Subscription> _byRequest = [];

@@ -5,7 +5,7 @@ namespace FedActors.Cluster.Subscriptions;
 /// fetch missed commits from the journal.
 /// </summary>
 /// <param name="deliver">Receives the subscriber's events.</param>
-/// <param name="confirm">Called once, when the starting point is known.</param>
+/// <param name="confirm">Called once, when the subscription's starting position is known.</param>
 internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotification> deliver, Action confirm)
 {
     private const long NoFeed = 0;
@@ -65,7 +65,8 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
         {
             _committed[run.Run] = run.Committed;
 
-            // A subscriber to one specific run is notified of its end even if it subscribes afterwards.
+            // A subscriber to one specific run is notified of the run's end even if the run ended before the subscription
+            // began.
             if (run.HasEnded && wanted.Run is null)
             {
                 _ended.Add(run.Run);
@@ -120,7 +121,7 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
         {
             if (happened is ModelCommitted)
             {
-                // An ended run can be resumed, so it can end more than once.
+                // An ended run can be resumed and end again, so a new commit also clears the run's ended state.
                 _committed[happened.Run] = committed + 1;
                 _ended.Remove(happened.Run);
             }

@@ -50,8 +50,8 @@ internal sealed class MemberTransport : Akka.Remote.Transport.Transport
 
         if (_port.IsEnding && !peer.IsSeed && !_port.Self.IsSeed)
         {
-            // On shutdown, Akka gossips to random members and would warn about each unreachable one, so never complete the
-            // task.
+            // During shutdown, Akka gossips to random members and would log a warning for each unreachable one. Return a task
+            // that never completes, to avoid those warnings.
             return new TaskCompletionSource<AssociationHandle>().Task;
         }
 

@@ -3,7 +3,7 @@ namespace FedActors.Cluster.Trust;
 /// <summary>An allocation-free view of an Akka.Remote protocol message.</summary>
 internal readonly ref struct AkkaMessage
 {
-    // The sequence number of messages that Akka does not deliver reliably, which includes all user messages.
+    // The placeholder sequence number of messages that Akka sends without reliable delivery, including all user messages.
     private const ulong Unnumbered = ulong.MaxValue;
 
     // The ids of Akka's serializers for cluster messages and for actor selections.
@@ -40,7 +40,8 @@ internal readonly ref struct AkkaMessage
     }
 
     /// <summary>
-    /// Whether a message takes priority over user messages, because it keeps the association or the cluster alive.
+    /// Whether a message is needed to keep the association or the cluster alive, and therefore takes priority over user
+    /// messages.
     /// </summary>
     public static bool IsUrgent(ReadOnlySpan<byte> bytes) =>
         !TryRead(bytes, out AkkaMessage message) || !message.HasEnvelope || message.IsSystemMessage || message.IsOfCluster;

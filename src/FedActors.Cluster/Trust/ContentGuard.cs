@@ -7,8 +7,8 @@ internal static class ContentGuard
     private const int AkkaSerializersMax = 40, Selection = 6, DepthMax = 4;
 
     /// <summary>
-    /// Returns the reason why the content is refused, as the rest of a sentence that begins with the sender, or null if it is
-    /// allowed.
+    /// Returns the reason why the content is refused, or null if it is allowed. The reason is worded to follow the sender's
+    /// name in a sentence.
     /// </summary>
     /// <param name="from">The sender.</param>
     /// <param name="depth">The nesting depth within other messages.</param>

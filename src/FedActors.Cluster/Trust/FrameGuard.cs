@@ -52,7 +52,8 @@ internal static class FrameGuard
             return $"sent a message through {frame.Receiver} to an actor on another member";
         }
 
-        // An actor on a seed node may forward a message with another member's actor as its sender.
+        // Only nodes must name one of their own actors as the sender. A seed node may forward a message on behalf of another
+        // member's actor.
         return !frame.Sender.IsSeed && !message.Sender.IsEmpty && PathAt(message.Sender, frame.Sender).IsEmpty
             ? "sent a message in the name of another member's actor"
             : SelectionGuard.OfPath(path) ?? ContentGuard.Objection(frame.Sender, message.Content);

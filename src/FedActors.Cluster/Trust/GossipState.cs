@@ -53,10 +53,12 @@ internal sealed class GossipState
     /// <summary>Whether this state's vector clock includes all changes of the other state.</summary>
     public bool Covers(GossipState other) => other._clock.All(entry => _clock.GetValueOrDefault(entry.Key) >= entry.Value);
 
-    /// <summary>Whether this state's vector clock has a later entry for any member in the other state's vector clock.</summary>
+    /// <summary>
+    /// Whether this state's vector clock is ahead of the other state's for any member that the other clock lists.
+    /// </summary>
     public bool HasNewsFor(GossipState other) => other._clock.Any(entry => _clock.GetValueOrDefault(entry.Key) > entry.Value);
 
-    /// <summary>Returns the serialised state, marked as also seen by the two actor systems.</summary>
+    /// <summary>Returns the serialised state with the two given actor systems added to its "seen" set.</summary>
     public byte[] SeenBy(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
     {
         int[] seen = [.. new[] { IndexOf(one), IndexOf(other) }.Where(index => index >= 0)];

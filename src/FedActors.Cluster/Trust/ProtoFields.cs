@@ -98,7 +98,7 @@ internal readonly record struct ProtoField(bool IsPresent, int Start, int Length
 {
     /// <summary>
     /// Locates fields 1 to n of a message, indexed by field number. Returns false if the message is malformed or repeats one of
-    /// them: parsers disagree on duplicates, which an attacker could exploit.
+    /// these fields, because parsers handle duplicates differently and an attacker could exploit that.
     /// </summary>
     /// <param name="fields">Receives the fields. Its length must be the highest field number plus one.</param>
     public static bool TryRead(ReadOnlySpan<byte> message, Span<ProtoField> fields)

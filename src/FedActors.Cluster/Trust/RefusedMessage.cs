@@ -1,8 +1,8 @@
 namespace FedActors.Cluster.Trust;
 
 /// <summary>
-/// Builds the placeholder for a refused message. It keeps the message's sequence numbers in the association and in Akka, but is
-/// delivered to no actor.
+/// Builds the placeholder for a refused message. The placeholder keeps the message's sequence numbers, both the association's
+/// and Akka's, but is not delivered to any actor.
 /// </summary>
 internal static class RefusedMessage
 {

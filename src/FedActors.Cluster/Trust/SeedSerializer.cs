@@ -61,7 +61,8 @@ internal sealed class SeedSerializer(ExtendedActorSystem system) : ClusterMessag
             return base.FromBinary(AddressOf(from).ToArray(), Leave);
         }
 
-        // The node is behind. Akka answers a status with an empty vector clock by sending the current state.
+        // The node's state is out of date. Convert its gossip to a status message with an empty vector clock, which makes Akka
+        // reply with the current state.
         if (!told.Covers(known) && !told.HasNewsFor(known))
         {
             return base.FromBinary(ProtoBytes.With(ProtoBytes.With([], 1, from), 3, []), Status);

@@ -4,7 +4,8 @@ namespace FedActors.Cluster.Trust;
 internal static class SelectionGuard
 {
     /// <summary>
-    /// Returns the reason why a message to an actor selection is refused, as the rest of a sentence, or null if it is allowed.
+    /// Returns the reason why a message to an actor selection is refused, or null if it is allowed. The reason is a sentence
+    /// fragment.
     /// </summary>
     /// <param name="envelope">The serialised selection, whose elements are actor names from the root down.</param>
     public static string? Objection(ReadOnlySpan<byte> envelope)
@@ -33,7 +34,8 @@ internal static class SelectionGuard
     }
 
     /// <summary>
-    /// Returns the reason why an actor may not receive remote messages, as the rest of a sentence, or null if it may.
+    /// Returns the reason why an actor may not receive remote messages, or null if it may receive them. The reason is a
+    /// sentence fragment.
     /// </summary>
     /// <param name="path">The actor's path without the address, including the leading slash.</param>
     public static string? OfPath(ReadOnlySpan<byte> path) =>

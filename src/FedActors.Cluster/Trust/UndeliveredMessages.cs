@@ -6,7 +6,7 @@ namespace FedActors.Cluster.Trust;
 
 /// <summary>
 /// Reports messages that could not be sent or read because they are too large or have no serializer. Akka drops such messages
-/// and records that only in its own log.
+/// and reports them only in its own log.
 /// </summary>
 internal sealed class UndeliveredMessages : ReceiveActor
 {

@@ -1,13 +1,15 @@
 namespace FedActors.Core.Compression;
 
-/// <summary>Quantises an update block by block, and computes the scale that maps each block's levels back to values.</summary>
+/// <summary>
+/// Quantises an update block by block, and computes the scale that maps each block's quantisation levels back to values.
+/// </summary>
 internal readonly ref struct BlockEncoder(UpdateCompression compression, ulong seed)
 {
     private readonly LevelCode _levels = LevelCode.Of(compression);
 
     /// <summary>
-    /// Encodes an unrotated block with unbiased stochastic rounding. Error feedback requires an error no larger than the
-    /// block's norm, so with error feedback the nearest levels and the least-squares scale are used instead.
+    /// Encodes an unrotated block with unbiased stochastic rounding. With error feedback, the error must not exceed the block's
+    /// norm, so round-to-nearest and the least-squares scale are used instead.
     /// </summary>
     /// <remarks>S. P. Karimireddy et al., "Error feedback fixes SignSGD and other gradient compression schemes", ICML 2019, Assumption A.</remarks>
     /// <returns>The scale: zero if all values are nearly zero, or NaN if any value is not finite.</returns>
@@ -31,8 +33,8 @@ internal readonly ref struct BlockEncoder(UpdateCompression compression, ulong s
     }
 
     /// <summary>
-    /// Rotates a block and encodes it with the nearest levels. The scale |x|^2 / (R(x), levels) makes the result unbiased over
-    /// all rotations. With error feedback, the least-squares scale is used instead.
+    /// Rotates a block x and rounds it to the nearest quantisation levels. The scale |x|^2 / dot(R(x), levels), where R is the
+    /// rotation, makes the result unbiased over all rotations. With error feedback, the least-squares scale is used instead.
     /// </summary>
     /// <param name="block">float32[n], n a power of two; overwritten.</param>
     /// <returns>The scale, which also compensates for the gain of the rotation and its inverse.</returns>
@@ -57,7 +59,9 @@ internal readonly ref struct BlockEncoder(UpdateCompression compression, ulong s
         return step < LevelCode.StepMin ? 0 : float.NaN;
     }
 
-    /// <summary>Returns the dot product of the block with its levels, and the squared norm of the levels.</summary>
+    /// <summary>
+    /// Returns the dot product of the block's values and their quantisation levels, and the squared norm of those levels.
+    /// </summary>
     private (double Product, double Square) Compare(ReadOnlySpan<float> block, ReadOnlySpan<byte> codes)
     {
         Span<float> levels = stackalloc float[block.Length];

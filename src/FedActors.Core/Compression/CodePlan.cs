@@ -114,7 +114,7 @@ public sealed class CodePlan
 }
 
 /// <summary>
-/// The layout of an update: the changes to several vectors of equal length, starting with the model, followed by some scalars.
+/// The layout of an update: the changes to several vectors of equal length (the model first), followed by scalar values.
 /// </summary>
 /// <param name="Numbers">The number of trailing scalars, which are never compressed.</param>
 public readonly record struct UpdateParts(int Vectors, int VectorLength, int Numbers)

@@ -52,7 +52,7 @@ internal sealed class CodedLayout : UpdateLayout
     internal long PlaceOf(string tensor) => _places[tensor];
 
     /// <summary>
-    /// Returns the number of indices before each chunk, and checks that the indices are ascending and in range.
+    /// Returns, for each chunk, the number of indices that precede it. Also checks that the indices are ascending and in range.
     /// </summary>
     private int[] StartsIn(FileReader file)
     {

@@ -3,12 +3,12 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Core.Compression;
 
 /// <summary>
-/// The random rotation of a block: random sign flips followed by the Walsh-Hadamard transform, applied twice. The additions
-/// have the same order on every machine.
+/// The random rotation of a block: random sign flips followed by the Walsh-Hadamard transform, applied twice. The additions are
+/// performed in the same order on every machine.
 /// </summary>
 /// <remarks>
-/// DRIVE and EDEN apply the transform once. For a block with a few outliers, one application leaves the values far from
-/// normally distributed, which biases one-bit codes by up to 10%. The second application removes that bias.
+/// The DRIVE and EDEN algorithms apply the transform once. For a block with a few outliers, one application leaves the values
+/// far from normally distributed, which biases one-bit codes by up to 10%. The second application removes that bias.
 /// </remarks>
 internal static class Hadamard
 {
@@ -108,7 +108,8 @@ internal static class Hadamard
     }
 
     /// <summary>
-    /// Fuses the stages with strides half, 2 x half and 4 x half. This saves memory traffic and does not change any addition.
+    /// Fuses three butterfly stages, with strides half, 2 * half and 4 * half. This saves memory traffic and gives the same
+    /// result as separate stages.
     /// </summary>
     private static void ThreeStages(ref float first, int length, int half)
     {

@@ -25,13 +25,13 @@ internal abstract class LevelCode
 
     public abstract int Bits { get; }
 
-    /// <summary>The byte in which every code represents zero, or the level nearest to zero.</summary>
+    /// <summary>The byte value in which every packed code represents zero, or the level nearest to zero.</summary>
     public virtual byte Zeros => 0;
 
     /// <summary>
     /// Returns the quantisation step of a block: zero if all values are zero, and not finite if any value is not finite.
     /// </summary>
-    /// <param name="energy">The sum of the squared values. Only codes for rotated blocks use it.</param>
+    /// <param name="energy">The sum of the squared values. Only the quantisers for rotated blocks use it.</param>
     public abstract float StepOf(ReadOnlySpan<float> block, double energy);
 
     /// <summary>Quantises a block and writes the code of each value.</summary>
@@ -44,7 +44,7 @@ internal abstract class LevelCode
     public abstract void Decode(ReadOnlySpan<byte> codes, float scale, Span<float> block);
 }
 
-/// <summary>Shared operations of codes with evenly spaced levels from -max to max.</summary>
+/// <summary>Operations shared by the quantisers whose levels are evenly spaced from -max to max.</summary>
 /// <remarks>
 /// Stochastic rounding, as in D. Alistarh et al., "QSGD: communication-efficient SGD via gradient quantization and encoding",
 /// NeurIPS 2017, section 3.1, with a block's largest magnitude instead of its norm, and blocks as in section 4.

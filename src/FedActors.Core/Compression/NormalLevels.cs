@@ -65,7 +65,7 @@ internal sealed class NormalLevels : LevelCode
         Vector256<float> x = Vector256.LoadUnsafe(ref first, (nuint)at) * perStep;
         Vector256<float> size = Vector256.Abs(x);
 
-        // A true comparison yields -1.
+        // A vector comparison yields -1 in each element for which it is true.
         Vector256<int> below = Vector256.GreaterThan(size, Vector256.Create(0.258221665f)).AsInt32()
             + Vector256.GreaterThan(size, Vector256.Create(0.522403709f)).AsInt32()
             + Vector256.GreaterThan(size, Vector256.Create(0.799549788f)).AsInt32()

@@ -76,7 +76,9 @@ internal static class TopSelection
         }
     }
 
-    /// <summary>Builds the histogram of the next digit over the values whose higher digits equal the threshold's.</summary>
+    /// <summary>
+    /// Builds the histogram of the next radix digit, counting only values whose higher digits match those of the threshold.
+    /// </summary>
     private static void CountWithin(ReadOnlySpan<float> x, int least, int above, int shift, Span<int> counts)
     {
         ref int first = ref MemoryMarshal.GetReference(MemoryMarshal.Cast<float, int>(x));

@@ -15,7 +15,7 @@ internal static class UpdateCompressor
     /// float32[d]. It is overwritten with the values that the server will decode, whose norm is within the task's clip bound.
     /// </param>
     /// <param name="memory">
-    /// Holds the residual for error feedback. The new residual takes effect once this update has been counted.
+    /// Holds the residual for error feedback. The new residual takes effect once the aggregator has counted this update.
     /// </param>
     /// <param name="coded">The encoded update; null if the update is sent as plain floating-point values.</param>
     /// <returns>The reason why compression failed, or null on success.</returns>
@@ -58,7 +58,7 @@ internal static class UpdateCompressor
     {
         if (residual?.Length == values.Length)
         {
-            // The lengths must match, because a residual of a different length would belong to a different model.
+            // A residual of a different length belongs to a different model, so it is added only if the lengths match.
             TensorPrimitives.Add(values, residual, values);
         }
 

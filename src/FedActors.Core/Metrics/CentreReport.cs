@@ -1,6 +1,8 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>A site's evaluation of a run's global model, and of its personal model, on its held-out examples.</summary>
+/// <summary>
+/// A site's evaluation of a run's global model and of the site's personal model, both on the site's held-out examples.
+/// </summary>
 /// <param name="Round">The round that produced the global model; at least 1.</param>
 /// <param name="Accuracy">The global model's accuracy, in [0, 1]; null if the site does not disclose it.</param>
 /// <param name="Loss">The global model's loss; null if the site does not disclose it.</param>

@@ -41,7 +41,9 @@ internal sealed record CentreRow
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? TestRows { get; init; }
 
-    /// <summary>The last model's other overall metrics on the site's examples; null if unknown.</summary>
+    /// <summary>
+    /// The last model's overall metrics on the site's examples, in addition to accuracy and loss; null if unknown.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 

@@ -60,13 +60,13 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
 
-    /// <summary>The count on which each named metric is based, keyed by the metric's name.</summary>
+    /// <summary>The number of observations behind each named metric, keyed by the metric's name.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetricCounts { get; init; }
 
     /// <summary>
-    /// The round of the model that the named metrics describe. This is the exported model's round once the sites have evaluated
-    /// the exported model.
+    /// The round of the model that the named metrics describe. Once the sites have evaluated the exported model, this is that
+    /// model's round.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? NamedMetricsRound { get; init; }
@@ -82,8 +82,8 @@ internal sealed record CentresSummary
     public LeakWarning? Leak { get; init; }
 
     /// <summary>
-    /// For a regression trained on tables on a cluster, a note explaining that the result differs from a fit on the pooled
-    /// data, and how to obtain that fit; otherwise null.
+    /// A note that the result differs from a fit on the pooled data, with advice on how to obtain that fit. Null unless the
+    /// model is a regression trained on tabular data in a cluster.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Approximate { get; init; }
@@ -100,8 +100,8 @@ internal sealed record CentresSummary
     public int? MetricsRound { get; init; }
 
     /// <summary>
-    /// A lower bound, accurate to 0.05, on the last model's accuracy or R2 at the worst site. Set only if the sites disclose
-    /// their scores through secure aggregation.
+    /// A lower bound, accurate to 0.05, on the last model's accuracy or R2 at the worst-performing site. Set only if the sites
+    /// disclose their scores through secure aggregation.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? WorstFrom { get; init; }
@@ -111,8 +111,8 @@ internal sealed record CentresSummary
     public bool IsOfCentresOnly => Loss is null && Accuracy is null && (PersonalLoss ?? PersonalAccuracy) is not null;
 
     /// <summary>
-    /// The number of rounds that could not be evaluated and are therefore missing from the sites' contributions; null unless
-    /// contributions were requested.
+    /// The number of rounds that could not be evaluated and are therefore excluded from the estimates of each site's
+    /// contribution; null unless those estimates were requested.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RoundsMissed { get; init; }

@@ -3,13 +3,17 @@ namespace FedActors.Core.Edges;
 /// <summary>Evaluates a global model on test examples held by the aggregator.</summary>
 public interface IEvaluator
 {
-    /// <summary>Evaluates the model; the same model gives the same result bit for bit at any number of threads.</summary>
+    /// <summary>
+    /// Evaluates the model. The result is bit-identical for the same model, regardless of the number of threads.
+    /// </summary>
     Evaluation Evaluate(ReadOnlyMemory<float> model);
 
     /// <summary>
     /// Aggregates the model's predictions for metrics beyond loss and accuracy. This costs another pass over the examples.
     /// </summary>
-    /// <returns>Null if predictions are not aggregated or the model has diverged.</returns>
+    /// <returns>
+    /// The aggregated predictions, or null if this evaluator does not aggregate predictions or the model has diverged.
+    /// </returns>
     ScoreCounts? Score(ReadOnlyMemory<float> model) => null;
 
     /// <summary>Evaluates and scores the model, in a single pass over the examples if possible.</summary>

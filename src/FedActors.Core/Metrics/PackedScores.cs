@@ -114,7 +114,9 @@ public enum ScoreDetail
 {
     Exact,
 
-    /// <summary>The confusion matrix is exact; neighbouring bins and confidence levels are merged.</summary>
+    /// <summary>
+    /// The confusion matrix is exact; neighbouring histogram bins and neighbouring confidence levels are merged.
+    /// </summary>
     Merged,
 
     /// <summary>Only the merged histograms remain.</summary>
@@ -125,7 +127,7 @@ public enum ScoreDetail
 /// A model's aggregated predictions, summed over several sites without disclosing any individual site's counts.
 /// </summary>
 /// <param name="WorstFrom">
-/// A lower bound on the model's accuracy or R2 at the worst site, rounded down to one of <see cref="ScoreDigits.Steps"/> equal
-/// intervals; null if no site discloses its interval.
+/// A lower bound on the model's accuracy or R2 at the worst-performing site: the start of the interval that contains the value,
+/// out of <see cref="ScoreDigits.Steps"/> equal intervals. Null if no site discloses its interval.
 /// </param>
 public sealed record SummedScores(ScoreCounts Counts, int Sites, double? WorstFrom);

@@ -17,15 +17,15 @@ public sealed class ScoreCounts
     public const int ClassesMax = 1000;
 
     /// <summary>
-    /// The number of equally wide confidence levels, as in C. Guo et al., "On calibration of modern neural networks", ICML
-    /// 2017.
+    /// The number of equal-width confidence bins ("confidence levels"), as in C. Guo et al., "On calibration of modern neural
+    /// networks", ICML 2017.
     /// </summary>
     internal const int ConfidenceLevels = 15;
 
     /// <summary>The fixed-point scale of confidences: a confidence p is stored as round(p * 2^30).</summary>
     internal const double ConfidenceUnit = 1 << 30;
 
-    // Bins are equally wide in log(p / (1 - p)), from -16 to 16, so that the small probabilities of rare events stay
+    // Histogram bins have equal width in log(p / (1 - p)), from -16 to 16, so that the small probabilities of rare events stay
     // distinguishable.
     private const int BinsMax = 1000, BinsMin = 40, BinsOfAll = 20_000;
     private const double LogitMax = 16;
@@ -158,7 +158,8 @@ public sealed class ScoreCounts
     internal Span<long> HistogramOf(int scored, bool isOfClass) => _sums.AsSpan((Classes * Classes) + (((2 * scored) + (isOfClass ? 0 : 1)) * Bins), Bins);
 
     /// <summary>
-    /// Whether the element is a sum of values instead of a count, and may therefore far exceed the number of examples.
+    /// Whether the element at this index is a sum of values instead of a count, and may therefore far exceed the number of
+    /// examples.
     /// </summary>
     internal bool IsWide(int at) => Classes == 0 ? at > 0 : at >= ConfidencesAt && (at - ConfidencesAt) % 3 == 2;
 

@@ -21,7 +21,7 @@ internal static class ScoreDisclosure
     /// </summary>
     /// <param name="report">
     /// The unfiltered report. Disclosure control needs the row count and the scores, so call this method before a policy
-    /// removes either.
+    /// removes either of them.
     /// </param>
     public static CentreReport Limit(CentreReport report, int cellMin)
     {
@@ -48,8 +48,8 @@ internal static class ScoreDisclosure
     }
 
     /// <summary>
-    /// Whether the accuracy reveals a small count for one class. This can happen if all rows have the same class, or if the
-    /// model always predicts the same class.
+    /// Whether the accuracy reveals a per-class count below the disclosure threshold. This can happen if all rows have the same
+    /// class, or if the model always predicts the same class.
     /// </summary>
     public static bool TellsCell(ScoreCounts counts, double? accuracy, int cellMin) =>
         counts.HasConfusion && accuracy is { } share && (long)Math.Round(share * counts.Examples) is var right
@@ -99,7 +99,9 @@ internal static class ScoreDisclosure
             || classes.Sum(truth => counts.ConfusionRow(truth)[one]) == rows);
     }
 
-    /// <summary>Whether the histograms and the number of errors together determine a small count of one class.</summary>
+    /// <summary>
+    /// Whether the histograms and the number of errors together reveal a per-class count below the disclosure threshold.
+    /// </summary>
     private static bool RevealsErrors(ScoreCounts exact, ScoreCounts merged, int cellMin)
     {
         int[] classes = [.. Enumerable.Range(0, exact.Classes)];
@@ -127,8 +129,8 @@ internal static class ScoreDisclosure
     }
 
     /// <summary>
-    /// Returns an upper bound on the number of rows whose original bin precedes the given bin: all rows of earlier groups, plus
-    /// those rows of the next group that merging may have moved up.
+    /// Returns an upper bound on the number of rows that were below the given bin before bins were merged: all rows of earlier
+    /// merged groups, plus the rows of the next group that merging may have moved to a higher bin.
     /// </summary>
     private static long MostBefore(long[] histogram, int bin, bool isAtMedians)
     {

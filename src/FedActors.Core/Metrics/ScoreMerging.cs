@@ -46,8 +46,8 @@ internal static class ScoreMerging
 
     private static List<Group> GroupsOf(ScoreCounts exact, int scored, bool isOfClass, int cellMin, bool keepsConfusion)
     {
-        // With two classes, the confusion matrix splits each histogram at the decision threshold. If a group spanned that
-        // threshold, a small count could be derived by subtraction.
+        // With two classes, the confusion matrix splits each histogram at the decision threshold. If a merged group of bins
+        // spanned that threshold, a small count could be derived by subtraction.
         long belowCut = keepsConfusion && exact.Classes == 2 ? exact.ConfusionRow(isOfClass ? 1 : 0)[0] : 0;
         List<(int Bin, long Rows)> below = [], above = [];
         ReadOnlySpan<long> histogram = exact.HistogramOf(scored, isOfClass);
@@ -99,16 +99,16 @@ internal static class ScoreMerging
     }
 
     /// <summary>
-    /// Places each group in whichever of its bins best preserves the AUC. Using the median bin would overstate the AUC of a
-    /// rare class.
+    /// Places each merged group's rows in whichever of the group's bins best preserves the AUC. Using the median bin would
+    /// overstate the AUC of a rare class.
     /// </summary>
     private static void PlaceByRank(List<Group> groups, long[] exactRanks, long[] mergedRanks, Span<long> histogram)
     {
         double owed = 0;
         double[] shares = [.. groups.Select(group => group.Bins.Sum(bin => (double)bin.Rows * exactRanks[bin.Bin]))];
 
-        // Each group compensates for the error of the groups before it. In the second pass, the first groups compensate for the
-        // last ones.
+        // Each group's placement compensates for the AUC error of the groups before it. In the second pass, the first groups
+        // compensate for the error left by the last ones.
         for (int pass = 0; pass < 2; pass++)
         {
             histogram.Clear();
@@ -126,8 +126,8 @@ internal static class ScoreMerging
     }
 
     /// <summary>
-    /// Merges confidence levels into groups. A group ends once neither the group nor the remaining levels have a small count of
-    /// correct or wrong predictions.
+    /// Merges confidence levels into groups. A group is complete once neither the group nor the remaining levels have a count
+    /// of correct or wrong predictions that is too small to disclose.
     /// </summary>
     private static void MergeLevels(ScoreCounts exact, int cellMin, ScoreCounts merged)
     {

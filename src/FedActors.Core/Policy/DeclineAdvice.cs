@@ -1,15 +1,17 @@
 namespace FedActors.Core.Policy;
 
 /// <summary>
-/// Advice for a seed node's operator about nodes that decline tasks. A node sends only the name of the rule, because the
-/// details are private to its site.
+/// Advice for a seed node's operator about nodes that decline tasks. A node sends only the name of the violated policy rule,
+/// because the details are private to its site.
 /// </summary>
 internal static class DeclineAdvice
 {
     private const string Chain = "The nodes remember rounds of this run that this store does not have. If the run was "
         + "restarted on purpose, give it another name, or delete the file memory.json in each node's state";
 
-    /// <summary>Appends advice to the reason for a failed round, if a node's rule with a known fix caused the failure.</summary>
+    /// <summary>
+    /// Appends advice to the reason for a failed round, if the cause is a site policy rule that has a known fix.
+    /// </summary>
     /// <param name="reason">The failure reason, which includes a node's message.</param>
     public static string Explain(string reason) =>
         reason.Contains("policy: chain", StringComparison.Ordinal) ? $"{reason.TrimEnd('.')}. {Chain}" : reason;

@@ -28,11 +28,12 @@ public interface ISiteMemory
     bool Spend(double inverseSquare);
 
     /// <summary>
-    /// Returns the reason why this site refuses to help unmask the round again, or null if it may help. The aggregator matches
-    /// the exact wording of the reason.
+    /// Returns the reason why this site refuses to help unmask the round's sum again, or null if it may help. The aggregator
+    /// depends on the exact wording of the reason.
     /// </summary>
     /// <param name="model">
-    /// The model from which the update was trained, which is compared across all runs; null if unknown.
+    /// The digest of the model from which the update was trained, or null if unknown. Unmaskings with the same starting model
+    /// are counted across all runs.
     /// </param>
     string? RevealFlaw(string runId, RoundNumber round, Sha256Digest? model);
 
@@ -41,7 +42,9 @@ public interface ISiteMemory
     /// <param name="inverseSquare">
     /// 1 / z^2, where z is the sum's noise multiplier; 0 if the run has no client-level privacy.
     /// </param>
-    /// <returns>False if the limit on unmasking a round has been reached, or if this unmasking could not be recorded.</returns>
+    /// <returns>
+    /// False if the round has already been unmasked the maximum number of times, or if this unmasking could not be recorded.
+    /// </returns>
     bool Reveal(string runId, RoundNumber round, Sha256Digest? model = null, double inverseSquare = 0);
 
     /// <summary>
@@ -56,6 +59,6 @@ public interface ISiteMemory
     /// <summary>
     /// Records that a round is committed. Has no effect for earlier rounds, or for runs that this site does not take part in.
     /// </summary>
-    /// <returns>A description of the first contradiction with what the aggregator reported earlier; otherwise null.</returns>
+    /// <returns>A description of the first contradiction between the aggregator's reports, or null if there is none.</returns>
     string? Commit(string runId, ClientMessage.RoundCommitted committed);
 }

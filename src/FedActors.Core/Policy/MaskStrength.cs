@@ -53,8 +53,8 @@ internal sealed record MaskPlan(int CohortMax, int ColludersMax, int Degree, int
         new(setting.CohortMax, setting.ColludersMax, setting.Degree, setting.Threshold, setting.SurvivorsMin, setting.IsMasked);
 
     /// <summary>
-    /// Every pair of sites shares a mask and there is no secret sharing, so unmasking one site's values requires all other
-    /// sites to collude.
+    /// The plan for a fixed cohort. Every pair of sites shares a mask and there is no secret sharing, so unmasking one site's
+    /// values requires all other sites to collude.
     /// </summary>
     public static MaskPlan OfFixedCohort(int sites) => new(sites, sites - 2, sites - 1, sites - 1, sites, IsMasked: true);
 }

@@ -40,7 +40,8 @@ public sealed record MetricsPolicy
     /// <summary>Returns the example count that the site may announce: the true count, or at most 1 if it is withheld.</summary>
     public long Release(long examples) => Allows(SiteMetrics.Examples) && examples >= CellMin ? examples : Math.Min(1, examples);
 
-    // Copies only the allowed fields into a new note, so that a field that is not explicitly handled never leaves the site.
+    // Copies only the allowed fields into new update metadata, so that a field that is not explicitly handled never leaves the
+    // site.
 
     public UpdateNote Release(UpdateNote note, ISecretRandomness? secrets) => For(note.Examples).Released(note, secrets);
 
@@ -65,7 +66,9 @@ public sealed record MetricsPolicy
         HasMetricProblem = note.HasMetricProblem && Allows(SiteMetrics.NamedMetrics),
     };
 
-    /// <summary>A script's test loss and accuracy require the same policy permissions as those of any other model.</summary>
+    /// <summary>
+    /// The test loss and accuracy that a script reports need the same policy permissions as the built-in loss and accuracy.
+    /// </summary>
     internal bool Allows(NamedMetric metric) => Allows(metric switch
     {
         { IsOfTraining: false, Name: "loss" } => SiteMetrics.TestLoss,
@@ -98,7 +101,8 @@ public sealed record MetricsPolicy
         bool isLoss = metric.Name == "loss" || metric.Kind == MetricKind.Perplexity;
         bool isShare = metric.Name is "accuracy" or "dice" or "micro-f1";
 
-        // The range of any other metric is unknown, so it is clamped only if noise requires a bound.
+        // The range of metrics other than losses and fractions is unknown, so they are clamped only if adding noise requires a
+        // bound.
         double told = Noise == 0 ? (isLoss ? Math.Min(mean, Bound) : mean)
             : isLoss || isShare || metric.Kind == MetricKind.RootMean ? Blur(SiteMetrics.None, mean, isShare ? 1 : Bound, secrets)!.Value
             : Blur(SiteMetrics.None, mean + Bound, 2 * Bound, secrets)!.Value - Bound;

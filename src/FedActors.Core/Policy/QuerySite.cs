@@ -5,6 +5,6 @@ namespace FedActors.Core.Queries;
 /// </summary>
 /// <param name="Subject">
 /// Identifies the study independently of the run's name and cohort. Subtracting two sums of the same study over different
-/// cohorts reveals the values of the sites in which they differ, so a site joins only a few cohorts per study.
+/// cohorts reveals information about the sites that are in only one cohort, so a site joins only a few cohorts per study.
 /// </param>
 internal sealed record QuerySite(bool IsMasked, Sha256Digest Subject);

@@ -9,8 +9,9 @@ namespace FedActors.Core.Policy;
 public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, RoundNumber Revealed = default, int Reveals = 0)
 {
     /// <summary>
-    /// The maximum number of times a site reveals shares for one round: once normally, and once more if the aggregator fails
-    /// before the commit. Subtracting two sums over different sets of sites would reveal the updates in which they differ.
+    /// The maximum number of times a site reveals unmasking shares for one round: once normally, and once more if the
+    /// aggregator fails before the commit. The limit exists because subtracting two sums over different sets of sites would
+    /// expose the updates that are in only one sum.
     /// </summary>
     public const int RevealsMax = RevealLimit.Max;
 
@@ -33,7 +34,7 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
     public string? Flaw { get; init; }
 
     /// <summary>
-    /// Returns the message with which a site refuses to unmask the round again. The aggregator matches this wording.
+    /// Returns the message with which a site refuses to unmask the round again. The aggregator depends on the exact wording.
     /// </summary>
     public static string SpentWords(RoundNumber round) => RevealLimit.ReachedFor(round);
 
@@ -44,8 +45,8 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
     public static string SpentModelWords => RevealLimit.ReachedForModel;
 
     /// <summary>
-    /// Whether the site may reveal shares for the round. It never reveals shares for a round earlier than the last one for
-    /// which it did so.
+    /// Whether the site may reveal unmasking shares for the round. A site never reveals shares for a round earlier than the
+    /// last round that it helped to unmask.
     /// </summary>
     public bool MayReveal(RoundNumber round) => round.CompareTo(Revealed) > 0 || (round == Revealed && Reveals < RevealsMax);
 
@@ -74,7 +75,8 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
                 + "continues from, although earlier tasks of the run did");
         }
 
-        // The initial model comes from the configuration, which may change until the first round is committed.
+        // Round 1 is exempt, because the initial model comes from the configuration, which may change until the first round is
+        // committed.
         if (task.TrainedFor == Begun && Begun.Value > 1 && BegunModel is { } asked && asked != task.TrainedFrom)
         {
             return new PolicyRefusal("chain", $"The task for round {Begun} starts from model {task.TrainedFrom.Short}, but an "

@@ -8,7 +8,7 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     /// <summary>The maximum number of recorded runs. Beyond it, the oldest run is forgotten.</summary>
     public const int RunsMax = 256;
 
-    /// <summary>The maximum number of unmasked sums that are recorded by starting model, over all runs.</summary>
+    /// <summary>The maximum number of unmasked sums whose starting model is recorded, over all runs.</summary>
     public const int OpeningsMax = 1024;
 
     // The maximum number of changes that a crash can lose while saves are batched.
@@ -31,9 +31,9 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     public Func<SpentPrivacy, bool>? Affords { get; init; }
 
     /// <summary>
-    /// Saves a run's round numbers in batches until the returned object is disposed. This suits queries, whose rounds take
-    /// milliseconds and can be repeated without disclosing more. Limits, cohorts and contradictions are still saved
-    /// immediately.
+    /// Saves a run's round numbers in batches until the returned object is disposed. This suits query rounds, which take
+    /// milliseconds and disclose nothing new if repeated. Changes to limits, cohorts and detected contradictions are still
+    /// saved immediately.
     /// </summary>
     public IDisposable SaveInBatches(string runId)
     {
@@ -142,16 +142,17 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
                 runs[index] = noted;
             }
 
-            // Honest runs often share an initial model, such as all zeros, so initial models are not recorded. A trained model
-            // is unique to one run, so a run that presents one as its initial model is treated as a rollback.
+            // Honest runs often share an initial model, such as all zeros, so the starting model of round 1 is not recorded.
+            // The exception is a model that is already in the list: a trained model is unique to one run, so using it as an
+            // initial model counts as a rollback.
             IReadOnlyList<Sha256Digest> opened = model is { } start && (round.Value > 1 || _state.Opened.Contains(start)) ? [.. _state.Opened.Append(start).TakeLast(OpeningsMax)] : _state.Opened;
             return Change(_state with { Runs = [.. runs.TakeLast(RunsMax)], Spent = _state.Spent.With(inverseSquare), Opened = opened }, mustBeSaved: true);
         }
     }
 
     /// <remarks>
-    /// A cohort uses two entries in the list of unmasked sums, regardless of the number of rounds: one for the cohort and one
-    /// for the study.
+    /// Each cohort adds two entries to the list of unmasked sums, regardless of the number of rounds: one for the cohort and
+    /// one for the study.
     /// </remarks>
     bool ISiteMemory.AdmitCohort(Sha256Digest subject, IEnumerable<ClientId> cohort)
     {

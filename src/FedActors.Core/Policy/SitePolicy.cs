@@ -13,8 +13,8 @@ public sealed record SitePolicy
     public IReadOnlyList<string> Runs { get; init; } = [];
 
     /// <summary>
-    /// The digests of the models from which the site may join a run. A task must start from one of them unless the site has
-    /// already taken part in the run. An empty list allows any model.
+    /// The digests of the models that the site accepts as a starting point when it joins a run. A task must start from one of
+    /// these models unless the site has already taken part in the run. An empty list allows any model.
     /// </summary>
     public IReadOnlyList<Sha256Digest> Models { get; init; } = [];
 
@@ -157,7 +157,7 @@ public sealed record SitePolicy
         double multiplier = MultiplierOf(task, privacy);
         if (EpsilonMax is { } most && OneRound(multiplier, terms.Cohort, privacy!) is var one && one > most)
         {
-            // A budget that the first round already exceeds cannot be honoured.
+            // Refuse the run if a single round already exceeds the epsilon budget.
             return Refusal("epsilon-max", terms, $"one round costs epsilon {one:0.####} at its noise multiplier of {multiplier:0.####}", $"at most {EpsilonMax} for a run");
         }
 
@@ -170,7 +170,8 @@ public sealed record SitePolicy
     }
 
     /// <summary>
-    /// Returns this site's privacy cost for one release of the task's round: 1 / z^2, or 0 without client-level privacy.
+    /// Returns this site's privacy cost for one release of the round's sum: 1 / z^2, where z is the noise multiplier, or 0
+    /// without client-level privacy.
     /// </summary>
     internal static double CostOf(ClientMessage.TrainTask task) =>
         task.Terms?.Privacy is { Unit: PrivacyUnit.Client } privacy && MultiplierOf(task, privacy) is > 0 and var multiplier ? 1 / (multiplier * multiplier) : 0;
@@ -206,8 +207,9 @@ public sealed record SitePolicy
     }
 
     /// <summary>
-    /// Returns the noise multiplier that the run states. With distributed noise, the result is capped at the noise that the
-    /// minimum number of honest surviving sites would add if each contributed this task's share.
+    /// Returns the noise multiplier that the run declares. With distributed noise, the result is capped at the multiplier that
+    /// is actually guaranteed, assuming that only the minimum number of honest sites survive and each adds this task's share of
+    /// the noise.
     /// </summary>
     private static double MultiplierOf(ClientMessage.TrainTask task, PrivacyTerms? privacy)
     {

@@ -35,8 +35,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
     }
 
     /// <summary>
-    /// Records the privacy cost of an update before it is sent, once per attempt and session. A masked update is recorded
-    /// later, by <see cref="Reveal"/>.
+    /// Records the privacy cost of an update before it is sent, once per attempt and session. The cost of a masked update is
+    /// recorded later, by <see cref="Reveal"/>.
     /// </summary>
     public string? Release(ClientMessage.TrainTask task)
     {
@@ -82,8 +82,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
             + "Sums over different sites disclose their difference; run it with the same sites as before";
 
     /// <summary>
-    /// Checks that the task continues the chain of records that this site has seen and, if so, records the task's round as
-    /// started.
+    /// Checks that the task continues the chain of journal records that this site has seen and, if so, records the task's round
+    /// as started.
     /// </summary>
     private PolicyRefusal? FollowChain(ClientMessage.TrainTask task, List<ClientEffect> effects)
     {
@@ -106,7 +106,7 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
                 "rounds-per-day", $"run {run}: today's {perDay} rounds are used up, or could not be counted");
         }
 
-        // Record the commit again: the call above had no effect if the site has only just joined the run.
+        // Record the commit again, because the earlier call has no effect if the site has only just joined the run.
         Remember(run, last, effects);
         return null;
     }

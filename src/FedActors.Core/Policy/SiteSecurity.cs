@@ -22,8 +22,8 @@ internal sealed record SiteSecurity
     public int? Dimension { get; init; }
 
     /// <summary>
-    /// The policy for the metrics that are sent with updates. A node adds its disclosure threshold to the site policy's list of
-    /// allowed metrics.
+    /// The policy for the metrics that are sent with updates. On a node, it combines the site policy's allowed metrics with the
+    /// node's disclosure threshold.
     /// </summary>
     public MetricsPolicy Metrics { get => field ?? MetricsPolicy.Of(Policy); init; }
 

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// The aggregator's work in a computation. Each journal record stores the next query in its next-model field, and the
-/// computation's state in its server-vectors field. The last record stores the result and no state.
+/// The aggregation logic for a computation (a run of queries). Each journal record stores the next query in its next-model
+/// field, and the computation's state in its server-vectors field. The last record stores the result and no state.
 /// </summary>
 internal sealed class QueryAggregation(
     string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states)
@@ -114,7 +114,7 @@ internal sealed class QueryAggregation(
         /// <summary>The digest of the newest stored state, or null if there is none.</summary>
         public Sha256Digest? Checkpoint { get; init; }
 
-        /// <summary>Whether the query belongs to a later state that was not stored.</summary>
+        /// <summary>Whether the state lags behind the query, because the state that produced the query was not stored.</summary>
         public bool IsBehindQuery { get; init; }
     }
 }

@@ -3,7 +3,7 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// The aggregator's work in a region: it sends the region's sum to the parent run, and receives the parent's models.
+/// The aggregation logic for a region: it sends the region's sum to the parent run, and receives the parent's models.
 /// </summary>
 /// <param name="modelAfter">Loads the model that a record produced, or the initial model if the record is null.</param>
 internal sealed class RegionAggregation(
@@ -13,10 +13,11 @@ internal sealed class RegionAggregation(
     private ModelVector? _model;
     private ModelVector? _next;
 
-    // The last model from the parent run, and the one before it.
+    // The two most recent models received from the parent run.
     private (Sha256Digest Digest, ModelVector Model) _given, _before;
 
-    // The cached digest of an empty sum. A region needs it for every missed round, and may have many rounds to catch up on.
+    // The cached digest of an empty sum. A region needs this digest for every round that it missed, and it may have missed
+    // many.
     private (int Exponent, Sha256Digest Digest)? _empty;
 
     // The digest of the last sum sent to the parent run.
@@ -37,7 +38,9 @@ internal sealed class RegionAggregation(
 
     public Sha256Digest StoreModel() => models.Put(_model!);
 
-    /// <summary>Returns the last round that the region sent to the parent run, under any leader.</summary>
+    /// <summary>
+    /// Returns the last round whose sum the region sent to the parent run, including rounds sent by an earlier leader.
+    /// </summary>
     public ClosedRound? FindClosed()
     {
         RoundRecord? record = closedRounds.Find(runId);

@@ -29,14 +29,14 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
-    // Requests from the region's client in the parent run.
+    // The methods below handle requests from the region's client in the parent run.
 
     public void Start(TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo)
     {
         lock (_lock)
         {
-            // The task's last counted round overrides the locally recorded one, which may come from an attempt that has since
-            // failed.
+            // The last counted round stated in the task overrides the locally recorded value, which may come from an attempt
+            // that has since failed.
             _counted = task.Region!.LastCounted ?? _counted;
             RegionTask region = task.Region with { LastCounted = _counted, ExamplesMax = _size!.Examples };
             _question = new Question(key, region, replyTo);
@@ -111,7 +111,7 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
-    // Replies from the region's aggregator.
+    // The methods below handle replies from the region's aggregator.
 
     /// <summary>Reports the region's example count and size to the parent run.</summary>
     public void Announce(long examples, RegionSize size)
@@ -125,7 +125,7 @@ internal sealed class RegionBridge : ITrainingService
 
     public void Answer(RegionTask task, LocalUpdate.Ready sum) => Answer(task, key => new ClientInput.Trained(key, sum));
 
-    /// <summary>Reports that the region will not deliver a sum for that task.</summary>
+    /// <summary>Reports that the region will not deliver a sum for the given task.</summary>
     public void Decline(RegionTask task, string reason) => Answer(task, key => new ClientInput.TrainingFailed(key, reason));
 
     private void Answer(RegionTask task, Func<TaskKey, ClientInput> answer)

@@ -6,19 +6,21 @@ internal static class RegionEffect
     /// <summary>Report this region's size to the parent run.</summary>
     public sealed record Announce(long Examples, RegionSize Size) : RoundEffect.Notice;
 
-    /// <summary>Report to the parent run that there will be no sum for that task.</summary>
+    /// <summary>Report to the parent run that the region will deliver no sum for the given task.</summary>
     public sealed record DeclineTask(RegionTask Task, string Reason) : RoundEffect.Notice;
 
-    /// <summary>Send the sum of the round that was just committed to the parent run, as the answer to that task's query.</summary>
+    /// <summary>Send the just-committed round's sum to the parent run, as the answer to the given task's query.</summary>
     public sealed record AnswerQuery(RegionTask Task) : RoundEffect.Notice;
 
-    /// <summary>Store the model that the parent run has sent; answered by <see cref="RoundInput.ModelTaken"/>.</summary>
+    /// <summary>
+    /// Store the model that the parent run has sent. The result arrives as <see cref="RoundInput.ModelTaken"/>.
+    /// </summary>
     public sealed record TakeModel(Sha256Digest Digest, ModelVector Model) : RoundEffect.Job
     {
         public override RoundInput Failed(string reason, bool mayPass) => new RoundInput.ModelTaken(Digest, reason);
     }
 
-    /// <summary>Send the region's sum to the parent run; answered by <see cref="RoundInput.HandedUp"/>.</summary>
+    /// <summary>Send the region's sum to the parent run. The result arrives as <see cref="RoundInput.HandedUp"/>.</summary>
     /// <param name="Note">The metrics that the sites reported. The digest, count and weight are added later.</param>
     /// <param name="Closed">
     /// The round's record without the digests of its sum and next model. The record is stored before the sum is sent.

@@ -1,14 +1,14 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// A region's work in a computation: it stores the parent run's queries and sums its sites' answers. It keeps no computation
-/// state.
+/// The aggregation logic for a region in a computation: it stores the parent run's queries and sums the answers of the region's
+/// sites. It keeps no computation state.
 /// </summary>
 internal sealed class RegionQueryAggregation(bool isMasked, RegionBridge parent, IModelStore queries) : IAggregation
 {
     private readonly QuerySum _sum = new(isMasked);
 
-    // The query that was stored last.
+    // The digest of the most recently stored query.
     private Sha256Digest _given;
 
     public ISumWork Sum => _sum;

@@ -86,7 +86,7 @@ internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) 
         _announced = (Run.Members.Changes, examples);
     }
 
-    /// <summary>Only the parent run ends a computation.</summary>
+    /// <summary>Only the parent run can end a computation, so on failure a region declines the task instead.</summary>
     protected override void Fail(string reason) => Decline(QueryWork.Refused + reason);
 
     private void OnTask(Instant now, ParentTask asked)

@@ -43,8 +43,8 @@ internal sealed record RegionRound(RegionTask? Task) : IRoundEnding
     }
 
     /// <summary>
-    /// Combines the update notes of the region's sites into one. The digest, count and weight are filled in later from the sum
-    /// of the updates.
+    /// Combines the update metadata of the region's sites into one note. The digest, count and weight are filled in later from
+    /// the sum of the updates.
     /// </summary>
     private static UpdateNote NoteOf(RoundPlan plan, RoundSlots slots)
     {

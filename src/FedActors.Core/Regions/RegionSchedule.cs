@@ -1,8 +1,8 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// The schedule of a region: its parent run requests each round and computes the models. A region's round sends its sum to the
-/// parent, and ends when the parent sends the next model.
+/// The schedule of a region, whose parent run requests each round and computes the models. In each round, the region sends its
+/// sum to the parent, and the round ends when the parent sends the next model.
 /// </summary>
 internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : SynchronousSchedule(run)
 {
@@ -37,7 +37,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
     }
 
-    // Receiving a task and its model from the parent run.
+    // The methods below handle a task and its model from the parent run.
 
     private void OnTask(Instant now, ParentTask asked)
     {
@@ -57,7 +57,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     }
 
     /// <summary>
-    /// The task's model is the result of the open round, unless the parent run has continued without this region.
+    /// Handles the stored model of a new task. That model becomes the result of the region's open round, unless the parent run
+    /// has continued without this region.
     /// </summary>
     private void OnModelStored(Instant now, RoundInput.ModelTaken taken)
     {
@@ -94,7 +95,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
     }
 
-    // Starting a round. The region's rounds use the parent's round numbers.
+    // The methods below start a round. The region's rounds use the parent run's round numbers.
 
     public override void StartRound(Instant now)
     {
@@ -106,7 +107,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         RoundNumber round = Run.Committed.Next;
         if (Run.Committed == RoundNumber.Initial)
         {
-            // A region's initial model is the first one that it receives.
+            // A region's initial model is the first model that it receives from the parent run.
             Run.Model = HandedUpFor(round)?.Record.Model ?? task.Model;
         }
 
@@ -143,7 +144,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     /// <summary>Restricts the region's plan to the bounds that the parent run has set.</summary>
     private RoundPlan AsAsked(RoundPlan plan, RegionTask task)
     {
-        // The parent's sum has no capacity for sites that joined after the region announced its size.
+        // Limit the round to the announced size, because the parent's sum has no capacity for sites that joined the region
+        // afterwards.
         long examplesMax = task.Order?.ExamplesMax ?? task.ExamplesMax, weightMax = task.Order?.WeightMax ?? long.MaxValue;
         var slots = new List<PlannedSlot>(plan.Slots.Count);
         foreach (PlannedSlot slot in plan.Slots)
@@ -193,11 +195,14 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         Local = next.Local,
     };
 
-    /// <summary>Returns the round that an earlier aggregator sent to the parent run, if the parent has counted it.</summary>
+    /// <summary>
+    /// Returns the given round if an earlier aggregator sent its sum to the parent run and the parent counted that sum;
+    /// otherwise null.
+    /// </summary>
     private ClosedRound? HandedUpFor(RoundNumber round) =>
         _closed?.Record.Round == round && _task!.LastCounted == round ? _closed : null;
 
-    // Declining a task for which the region has no sum.
+    // The methods below decline a task for which the region has no sum.
 
     public override void OnFailed(Instant now, RoundMachine failed)
     {
@@ -228,7 +233,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
 
         if (Run.Round is not null || Run.WaitsForRetry)
         {
-            // The region is catching up, or will try again.
+            // The region is still catching up or waiting to retry, so extend the timeout.
             Run.Effects.Add(new RoundEffect.SetTimer(RunTimer.TaskAbove, BeginMax));
             return;
         }
@@ -247,7 +252,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
     }
 
-    // Reporting the region's size to the parent run: once its sites have joined, and after every change.
+    // The methods below report the region's size to the parent run, first when its sites have joined and then after every
+    // change.
 
     public override void OnStepEnded(Instant now)
     {

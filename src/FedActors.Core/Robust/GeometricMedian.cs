@@ -48,7 +48,7 @@ internal sealed record GeometricMedian(int Iterations, double Smoothing) : IRobu
             spread += shares[k] * squares[k];
         }
 
-        // Rounding can make the squared distance slightly negative for an update at the mean.
+        // Rounding can make the squared distance slightly negative for an update that lies at the weighted mean.
         return [.. squares.Select(square => Math.Sqrt(Math.Max(0, square - (spread / 2))))];
     }
 }

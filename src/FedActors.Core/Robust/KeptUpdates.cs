@@ -10,7 +10,7 @@ public sealed class KeptUpdates
 {
     internal const int BlockLengthMax = 1 << 13;
 
-    // A thread reads 4 MiB at once, and all threads together hold at most 64 MiB of sums.
+    // Each thread reads 4 MiB at a time, and the partial sums of all threads together use at most 64 MiB.
     private const int BlockLengthMin = 64, BlockCellsMax = 1 << 20, SumCellsMax = 1 << 23, StripsMax = 64;
 
     // These sizes let the data for one sorting or weighted-sum step fit in the L1 cache.
@@ -142,7 +142,9 @@ public sealed class KeptUpdates
         });
     }
 
-    /// <summary>Sums over all columns. Each strip of columns has its own partial sum, and these are added in order.</summary>
+    /// <summary>
+    /// Sums over all columns. Each strip of columns has its own partial sum, and the partial sums are added in strip order.
+    /// </summary>
     private TSums Sum<TSums>(int cells, Func<TSums> open, Action<TSums, ColumnBlock> add, Action<TSums, TSums> merge)
         where TSums : class
     {

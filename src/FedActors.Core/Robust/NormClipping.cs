@@ -3,9 +3,9 @@ namespace FedActors.Core.Robust;
 /// <summary>The mean of updates clipped to norm S, with Gaussian noise on every coordinate.</summary>
 /// <remarks>
 /// Z. Sun, P. Kairouz, A. T. Suresh, H. B. McMahan, "Can you really backdoor federated learning?", 2019, section 3 (norm
-/// thresholding and weak differential privacy). The noise masks the remaining influence of a clipped attacker. It is derived
-/// from the run's random seed, which the sites know, so it provides no privacy. If S is not set, the median of the round's
-/// norms is used.
+/// thresholding and weak differential privacy). The noise hides the influence that an attacker's update still has after
+/// clipping. The noise is derived from the run's random seed, which the sites know, so it provides no privacy. If S is not set,
+/// the median of the round's update norms is used.
 /// </remarks>
 /// <param name="ClipNorm">The clip bound S, which must be positive; null to use the median of the updates' norms.</param>
 /// <param name="Noise">The noise's standard deviation sigma; must not be negative.</param>
