@@ -18,11 +18,16 @@ public readonly ref struct SortedColumns
 
     public float this[int rank, int column] => _values[(rank * _width) + column];
 
-    /// <summary>Adds the values of one rank, times a factor, to a result with one element per column.</summary>
+    /// <summary>
+    /// Multiplies each column's value at the given rank by a factor, and adds the product to that column's element of the
+    /// result.
+    /// </summary>
     public void AddTo(Span<double> result, int rank, double factor) =>
         Widened.AddScaled(_values.Slice(rank * _width, result.Length), factor, result);
 
-    /// <summary>Sets the result to the mean of a range of ranks, added in ascending order.</summary>
+    /// <summary>
+    /// Sets each element of the result to the mean of its column's values over a range of ranks, summed in ascending order.
+    /// </summary>
     /// <param name="end">The exclusive upper rank.</param>
     public void MeanTo(Span<double> result, int first, int end)
     {
@@ -76,8 +81,8 @@ internal sealed class SortingNetwork
 
     /// <summary>Sorts every column of a block, with the smallest value in the first row.</summary>
     /// <param name="block">
-    /// float32[rows x width], finite and without negative zeros, which compare equal to zero and would make the order
-    /// ambiguous.
+    /// float32[rows x width]. The values must be finite and must not include negative zero, which compares equal to zero and
+    /// would make the order ambiguous.
     /// </param>
     public unsafe void Sort(Span<float> block, int width)
     {

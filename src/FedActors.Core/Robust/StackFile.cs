@@ -4,7 +4,7 @@ namespace FedActors.Core.Robust;
 
 /// <summary>
 /// An anonymous temporary file for updates that do not fit into memory. The operating system deletes it even if the process
-/// crashes. The same columns of all updates are stored together, so a rule reads the file sequentially.
+/// crashes. Each block of columns is stored contiguously for all updates, so a robust rule reads the file sequentially.
 /// </summary>
 internal sealed class StackFile : IDisposable
 {

@@ -46,7 +46,7 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
 
     public long TotalWeight { get; private set; }
 
-    /// <summary>Whether a rule has computed the aggregate. If so, the individual updates have been released.</summary>
+    /// <summary>Whether a robust rule has computed the aggregate. If so, the individual updates have been released.</summary>
     public bool IsCombined => _isCombined;
 
     public void Reset()
@@ -92,7 +92,7 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
     /// <summary>Combines all updates into one vector with the rule, then releases them.</summary>
     /// <param name="model">The current model, float32[d]. Needed by rules that start from the model's last change.</param>
     /// <param name="before">
-    /// The previous round's model. The last change is zero for elements beyond the model's parameters.
+    /// The previous round's model. The last change is taken to be zero for elements beyond the model's parameters.
     /// </param>
     public void Combine(
         IRobustRule rule, ulong seed, RoundNumber round, IRangeRunner? runner = null, ReadOnlySpan<float> model = default, ReadOnlySpan<float> before = default)
@@ -145,7 +145,8 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
     {
         _rows.Clear();
 
-        // The file is not truncated: the next round needs the same space, and truncating takes as long as computing a median.
+        // The file is not truncated, because the next round needs the same space, and truncating takes as long as computing a
+        // round's median.
         (_memoryBytes, _rowsInFile, _copiesInUse) = (0, 0, 0);
     }
 

@@ -43,7 +43,7 @@ public enum SafetensorsFault
 /// </param>
 public sealed class SafetensorsException(SafetensorsFault fault, string message, long surplus = 0) : Exception(message)
 {
-    // Names and shapes come from the file and can be millions of characters long.
+    // The maximum length of the short message. Names and shapes come from the file and can be millions of characters long.
     private const int MessageMax = 400;
 
     public SafetensorsFault Fault => fault;

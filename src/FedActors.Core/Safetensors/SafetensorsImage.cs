@@ -8,7 +8,7 @@ namespace FedActors.Core.Safetensors;
 /// </summary>
 internal sealed class SafetensorsImage
 {
-    // Two-byte values are converted 16 KiB at a time, on the stack.
+    // Two-byte floating-point values are converted in a 16 KiB stack buffer.
     private const int ConversionValues = 1 << 13;
 
     private readonly byte[] _head;

@@ -92,7 +92,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
         SafetensorsFault.HeaderTooSmall.Require(Position < fileLength || _model is not null, $"the file has only {fileLength} bytes.");
     }
 
-    /// <summary>Buffers the complete header first, because it determines where the values go.</summary>
+    /// <summary>Buffers the header until it is complete, because the header determines where the values go.</summary>
     private ReadOnlySpan<byte> AddHead(ReadOnlySpan<byte> bytes)
     {
         bytes = TakeHead(bytes, SafetensorsHeader.PrefixLength);
@@ -117,7 +117,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
 
     private ReadOnlySpan<byte> TakeHead(ReadOnlySpan<byte> bytes, int upTo)
     {
-        // The buffer grows with the bytes received, never with the untrusted stated length.
+        // The buffer grows with the number of bytes actually received, never with the stated length, which is untrusted.
         int count = Math.Clamp(upTo - _head.WrittenCount, 0, bytes.Length);
         _head.Write(bytes[..count]);
         return bytes[count..];

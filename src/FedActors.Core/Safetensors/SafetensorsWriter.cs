@@ -45,8 +45,8 @@ internal static class SafetensorsWriter
     }
 
     /// <summary>
-    /// Reads a file without parsing its header, if this writer produced it for the given shape and without metadata. Returns
-    /// null for any other file.
+    /// Reads a file without parsing its header, provided that this writer produced the file for the given shape and without
+    /// metadata. Returns null for any other file.
     /// </summary>
     internal static ModelVector? ReadBack(ReadOnlySpan<byte> file, ModelShape shape)
     {

@@ -15,7 +15,7 @@ internal sealed record TensorSummary(string Name, string Type, IReadOnlyList<ulo
 
     public required long Count { get; init; }
 
-    /// <summary>The number of finite elements; 0 for the few types whose values are not read.</summary>
+    /// <summary>The number of finite elements; 0 for the few element types that this class does not decode.</summary>
     public long Finite { get; private set; }
 
     public long NotFinite { get; private set; }

@@ -21,7 +21,7 @@ internal abstract class UpdateLayout
     public static int HeadLength(ReadOnlySpan<byte> prefix, long fileLength) => SafetensorsHeader.PrefixLength + SafetensorsHeader.ReadLength(prefix, fileLength);
 
     /// <summary>
-    /// Opens the update once the whole file has arrived, and validates the parts that the header does not cover.
+    /// Opens the update once the whole file has arrived, and performs the checks that need more than the header.
     /// </summary>
     /// <param name="file">The file that the header came from. It may be read from several threads.</param>
     public abstract IUpdateSource Open(FileReader file);

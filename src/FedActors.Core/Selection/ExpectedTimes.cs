@@ -1,13 +1,13 @@
 namespace FedActors.Core.Selection;
 
 /// <summary>
-/// Estimates each site's task duration. A known site is expected to take as long as it did last time. For a new site, the
-/// estimate uses the median speed of the known sites and the new site's example count, core count and transfer time. A false
-/// core count affects only the site that reported it, and only until that site is first selected.
+/// Estimates each site's task duration. A site that has completed a task is expected to take as long as it did last time. For a
+/// new site, the estimate uses the median speed of the known sites and the new site's example count, core count and transfer
+/// time. A false core count affects only the site that reported it, and only until that site is first selected.
 /// </summary>
 internal sealed class ExpectedTimes
 {
-    // The minimum fraction of a task's time that is attributed to training, whatever link speed the site reports.
+    // The minimum fraction of a task's time that is attributed to training, regardless of the link speed that the site reports.
     private const double TrainingShareMin = 0.1;
 
     private readonly CohortDraw _draw;
@@ -20,7 +20,7 @@ internal sealed class ExpectedTimes
         _pace = paces.Length == 0 ? 0 : paces[paces.Length / 2];
     }
 
-    /// <summary>Returns the expected duration in seconds; 0 if nothing is known about any site.</summary>
+    /// <summary>Returns the site's expected task duration in seconds; 0 if no site's duration has been observed.</summary>
     public double Of(int client)
     {
         if (_draw.Known.Of(client).Seconds is { } last)

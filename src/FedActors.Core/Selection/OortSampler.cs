@@ -14,8 +14,8 @@ namespace FedActors.Core.Selection;
 /// </remarks>
 internal sealed class OortSampler(OortOptions options) : ICohortSampler
 {
-    // As in the paper, utilities are capped at the 95th percentile, and any site with at least 95% of the cut-off utility may
-    // be sampled.
+    // As in the Oort paper, utilities are capped at the 95th percentile, and any site with at least 95% of the cut-off utility
+    // may be sampled.
     private const double ClipQuantile = 0.95, CutOff = 0.95;
 
     public int[] Sample(ReadOnlySpan<int> available, int slots, CohortDraw draw)
@@ -42,7 +42,10 @@ internal sealed class OortSampler(OortOptions options) : ICohortSampler
         ];
     }
 
-    /// <summary>Algorithm 1, lines 9 to 15: samples by utility from the best sites and those close to the cut-off.</summary>
+    /// <summary>
+    /// The exploitation step of Oort (Algorithm 1, lines 9 to 15): samples by utility from the best sites and from sites close
+    /// to the cut-off utility.
+    /// </summary>
     private IEnumerable<int> Exploit(List<int> known, int count, CohortDraw draw, ExpectedTimes times, SeededRandom random)
     {
         if (count == 0)

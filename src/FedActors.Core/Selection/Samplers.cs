@@ -23,8 +23,8 @@ internal static class WeightedDraw
 
 /// <summary>
 /// Samples every available client independently with the same probability, as the proof of privacy amplification requires.
-/// Cohort sizes vary. A secret sample may be empty and is used anyway, because resampling would invalidate the accounting.
-/// Without privacy accounting, an empty sample is drawn again.
+/// Cohort sizes therefore vary. With privacy accounting, the sample is secret and is used even if it is empty, because
+/// resampling would invalidate the accounting. Without privacy accounting, an empty sample is drawn again.
 /// </summary>
 /// <param name="rate">
 /// The sampling probability q, in (0, 1]; null chooses the probability that gives the target cohort size on average.
@@ -35,7 +35,8 @@ internal static class WeightedDraw
 /// <remarks>B. McMahan et al., "Learning differentially private recurrent language models", ICLR 2018, Algorithm 1.</remarks>
 internal sealed class PoissonSampler(double? rate = null, ISecretRandomness? secrets = null) : ICohortSampler
 {
-    // A 53-bit uniform random number is compared with q, so the actual sampling probability differs from q by less than 2^-53.
+    // A 53-bit uniform random number is compared with the sampling rate q, so the actual sampling probability differs from q by
+    // less than 2^-53.
     private const double Unit = 1.0 / (1L << 53);
 
     public int[] Sample(ReadOnlySpan<int> available, int slots, CohortDraw draw)
@@ -62,7 +63,7 @@ internal sealed class PoissonSampler(double? rate = null, ISecretRandomness? sec
     }
 }
 
-/// <summary>Samples d candidates and selects the m with the highest last reported loss.</summary>
+/// <summary>Samples d candidate sites and selects the m candidates with the highest last reported loss.</summary>
 /// <remarks>
 /// Y. J. Cho, J. Wang, G. Joshi, "Towards understanding biased client selection in federated learning", AISTATS 2022, section
 /// 3, variant rpow-d: the loss comes from a site's last update, so no extra request is needed, and sites that were never

@@ -8,7 +8,8 @@ public interface IModelStore
 
     /// <summary>
     /// Marks a model as committed. It is retained until a configured number of later models have been committed. Uncommitted
-    /// models, from failed attempts or fenced aggregators, are evicted first and never displace committed ones.
+    /// models, which come from failed attempts or from aggregators that have lost leadership, are evicted first and never
+    /// displace committed ones.
     /// </summary>
     void Keep(Sha256Digest digest);
 

@@ -7,8 +7,8 @@ namespace FedActors.Core.Stores;
 internal sealed record ServerLimits
 {
     /// <summary>
-    /// The maximum size in bytes of a body that is sent inline in a message. Encoded as base64, such a body takes a third of
-    /// the maximum message size.
+    /// The maximum size in bytes of a model or update that is sent inline in a message. Encoded as base64, this takes a third
+    /// of the maximum message size.
     /// </summary>
     public const int EnclosedBytesTop = 1 << 14;
 

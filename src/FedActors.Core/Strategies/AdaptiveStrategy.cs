@@ -37,7 +37,7 @@ internal abstract class AdaptiveStrategy : Strategy
         }
     }
 
-    /// <summary>Updates v from the squares of this round's aggregate.</summary>
+    /// <summary>Updates the second-moment estimate v from the element-wise square of this round's aggregate.</summary>
     private protected abstract void Accumulate(ReadOnlySpan<double> delta, Span<float> v);
 }
 
@@ -45,7 +45,7 @@ internal abstract class AdaptiveStrategy : Strategy
 /// Server-side Adagrad: v = v + delta^2, so learning rates can only decrease. See <see cref="AdaptiveStrategy"/>.
 /// </summary>
 /// <param name="settings">
-/// <c>beta1</c>, which is 0 in the paper, and <c>tau</c>, for which smaller values are more adaptive.
+/// The strategy's settings: <c>beta1</c> (0 in the paper) and <c>tau</c> (smaller values are more adaptive).
 /// </param>
 internal sealed class FedAdagrad(IStrategySettings settings) : AdaptiveStrategy(settings, serverRate: 0.1, beta1: 0)
 {

@@ -21,7 +21,7 @@ internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
         }
     }
 
-    /// <summary>Returns a copy of the model with the buffer changes of the earlier gradient passes applied.</summary>
+    /// <summary>Returns a copy of the model whose buffers include the changes made by earlier gradient computations.</summary>
     public float[] Carried(ReadOnlySpan<float> model)
     {
         float[] carried = [.. model];
@@ -34,7 +34,10 @@ internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
         return carried;
     }
 
-    /// <summary>Moves the buffer changes out of a gradient, and adds them to those of the earlier passes.</summary>
+    /// <summary>
+    /// Adds a gradient's buffer entries to the changes accumulated from earlier gradient computations, then zeroes those
+    /// entries in the gradient.
+    /// </summary>
     public void Carry(Span<float> gradient)
     {
         (_changes, _isCarried) = (_isCarried ? _changes! : [.. buffers.Select(buffer => new float[buffer.Length])], true);
@@ -47,8 +50,8 @@ internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
     }
 
     /// <summary>
-    /// Writes the recorded changes into the update. A buffer that the strategy has zeroed is skipped, because its values must
-    /// not leave the site.
+    /// Writes the recorded buffer changes into the update. A buffer that the strategy has zeroed is skipped, because its values
+    /// must not leave the site.
     /// </summary>
     public void Restore(Span<float> update)
     {

@@ -1,6 +1,9 @@
 namespace FedActors.Core.Strategies;
 
-/// <summary>The server's step for buffers: the mean of the sites' values, regardless of the strategy.</summary>
+/// <summary>
+/// The server step for buffers (non-trainable tensors): they are set to the mean of the sites' values, regardless of the
+/// strategy.
+/// </summary>
 internal static class BufferStep
 {
     /// <summary>Writes the next buffer values within a range of the model, overwriting the strategy's values.</summary>

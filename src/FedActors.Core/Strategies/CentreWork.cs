@@ -3,7 +3,7 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// The context for the site's side of a strategy in one round: the received model, the update buffer and the trainer.
+/// The context in which a strategy's site-side code runs for one round: the received model, the update buffer and the trainer.
 /// </summary>
 public sealed class CentreWork
 {
@@ -56,7 +56,9 @@ public sealed class CentreWork
     /// </summary>
     public ReadOnlySpan<float> Shared(int vector) => _received.Values.Slice(vector * Length, Length);
 
-    /// <summary>Returns the part of the update that belongs to the given vector, float32[d]. It is zero until written.</summary>
+    /// <summary>
+    /// Returns the part of the update that corresponds to the given vector, float32[d]. It contains zeros until it is written.
+    /// </summary>
     public Span<float> ChangeOf(int vector) => _update.AsSpan(vector * Length, Length);
 
     /// <summary>Sets this site's value for one of <see cref="Strategy.SharedNumbers"/>.</summary>
@@ -128,7 +130,7 @@ public sealed class CentreWork
         return outcome;
     }
 
-    /// <summary>Runs the site's side of the strategy for one round.</summary>
+    /// <summary>Runs the strategy's site-side code for one round.</summary>
     internal TrainingOutcome Run(Strategy strategy)
     {
         TrainingOutcome outcome = strategy.Train(this);
@@ -136,7 +138,7 @@ public sealed class CentreWork
         return outcome;
     }
 
-    /// <summary>The squared norm of <see cref="Change"/> without its buffers.</summary>
+    /// <summary>The squared norm of <see cref="Change"/>, excluding the model's buffers (non-trainable tensors).</summary>
     internal double ParameterChangeSquared() => _buffers is null ? Reductions.NormSquared(Change)
         : SharedLayout.ModelOf(Shape).Tensors.Where(tensor => !tensor.IsBuffer)
             .Sum(tensor => Reductions.NormSquared(Change.Slice(tensor.Offset, tensor.Length)));

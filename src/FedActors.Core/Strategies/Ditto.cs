@@ -10,7 +10,10 @@ namespace FedActors.Core.Strategies;
 /// T. Li, S. Hu, A. Beirami, V. Smith, "Ditto: fair and robust federated learning through personalization", ICML 2021,
 /// Algorithm 1. The global model is trained independently of the personal models, with any <c>aggregation.rule</c>.
 /// </remarks>
-/// <param name="settings"><c>lambda</c>: 0 trains purely locally; larger values stay closer to the global model.</param>
+/// <param name="settings">
+/// The strategy's settings. With <c>lambda</c> = 0, personal models are trained purely locally; larger values keep them closer
+/// to the global model.
+/// </param>
 public sealed class Ditto(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
 {
     private const string Personal = "personal";

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// The strategy for the single round of an evaluation-only run: sites train nothing, and the model never changes. The round
-/// goes through each site's policy and approval, and the sites then evaluate the model as they do after any run.
+/// The strategy for the single round of an evaluation-only run: sites do not train, and the model never changes. The round is
+/// still subject to each site's policy and approval, and the sites then evaluate the model as they do after any run.
 /// </summary>
 /// <remarks>
 /// Tasks name this strategy explicitly, so that a node of an earlier release declines them instead of training.

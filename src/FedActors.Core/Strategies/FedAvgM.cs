@@ -8,7 +8,7 @@ namespace FedActors.Core.Strategies;
 /// classification", 2019, section 3.3. The paper uses Nesterov's form, w(t+1) = w(t) + eta_g (delta + beta v); other
 /// implementations of FedAvgM use heavy-ball momentum.
 /// </remarks>
-/// <param name="settings"><c>beta</c> in [0, 1); <c>nesterov</c>.</param>
+/// <param name="settings">The strategy's settings: the momentum <c>beta</c>, in [0, 1), and the <c>nesterov</c> flag.</param>
 public sealed class FedAvgM(IStrategySettings settings) : Strategy
 {
     private readonly double _serverRate = settings.ServerRate(1);

@@ -5,7 +5,9 @@ namespace FedActors.Core.Strategies;
 /// X. Li, M. Jiang, X. Zhang, M. Kamp, Q. Dou, "FedBN: federated learning on non-IID features via local batch normalization",
 /// ICLR 2021, Algorithm 1. Scale, shift and running statistics all stay local.
 /// </remarks>
-/// <param name="settings"><c>parameters</c>: the tensors that stay local; by default, the normalisation layers.</param>
+/// <param name="settings">
+/// The strategy's settings. <c>parameters</c> names the tensors that stay local; the default is the normalisation layers.
+/// </param>
 internal sealed class FedBn(IStrategySettings settings) : PartlyLocalStrategy(settings)
 {
     private const string LayerMark = "norm.";

@@ -3,8 +3,8 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// Each update is divided by its amount of local work, and the mean update is multiplied by the mean amount of work. Sites that
-/// take more steps therefore do not pull the model towards their local optimum.
+/// Each update is divided by the amount of local training behind it, and the mean update is multiplied by the mean amount of
+/// training. Sites that take more steps therefore do not pull the model towards their local optimum.
 /// </summary>
 /// <remarks>
 /// J. Wang, Q. Liu, H. Liang, G. Joshi, H. V. Poor, "Tackling the objective inconsistency problem in heterogeneous federated
@@ -12,7 +12,9 @@ namespace FedActors.Core.Strategies;
 /// p_k |a_k|. If mu is not 0, the authors' code uses the mean number of steps for tau_eff; this class follows the paper. With
 /// equal steps and plain SGD, it equals FedAvg.
 /// </remarks>
-/// <param name="settings"><c>mu</c>, zero or more: a proximal term as in FedProx.</param>
+/// <param name="settings">
+/// The strategy's settings. <c>mu</c> is the non-negative coefficient of a proximal term, as in FedProx.
+/// </param>
 public sealed class FedNova(IStrategySettings settings) : Strategy
 {
     private readonly double _serverRate = settings.ServerRate(1);

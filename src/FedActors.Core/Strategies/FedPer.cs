@@ -3,7 +3,8 @@ namespace FedActors.Core.Strategies;
 /// <summary>Sites share the lower layers of the model, and each keeps its own last layers (the head).</summary>
 /// <remarks>M. G. Arivazhagan, V. Aggarwal, A. K. Singh, S. Choudhary, "Federated learning with personalization layers", 2019, Algorithms 1 and 2.</remarks>
 /// <param name="settings">
-/// <c>layers</c>: the number of last layers that stay local. Alternatively, <c>parameters</c>: the tensors that stay local.
+/// The strategy's settings: either <c>layers</c>, the number of final layers that stay local, or <c>parameters</c>, the tensors
+/// that stay local.
 /// </param>
 internal sealed class FedPer(IStrategySettings settings) : PartlyLocalStrategy(settings)
 {

@@ -8,7 +8,10 @@ namespace FedActors.Core.Strategies;
 /// 2020, Algorithm 2. The setting <c>run.task-sizing</c> enables the paper's partial work by stragglers. With mu = 0, this
 /// strategy equals FedAvg bit for bit.
 /// </remarks>
-/// <param name="settings"><c>mu</c>, zero or more: 1 for strongly non-IID sites, 0.001 for similar ones.</param>
+/// <param name="settings">
+/// The strategy's settings. <c>mu</c> is the non-negative coefficient of the proximal term; try 1 for strongly non-IID sites
+/// and 0.001 for similar sites.
+/// </param>
 internal sealed class FedProx(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
 {
     private readonly LocalObjective _objective = new() { Proximal = settings.Number("mu", 0.1, 0, 1e6,

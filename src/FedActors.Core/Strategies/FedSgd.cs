@@ -4,11 +4,11 @@ namespace FedActors.Core.Strategies;
 /// theta(t+1) = theta(t) - eta sum_i d_i, where d_i is the gradient of site i. Sites send gradients instead of training.
 /// </summary>
 /// <remarks>
-/// With <see cref="FedSgdReduction.Sum"/>, the gradients are added, as in the classic worked example: with two sites, eta =
-/// 0.01 and gradients of 0.1, theta falls by 0.002. With <see cref="FedSgdReduction.Mean"/>, they are averaged by examples, as
-/// in McMahan et al., AISTATS 2017, section 2. That equals FedAvg with one full-batch step per site, up to rounding: the
-/// float32 gradient sum has a different order, and the local step and its difference from the global model add five roundings.
-/// The tests bound this error.
+/// With <see cref="FedSgdReduction.Sum"/>, the gradients are added. For example, with two sites, eta = 0.01 and gradients of
+/// 0.1, theta falls by 0.002. With <see cref="FedSgdReduction.Mean"/>, the gradients are averaged, weighted by example count,
+/// as in McMahan et al., AISTATS 2017, section 2. That equals FedAvg with one full-batch step per site, up to rounding: the
+/// float32 gradients are summed in a different order, and computing the local step and its difference from the global model
+/// adds five rounding errors. The tests bound this error.
 /// </remarks>
 internal sealed class FedSgd(double learningRate, FedSgdReduction reduction) : Strategy
 {

@@ -31,7 +31,7 @@ public interface ITrainer
 /// <summary>
 /// A trainer that implements <see cref="LocalTraining.ExamplePrivacy"/>: it samples each batch at
 /// <see cref="LocalTraining.SamplingRateOn"/>, clips each example's gradient and adds noise, for at most
-/// <see cref="LocalTraining.StepsOn"/> steps. A node refuses such tasks for any other custom trainer, because its privacy
-/// accounting would be wrong.
+/// <see cref="LocalTraining.StepsOn"/> steps. If a custom trainer does not implement this interface, the node refuses tasks
+/// with example-level privacy, because the privacy accounting would be wrong.
 /// </summary>
 public interface IPrivateTrainer : ITrainer;

@@ -2,8 +2,8 @@ namespace FedActors.Core.Strategies;
 
 /// <summary>How the server's learning rate changes from round to round.</summary>
 /// <param name="Rounds">
-/// For step and exponential schedules, the number of rounds per multiplication by <paramref name="Factor"/>. For cosine and
-/// linear schedules, the number of rounds until that factor is reached.
+/// For step and exponential schedules, the number of rounds over which the rate is multiplied by <paramref name="Factor"/>. For
+/// cosine and linear schedules, the number of rounds until the rate reaches that fraction of its full value.
 /// </param>
 /// <param name="WarmUp">The number of initial rounds in which the rate rises linearly to its full value.</param>
 public sealed record LearningRateSchedule(ScheduleKind Kind, int Rounds, double Factor, int WarmUp)

@@ -13,7 +13,8 @@ namespace FedActors.Core.Strategies;
 /// one step of rate alpha on all its examples.
 /// </remarks>
 /// <param name="settings">
-/// <c>alpha</c>: the learning rate of the adaptation step; <c>hessian-free</c>; <c>delta</c>: the finite-difference step.
+/// The strategy's settings: <c>alpha</c> is the learning rate of the adaptation step, <c>hessian-free</c> selects the
+/// Hessian-free variant, and <c>delta</c> is the finite-difference step.
 /// </param>
 public sealed class PerFedAvg(IStrategySettings settings) : AveragingStrategy(settings.ServerRate(1))
 {

@@ -12,14 +12,17 @@ namespace FedActors.Core.Strategies;
 /// could exceed the range of the exact sum, so all sites divide their terms of both sums by the last round's denominator, which
 /// leaves the ratio unchanged.
 /// </remarks>
-/// <param name="settings"><c>q</c>, zero or more: larger values are fairer and converge more slowly.</param>
+/// <param name="settings">
+/// The strategy's settings. <c>q</c> must be non-negative; larger values make accuracy more uniform across sites but slow down
+/// convergence.
+/// </param>
 internal sealed class QFedAvg(IStrategySettings settings) : Strategy
 {
     // Added to the loss, as in the authors' code, so that a zero loss does not give 0^(q-1).
     private const double LossMin = 1e-10;
 
-    // Smaller values are rounded to zero in the fixed-point sum. If all losses fall far below those of the last round, the
-    // model stays unchanged until the sites' common divisor has adapted.
+    // The lower bound on the denominator of the server step; smaller values round to zero in the fixed-point sum. If all losses
+    // fall far below those of the last round, the model stays unchanged until the divisor that the sites share has adapted.
     private const double StepBoundMin = 1e-9;
 
     private readonly double _serverRate = settings.ServerRate(1);

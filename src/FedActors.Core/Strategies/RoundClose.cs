@@ -22,11 +22,11 @@ internal static class RoundClose
     /// </param>
     /// <param name="round">The round's context for the step; null for the defaults.</param>
     /// <param name="own">
-    /// The strategy's server vectors, float32[d] each, which are updated in place; empty if it has none.
+    /// The strategy's server-only vectors, float32[d] each, which are updated in place; empty if it has none.
     /// </param>
     /// <param name="isOfModels">
-    /// Whether the sum contains whole models instead of differences. If so, the step moves the current model towards their mean
-    /// by a fraction equal to their total weight divided by the denominator.
+    /// Whether the sum contains whole models instead of differences. If so, the step moves the current model towards the mean
+    /// of those models, by a fraction equal to their total weight divided by the denominator.
     /// </param>
     /// <param name="shape">Identifies the buffer tensors; null if there are none.</param>
     /// <returns>

@@ -7,9 +7,9 @@ namespace FedActors.Core.Strategies;
 /// <remarks>
 /// S. P. Karimireddy, S. Kale, M. Mohri, S. Reddi, S. Stich, A. T. Suresh, "SCAFFOLD: stochastic controlled averaging for
 /// federated learning", ICML 2020, Algorithm 1 with option II. c is sent with the model, and c_i stays at the site. All sites
-/// in a round have equal weight. c is the mean of all c_i, each from the site's last update that a committed round counted.
-/// With momentum, K in option II is the total weight of the gradients in the update (<see cref="LocalWork"/>), so c_i is still
-/// a mean of gradients.
+/// in a round have equal weight. c is the mean of all c_i, each taken from the site's last update that was counted in a
+/// committed round. With momentum, K in option II is the total weight of the gradients in the update (<see cref="LocalWork"/>),
+/// so c_i is still a mean of gradients.
 /// </remarks>
 /// <param name="settings">The strategy's settings. Only the server's learning rate is read.</param>
 public sealed class Scaffold(IStrategySettings settings) : Strategy
@@ -43,7 +43,7 @@ public sealed class Scaffold(IStrategySettings settings) : Strategy
                 dc[i] = next[i] - own[i];
             }
 
-            // Buffers have no gradients to correct.
+            // Buffers (non-trainable tensors) have no gradients to correct.
             foreach (TensorShape buffer in work.Shape.Buffers)
             {
                 next.AsSpan(buffer.Offset, buffer.Length).Clear();

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// The layout of the vector that is sent to the sites and returned as an update: the model, then the strategy's shared vectors
-/// and numbers. Tensor names distinguish the model from the rest in any file.
+/// The layout of the vector that is sent to the sites and returned as an update: the model, followed by the strategy's shared
+/// vectors and scalars. In a file, the tensor names distinguish the model from the strategy's data.
 /// </summary>
 internal static class SharedLayout
 {
@@ -22,7 +22,8 @@ internal static class SharedLayout
         ]).WithBuffers(model.Buffers.Select(buffer => buffer.Name).ToHashSet().Contains);
 
     /// <summary>
-    /// Returns an error, without a final full stop, if the strategy's vectors do not fit into one array; otherwise null.
+    /// Returns an error message (without a final full stop) if the strategy's vectors do not fit into one array; otherwise
+    /// null.
     /// </summary>
     public static string? SizeFlaw(ModelShape model, Strategy strategy)
     {
@@ -106,7 +107,7 @@ public readonly ref struct ServerSlice
     /// <summary>The round's context.</summary>
     public ServerRound Round { get; init; }
 
-    /// <summary>All server vectors in full, concatenated. They are updated in place.</summary>
+    /// <summary>The complete server-only vectors, concatenated. They are updated in place.</summary>
     internal Span<float> Own { get; init; }
 
     /// <summary>The offset of the range in its vector, and the vector's length.</summary>

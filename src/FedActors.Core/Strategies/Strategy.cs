@@ -18,12 +18,12 @@ public abstract class Strategy : IUpdateWeighting
     public abstract string Name { get; }
 
     /// <summary>
-    /// The names of model-sized vectors that are sent with the model in both directions. They start as zeros, and an update
-    /// contains a change for each.
+    /// The names of model-sized vectors that are sent with the model in both directions. They are initially zero, and each
+    /// update contains a change for every vector.
     /// </summary>
     public virtual IReadOnlyList<string> SharedVectors => [];
 
-    /// <summary>The names of scalars that are sent after the vectors in both directions.</summary>
+    /// <summary>The names of scalars that are sent in both directions, appended to the shared vectors.</summary>
     public virtual IReadOnlyList<string> SharedNumbers => [];
 
     /// <summary>
@@ -36,8 +36,8 @@ public abstract class Strategy : IUpdateWeighting
     public virtual IReadOnlyList<(string Name, float Initial)> ServerVectors => [];
 
     /// <summary>
-    /// Whether sites only train and send the difference, so that tasks need not name a strategy. By default it is false if the
-    /// strategy overrides <see cref="Train"/> or has shared data.
+    /// Whether sites simply train and send the model difference, so that tasks need not name a strategy. By default, this is
+    /// false if the strategy overrides <see cref="Train"/> or has shared vectors or numbers.
     /// </summary>
     public virtual bool TrainsPlainly => !_hasOwnTraining && SharedVectors.Count + SharedNumbers.Count == 0;
 
@@ -88,8 +88,8 @@ public abstract class Strategy : IUpdateWeighting
 }
 
 /// <summary>
-/// The server side of <see cref="FedAvg"/>, for strategies that change only the site's side: w(t+1) = w(t) + eta_g mean_k (w_k
-/// - w(t)).
+/// The base class for strategies that change only what sites do. It implements the server step of <see cref="FedAvg"/>: w(t+1)
+/// = w(t) + eta_g mean_k (w_k - w(t)).
 /// </summary>
 /// <param name="serverLearningRate">The server's learning rate eta_g, which must be positive.</param>
 public abstract class AveragingStrategy(double serverLearningRate) : Strategy

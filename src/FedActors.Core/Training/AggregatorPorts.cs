@@ -34,13 +34,14 @@ public sealed record AggregatorPorts : RoundPorts
     public required Func<ModelVector> InitialModel { get; init; }
 
     /// <summary>
-    /// Whether the next model overwrites the current one, so that a round needs no memory beyond the model and the sum. It
-    /// requires a model store that retains no references to arrays, and that can reload the current model if an attempt fails.
+    /// Whether the next model overwrites the current one in place, so that a round needs no memory beyond the model and the
+    /// sum. The model store must then keep no references to the model's array, and must be able to reload the current model if
+    /// an attempt fails.
     /// </summary>
     public bool ClosesInPlace { get; init; }
 
     /// <summary>
-    /// Chooses the queries of a computation; null for training. The computation's states are stored in
+    /// Chooses the queries of a computation; null for a training run. The computation's state is stored in
     /// <see cref="ServerVectors"/>.
     /// </summary>
     internal IQuerySource? Queries { get; init; }

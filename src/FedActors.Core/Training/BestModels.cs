@@ -42,8 +42,9 @@ internal static class BestModels
     }
 
     /// <summary>
-    /// Returns the unweighted median, taking the worse of two middle values. Scores are unverified, and the median prevents a
-    /// minority of sites from choosing the best model or ending the run with an unbeatable score.
+    /// Returns the unweighted median of the sites' scores; with an even count, the worse of the two middle values. Scores are
+    /// unverified, so the median is used to prevent a minority of sites from choosing the best model, or from ending the run by
+    /// reporting an unbeatable score.
     /// </summary>
     private static double? Median(ModelMeasure measure, IEnumerable<SiteScore?> notes)
     {

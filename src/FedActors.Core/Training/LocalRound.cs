@@ -42,7 +42,8 @@ internal static class LocalRound
         var trained = (TrainingOutcome.Trained)outcome;
         if (strategy is EvaluationOnly && trained.Examples == UpdateNote.ExamplesOpen)
         {
-            // A script reports its example count only during training, so use the number of test examples instead.
+            // A script reports its example count only during training, which an evaluation-only run skips. Use the number of
+            // test examples instead.
             trained = trained with { Examples = Math.Clamp(tested?.Examples ?? 1, 1, trained.Examples) };
         }
 
@@ -122,7 +123,7 @@ internal static class LocalRound
     }
 }
 
-/// <summary>A site's training work: the trainer, test data and state that a <see cref="LocalRound"/> uses.</summary>
+/// <summary>The trainer, test data and state that a <see cref="LocalRound"/> uses at one site.</summary>
 internal sealed record LocalCentre(ITrainer Trainer) : ISiteWork
 {
     /// <summary>The site's own bound on update norms. If the task has one too, the tighter bound applies.</summary>

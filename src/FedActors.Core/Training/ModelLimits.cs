@@ -1,6 +1,8 @@
 namespace FedActors.Core.Training;
 
-/// <summary>The model size limits of features whose maximum is below <see cref="ModelShape.DimensionMax"/>.</summary>
+/// <summary>
+/// The model size limits of run options that support fewer parameters than <see cref="ModelShape.DimensionMax"/>.
+/// </summary>
 internal static class ModelLimits
 {
     /// <summary>A region needs two float32 slots for each element of its sum.</summary>
@@ -10,7 +12,7 @@ internal static class ModelLimits
     public const int SparseValuesMax = ModelShape.DimensionMax / sizeof(int);
 
     /// <exception cref="MalformedInputException">
-    /// The model is too large for a feature of the run. The message names the feature and its limit.
+    /// The model is too large for an option that the run uses. The message names the option and its limit.
     /// </exception>
     public static void Require(RunOptions run, int dimension)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Ensures that runs that share a privacy population execute one at a time. A run reads the population's ledger only when it
-/// opens, so concurrent runs would each count only their own rounds. A run blocks the others until it ends, even while it is
+/// Ensures that runs with the same privacy population execute one at a time. A run reads the population's privacy ledger only
+/// at startup, so concurrent runs would miss each other's privacy cost. A run blocks the others until it ends, even while it is
 /// paused.
 /// </summary>
 internal static class PrivacyTurns

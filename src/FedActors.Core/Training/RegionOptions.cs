@@ -4,7 +4,8 @@ namespace FedActors.Core.Training;
 internal static class RegionOptions
 {
     /// <summary>
-    /// Returns the options of a region's run. Features that span several updates or rounds are left to the parent run.
+    /// Returns the options of a region's run. Features that depend on several updates or rounds are disabled, because the
+    /// parent run applies them.
     /// </summary>
     public static RunOptions Of(RunOptions run) => run with
     {
@@ -13,8 +14,8 @@ internal static class RegionOptions
         Versions = null,
         Late = LateUpdatePolicy.Refuse,
         Selection = new SelectionOptions(),
-        // The parent run adds the privacy noise. With secure aggregation the sites would have to add it, which regions do not
-        // support, so the setting is kept and then rejected by RunOptions.
+        // The parent run normally adds the privacy noise. With secure aggregation, the sites would have to add it, which
+        // regions do not support. In that case the setting is kept, so that RunOptions rejects the combination.
         Privacy = run.Encryption is null ? null : run.Privacy,
         TimeBudget = null,
         TargetAccuracy = null,
@@ -27,8 +28,8 @@ internal static class RegionOptions
     };
 
     /// <summary>
-    /// Returns the reason why a run with these settings cannot add up its regions' sums, or null if it can. If it cannot, each
-    /// region sends its mean update as if it were a single site.
+    /// Returns the reason why a run with these settings cannot add its regions' sums together, or null if it can. If the run
+    /// cannot, each region sends its mean update as if the region were a single site.
     /// </summary>
     public static string? ValidateSums(RunOptions run) =>
         run.Rule is { } rule ? $"aggregation.rule = {rule.Name} needs each site's update, but a region sends only their sum; "

@@ -1,11 +1,13 @@
 namespace FedActors.Core.Training;
 
-/// <summary>Adds a closed round's named metrics to its record. If some metrics are missing, the reason is recorded too.</summary>
+/// <summary>
+/// Adds a closed round's named metrics to the round's record. If some metrics are missing, the reason is recorded too.
+/// </summary>
 internal static class RoundNamedMetrics
 {
     private const int ProblemLengthMax = 1000;
 
-    /// <param name="notes">The notes of the counted updates that were trained for this round, in slot order.</param>
+    /// <param name="notes">The metadata of the counted updates that were trained for this round, in slot order.</param>
     public static RoundMetrics AddTo(RoundMetrics metrics, RoundPlan plan, IReadOnlyList<UpdateNote> notes, CloseResult result)
     {
         string? problem = null;

@@ -9,7 +9,7 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
     public bool IsIntact => true;
 
     /// <summary>
-    /// The digest of the model before the last committed one. A robust rule uses that model to derive the last round's change.
+    /// The digest of the model that preceded the last committed model. A robust rule uses it to derive the last round's change.
     /// </summary>
     public Sha256Digest? Before { get; set; }
 
@@ -36,7 +36,7 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
     /// <summary>Returns the aggregate that the rule computed. Valid only after <see cref="Combine"/> has run.</summary>
     public IClosedSum Total() => _stack!;
 
-    /// <summary>Applies the rule once per attempt. A retried close reuses the result.</summary>
+    /// <summary>Applies the robust rule once per attempt. If closing the round is retried, the result is reused.</summary>
     public void Combine(RoundPlan plan, ModelVector model)
     {
         if (_stack is not { IsCombined: false } stack)

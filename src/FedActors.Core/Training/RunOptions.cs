@@ -93,7 +93,8 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     internal override double ClipNorm => Privacy?.ClipNorm ?? Local.ClipNorm ?? 0;
 
     /// <summary>
-    /// The masking and noise parameters of the first round with a full cohort; null unless updates are both masked and private.
+    /// The masking and noise parameters that the first round would have with a full cohort; null unless the run uses both
+    /// secure aggregation and differential privacy.
     /// </summary>
     public MaskedTask? NoisyTask =>
         Privacy is null ? null : SecureSum.NoisyTask(SlotsMax, FixedPointScale.For(UpdateValueMax, 1, Math.Max(1, SlotsMax)));
@@ -110,8 +111,8 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     public int MaskedMax => Versions?.BufferSize ?? SlotsMax;
 
     /// <summary>
-    /// The weight of an update with no staleness discount in an asynchronous run. It is smaller with secure aggregation, which
-    /// sums in fewer bits.
+    /// The weight of an update that is not discounted for staleness, in an asynchronous run. It is smaller with secure
+    /// aggregation, whose sum has fewer bits.
     /// </summary>
     internal override long FullWeight => Encryption?.WeightMax ?? VersionOptions.FullWeight;
 
@@ -243,9 +244,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     }
 
     /// <summary>
-    /// Whether each task states the last round that counted an update from the site. The site then uses the state saved with
+    /// Whether each task states the last round in which the site's update was counted. The site then uses the state saved with
     /// that update, such as a control variate or compression residual, even if later replies from the aggregator were lost. If
-    /// updates may count in later rounds, the site learns this from the replies instead.
+    /// late updates can count, the site relies on the aggregator's replies instead.
     /// </summary>
     public override bool TellsLastCounted => Versions is null && Late == LateUpdatePolicy.Refuse
         && (Local.Strategy is not null || Local.Compression.ErrorFeedback || SitesKeepState);

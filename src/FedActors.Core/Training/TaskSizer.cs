@@ -3,12 +3,13 @@ namespace FedActors.Core.Training;
 /// <summary>
 /// Estimates each site's speed from its past tasks, and gives a slow site only as many steps as it can finish before the
 /// deadline, allowing for transfers. If even one step takes too long, the batch size is reduced. A site's reported link speed
-/// and step count are used only to split the time measured by the aggregator, so a false report affects only that site's tasks.
+/// and step count are used only to split the duration that the aggregator measured into transfer and training time, so a false
+/// report affects only that site's tasks.
 /// </summary>
 /// <remarks>
-/// This is the partial work of T. Li et al., "Federated optimization in heterogeneous networks" (FedProx), MLSys 2020, section
-/// 3. The update's weight is still its example count. If no link speed was measured, the time includes transfers, but
-/// proportional sizing still converges on the target.
+/// This implements the "partial work" of T. Li et al., "Federated optimization in heterogeneous networks" (FedProx), MLSys
+/// 2020, section 3. The update's weight is still its example count. If no link speed was measured, the estimated training time
+/// includes transfers, but task durations still converge to the target.
 /// </remarks>
 internal sealed class TaskSizer(RunOptions options)
 {
@@ -19,7 +20,7 @@ internal sealed class TaskSizer(RunOptions options)
     // reused for the next task.
     private const double SameShare = 0.2;
 
-    // The minimum fraction of a task's time that is attributed to training, whatever link speed the site reports.
+    // The minimum fraction of a task's time that is attributed to training, regardless of the link speed that the site reports.
     private const double TrainingShareMin = 0.1;
 
     private readonly Dictionary<ClientId, Pace> _paces = [];
@@ -59,7 +60,9 @@ internal sealed class TaskSizer(RunOptions options)
         }
     }
 
-    /// <summary>Returns the client's training time limit, which leaves time for the upload; null if task sizing is off.</summary>
+    /// <summary>
+    /// Returns the client's training time limit, which reserves time for the upload; null if task sizing is disabled.
+    /// </summary>
     public SlotBudget? BudgetOf(Capabilities? node, Instant now, TimeSpan deadline)
     {
         if (!IsOn)

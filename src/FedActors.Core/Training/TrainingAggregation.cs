@@ -1,8 +1,8 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// The aggregator's work in a training run: it sums model updates, and the strategy's step computes the next model from their
-/// mean or from a robust rule's aggregate.
+/// The aggregation logic for a training run: it sums the model updates, then applies the strategy's server step to their mean,
+/// or to a robust rule's aggregate, to compute the next model.
 /// </summary>
 internal sealed class TrainingAggregation : IAggregation
 {
@@ -115,7 +115,7 @@ internal sealed class TrainingAggregation : IAggregation
     {
         if (_isModelOverwritten)
         {
-            // Release the old array first, so that two are never in memory at once.
+            // Release the old model array first, so that two arrays are never in memory at once.
             _model = _next = null;
             _model = _ports.Models.Find(plan.Model) ?? throw new MalformedInputException(
                 $"run {_options.RunId}",

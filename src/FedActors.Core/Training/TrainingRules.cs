@@ -30,9 +30,9 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
     {
         UpdateNote[] own = [.. notes.Where((_, index) => plan.Has(record.Accepted[index].Key))];
 
-        // Site metrics carry no noise, so they are omitted from the record of a round with differential privacy or secure
-        // aggregation. In an asynchronous run, a version's metrics cover all its updates, regardless of the version from which
-        // they were trained.
+        // Site metrics have no privacy noise, so they are omitted from the record of a round with differential privacy or
+        // secure aggregation. In an asynchronous run, a model version's metrics cover all updates counted towards it,
+        // regardless of which version they were trained from.
         IReadOnlyList<UpdateNote> measured = record.Privacy is not null || plan.Masked is not null ? []
             : options.Versions is null ? own : notes;
         RoundMetrics metrics = RoundNamedMetrics.AddTo(RoundMeans.Of(measured, result), plan, own, result);

@@ -14,7 +14,8 @@ internal static class AdminPaths
     public const string StartNow = "/v1/concurrent-runs";
 
     /// <summary>
-    /// The route from which a node gets the current run's description (the brief), and to which it sends its table description.
+    /// The route from which a node gets the current run's description, and to which the node sends a description of its data
+    /// table.
     /// </summary>
     public const string Brief = "/v1/brief";
 
@@ -22,13 +23,13 @@ internal static class AdminPaths
     public const string FirstModels = "/v1/first-models";
     public const string Page = "/";
 
-    /// <summary>The dashboard's data. Its format is stable only within one release.</summary>
+    /// <summary>The route for the dashboard's data. The data format is stable only within one release.</summary>
     public const string PageData = "/v1/page";
 
-    /// <summary>The configuration that the dashboard proposes for the next run.</summary>
+    /// <summary>The route for the configuration that the dashboard proposes for the next run.</summary>
     public const string PageNextRun = "/v1/page/next-run";
 
-    /// <summary>The files of a finished study's report.</summary>
+    /// <summary>The route for the report files of a finished analysis run.</summary>
     public const string PageReport = "/v1/page/report";
     public const string Health = "/healthz";
     public const string Metrics = "/metrics";

@@ -2,11 +2,11 @@ namespace FedActors.Network.Admin;
 
 /// <summary>A site that has joined at least once.</summary>
 /// <param name="State">
-/// One of: away; connected (not in any run); idle; working; "busy: " followed by the one run that an older node is in; or "not
-/// selected: " followed by the missing capability.
+/// One of: away; connected (not in any run); idle; working; "busy: " followed by a run name, for an older node that can join
+/// only one run; or "not selected: " followed by the missing capability.
 /// </param>
 /// <param name="Since">
-/// When the site connected or disconnected; null if it left before the responding seed node became leader.
+/// When the site connected or disconnected; null if it disconnected before the responding seed node became leader.
 /// </param>
 /// <param name="Asked">The number of committed rounds for which the site was selected; null if sampling is secret.</param>
 /// <param name="Counted">The number of the site's updates that were counted; null if sampling is secret.</param>

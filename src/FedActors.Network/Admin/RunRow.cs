@@ -7,7 +7,7 @@ namespace FedActors.Network.Admin;
 /// <param name="InitialModel">The digest of the run's initial model.</param>
 internal sealed record RunRow(string RunId, string Wish, int Committed, DateTimeOffset CreatedAt, string Configuration, string InitialModel)
 {
-    /// <summary>Whether the run is concurrent instead of queued.</summary>
+    /// <summary>Whether the run executes concurrently with other runs instead of waiting in the run queue.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsConcurrent { get; init; }
 
@@ -19,7 +19,7 @@ internal sealed record RunRow(string RunId, string Wish, int Committed, DateTime
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Detail { get; init; }
 
-    /// <summary>In the response to a start request: the sites of an analysis run, if they are known by name.</summary>
+    /// <summary>The sites of an analysis run, if they are known by name. Set only in the response to a start request.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Sites { get; init; }
 }
@@ -47,15 +47,17 @@ internal sealed record WishOrder(
 /// <param name="Stragglers">The number of sites that were still working when the round closed.</param>
 /// <param name="Dropouts">The number of sites that disconnected, left or declined.</param>
 /// <param name="UpdateNorm">The Euclidean norm of the change in the model.</param>
-/// <param name="Epsilon">The population's cumulative epsilon after this round; null without differential privacy.</param>
+/// <param name="Epsilon">
+/// The cumulative epsilon spent on the run's privacy population after this round; null without differential privacy.
+/// </param>
 /// <param name="Centres">The total number of contributing sites if some updates are sums from regions; otherwise null.</param>
 internal sealed record RoundRow(
     int Round, int Attempt, long Epoch, DateTimeOffset StartedAt, DateTimeOffset ClosedAt, int Asked, int Accepted, int Stragglers, int Dropouts, int Refused,
     double? TrainLoss, double? EvaluatedLoss, double? EvaluatedAccuracy, double UpdateNorm, string Model, string Hash, double? Epsilon = null, int? Centres = null)
 {
     /// <summary>
-    /// The metrics that the sites' scripts reported for this round's training and, once evaluated, for its model; null for
-    /// none.
+    /// The metrics that the sites' scripts reported for this round's training, and for the round's model once it has been
+    /// evaluated; null if there are none.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
@@ -79,8 +81,8 @@ internal sealed record RoundRow(
 /// <param name="Round">The round that produced the model; 0 for the initial model.</param>
 /// <param name="Path">The model's URL path on any seed node.</param>
 /// <param name="BestBy">
-/// The <c>run.best-by</c> measure by which this is the best model; null if a specific round was requested or the run keeps no
-/// best model.
+/// The <c>run.best-by</c> measure used to select this model as the best; null if a specific round was requested or the run
+/// keeps no best model.
 /// </param>
 /// <param name="Value">The value of the <c>run.best-by</c> measure; null if <paramref name="BestBy"/> is null.</param>
 /// <param name="LastRound">The last committed round; null if <paramref name="BestBy"/> is null.</param>
@@ -96,8 +98,7 @@ internal sealed record ModelPlace(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] bool? IsMedian = null)
 {
     /// <summary>
-    /// The digest of the complete initial model, if the run trains only some tensors and its models contain only those;
-    /// otherwise null.
+    /// The digest of the complete initial model, if the run trains and stores only a subset of the tensors; otherwise null.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Whole { get; init; }

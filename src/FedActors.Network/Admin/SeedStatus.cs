@@ -17,8 +17,8 @@ internal sealed record SeedStatus(
     int Sessions, int? Members, StoreStatus Store, RunStatus? Run, IReadOnlyList<string> Alarms, IReadOnlyList<string>? StandingBy = null, IReadOnlyList<ClusterRow>? Cluster = null, string? RegionOf = null)
 {
     /// <summary>
-    /// <see cref="Run"/>, followed by the active and the most recently ended concurrent runs. Only the leader reports them.
-    /// Null from a seed node of an earlier release.
+    /// The status in <see cref="Run"/>, followed by those of the active and the most recently ended concurrent runs. Only the
+    /// leader reports this list. Null if the seed node runs an earlier release.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RunStatus>? Runs { get; init; }
@@ -38,13 +38,14 @@ internal sealed record StoreStatus(string Kind, bool IsReachable, string? Troubl
 /// <param name="Phase">One of waiting, collecting, closing, paused or ended.</param>
 /// <param name="Committed">The last committed round; 0 before the first.</param>
 /// <param name="Loss">
-/// The loss of the last committed round: the seed node's evaluation, else the sites' evaluation, else the training loss. Null
-/// if none was measured.
+/// The loss of the last committed round. In order of preference, it is the seed node's evaluation, the sites' evaluation or the
+/// training loss. Null if none was measured.
 /// </param>
 /// <param name="Accuracy">
-/// The accuracy of the last committed round: the seed node's evaluation, else the sites' evaluation. Null if none was measured.
+/// The accuracy of the last committed round, from the seed node's evaluation if available and otherwise from the sites'
+/// evaluation. Null if none was measured.
 /// </param>
-/// <param name="Epsilon">The epsilon spent by the run's population; null without differential privacy.</param>
+/// <param name="Epsilon">The epsilon spent so far on the run's privacy population; null without differential privacy.</param>
 /// <param name="Detail">
 /// A sentence on what the run is waiting for, why its last attempt failed, or how it ended; null if there is nothing to report.
 /// </param>
@@ -55,7 +56,7 @@ internal sealed record StoreStatus(string Kind, bool IsReachable, string? Troubl
 internal sealed record RunStatus(string RunId, string Wish, string Phase, int Committed, int RoundsMax, OpenRound? Round, double? Loss, double? Accuracy, double? Epsilon = null,
     double? EpsilonMax = null, double? Delta = null, string? Detail = null, string? MeasuredOn = null)
 {
-    /// <summary>Whether the run is concurrent instead of queued.</summary>
+    /// <summary>Whether the run executes concurrently with other runs instead of waiting in the run queue.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsConcurrent { get; init; }
 
@@ -76,7 +77,7 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? TreesMax { get; init; }
 
-    /// <summary>What the current round of analyses computes, such as "glm: iteration 3".</summary>
+    /// <summary>A description of what the current analysis round computes, such as "glm: iteration 3".</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Purpose { get; init; }
 
@@ -105,15 +106,15 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     public RoundMetrics? Measured { get; init; }
 
     /// <summary>
-    /// The last model's metrics over the test rows of all sites; null if no site reports any. The seed node omits this, and the
-    /// caller fills it in from the sites' summary.
+    /// The last model's metrics over the test rows of all sites; null if no site reports any. The seed node does not set this
+    /// property; the caller fills it in from the summary of the sites' reports.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
     /// <summary>
-    /// The scripts' test metrics over all sites and the last round's training metrics. It is filled in like
-    /// <see cref="Metrics"/>.
+    /// The scripts' test metrics over all sites, and the last round's training metrics. As with <see cref="Metrics"/>, the
+    /// caller fills in this property.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
@@ -137,10 +138,10 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
 
 /// <summary>A round in progress.</summary>
 /// <param name="Wanted">The number of updates at which the round closes immediately.</param>
-/// <param name="Least">The minimum number of updates for a commit at the deadline.</param>
+/// <param name="Least">The minimum number of updates needed to commit the round at its deadline.</param>
 internal sealed record OpenRound(int Round, int Attempt, int Asked, int Counted, int Wanted, int Least, double SecondsLeft)
 {
-    /// <summary>The sites that were working when the counts were taken. Used only within the seed node.</summary>
+    /// <summary>The sites that were still working when this snapshot was taken. Used only within the seed node.</summary>
     [JsonIgnore]
     public IReadOnlyCollection<ClientId> Working { get; init; } = [];
 }

@@ -1,9 +1,9 @@
 namespace FedActors.Network.Channels;
 
 /// <summary>
-/// The outgoing frames of a connection's cluster channel, which are written after the session's own frames. Urgent frames go
-/// first and have a separate size limit, so a flood of messages cannot block the frames that keep the channel alive.
-/// Thread-safe.
+/// The queue of outgoing frames for a connection's cluster channel. They have lower priority than the session's own frames.
+/// Urgent frames are sent first and have a separate size limit, so a flood of messages cannot block the frames that keep the
+/// channel alive. Thread-safe.
 /// </summary>
 /// <param name="bytesMax">The maximum number of queued bytes, applied separately to urgent and other frames.</param>
 internal sealed class ChannelQueue(int bytesMax)

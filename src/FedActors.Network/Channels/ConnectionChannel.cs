@@ -8,7 +8,7 @@ namespace FedActors.Network.Channels;
 internal sealed record ConnectionChannel(ChannelQueue Outgoing, IChannelEnd End)
 {
     /// <summary>
-    /// The channel's name in the session handshake. A peer that does not know it continues without the channel.
+    /// The channel's name in the session handshake. A peer that does not recognise the name continues without the channel.
     /// </summary>
     public const string Name = "akka-1";
 

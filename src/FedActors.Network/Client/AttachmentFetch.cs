@@ -2,9 +2,9 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Downloads the attachment that a message references and delivers the completed message. A newer message cancels the download
-/// for an older one. A failed download is not retried, because the seed node resends unanswered messages; the partial content
-/// is kept for the resent message. Thread-safe.
+/// Downloads the attachment that a message references, then delivers the message with the attachment inserted. A newer message
+/// cancels the download for an older one. A failed download is not retried, because the seed node resends unanswered messages;
+/// the partial content is kept for the resent message. Thread-safe.
 /// </summary>
 internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions options)
 {
@@ -12,7 +12,7 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
     private (TaskKey Key, AttachmentNote Note, CancellationTokenSource Cancellation)? _underWay;
     private (Sha256Digest Digest, byte[] Text)? _last;
 
-    // The partial download. One fetch at a time takes ownership of it, and returns it if interrupted.
+    // The partial download. One fetch at a time takes ownership of it, and hands it back if the fetch is interrupted.
     private Begun? _begun;
 
     /// <summary>Starts a download unless the same one is already in progress.</summary>
@@ -50,7 +50,8 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
             }
             catch (Exception error)
             {
-                // End the download before reporting, so that a message that is resent at once starts a new one.
+                // Mark the download as ended before reporting the result, so that an immediately resent message starts a new
+                // download.
                 End(cancellation);
                 failed(error);
             }

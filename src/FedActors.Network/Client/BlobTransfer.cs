@@ -21,7 +21,9 @@ internal static class BlobTransfer
     private const int BufferBytes = 1 << 17;
 
     /// <summary>Sends the request for a blob.</summary>
-    /// <param name="before">A cached model, from which the seed node may send a delta instead.</param>
+    /// <param name="before">
+    /// A cached model that the seed node may use as the base of a delta, instead of sending the whole blob.
+    /// </param>
     /// <exception cref="ProblemException">The seed node refused the request.</exception>
     public static async Task<HttpResponseMessage> AskAsync(
         PeerTransport transport, Uri seed, Sha256Digest digest, IBlobSink sink, CancellationToken cancellation,

@@ -6,12 +6,13 @@ namespace FedActors.Network.Client;
 /// A dedicated connection for cluster messages, used by a standby to reach the leader and by a node that has no session. It
 /// reconnects until it is stopped. Thread-safe.
 /// </summary>
-/// <param name="transport">The connections of this identity; not disposed by this class.</param>
+/// <param name="transport">The transport that opens the connections; not disposed by this class.</param>
 internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
 {
     private static readonly TimeSpan FarewellMax = TimeSpan.FromSeconds(1);
 
-    // The retry delay if a seed node is too old to have the route or has no capacity. Either can change later.
+    // The retry delay if a seed node is too old to support cluster connections or is at capacity. Both conditions can be
+    // temporary.
     private static readonly TimeSpan RefusedWait = TimeSpan.FromMinutes(5);
 
     private readonly string _query = $"?{WirePaths.ClusterProcess}={Guid.NewGuid():N}";
@@ -98,7 +99,8 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
         Task writing = WriteAsync();
         try
         {
-            // This connection carries only channel frames, which ReceiveAsync handles without returning.
+            // This connection carries only cluster channel frames. ReceiveAsync handles those internally, so it returns only
+            // when the connection ends.
             await socket.ReceiveAsync(over.Token);
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
@@ -119,7 +121,7 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
             }
             finally
             {
-                // Route outgoing frames elsewhere from now on. The seed node's frames may still arrive.
+                // Stop routing outgoing frames to this connection. Frames from the seed node may still arrive.
                 channel.End.End();
             }
 

@@ -70,7 +70,7 @@ internal static class DialFailure
             };
         }
 
-        // This machine connects only to the proxy, so these socket errors concern the proxy.
+        // This machine connects only to the proxy, so these socket errors refer to the proxy and not to the seed node.
         return Find<SocketException>(error) is { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain
                 or SocketError.TimedOut or SocketError.NetworkUnreachable or SocketError.HostUnreachable } socket
             ? $"the proxy {proxy} is unreachable: {socket.Message}. Its address comes from the setting 'proxy', or else from "

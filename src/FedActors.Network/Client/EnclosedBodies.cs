@@ -1,8 +1,8 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// A node's handling of bodies that are sent inline in messages: the model in a task, and the current update until it is
-/// answered. Thread-safe.
+/// A node's handling of small payloads that are sent inline in messages: the model in a task, and the current update, which is
+/// kept until the aggregator answers. Thread-safe.
 /// </summary>
 internal sealed class EnclosedBodies
 {
@@ -33,12 +33,12 @@ internal sealed class EnclosedBodies
         }
         catch (MalformedInputException)
         {
-            // Fall back to downloading the file, which reports the error to the waiting task.
+            // Fall back to downloading the model file. The download reports any error to the waiting task.
             return null;
         }
     }
 
-    /// <summary>Stores an update so that it is sent inline with its offer.</summary>
+    /// <summary>Stores an update so that it is sent inline with the message that offers it to the aggregator.</summary>
     /// <returns>
     /// False if the update is too large, or if an earlier inline copy did not reach the seed node. The update must then be
     /// uploaded separately.

@@ -184,8 +184,8 @@ internal sealed class FrameSocket : IDisposable
     }
 
     /// <summary>
-    /// Returns the ping interval that the peer requests. A seed node with ten thousand nodes could not answer each node every
-    /// second, and late answers would make them all reconnect.
+    /// Returns the ping interval that the peer requests. A seed node with ten thousand nodes cannot answer a ping from each
+    /// node every second, and late pongs would make all nodes reconnect.
     /// </summary>
     private static TimeSpan PingAsked(HttpResponseMessage response) =>
         response.Headers.TryGetValues(WirePaths.PingMilliseconds, out IEnumerable<string>? values)
@@ -195,7 +195,7 @@ internal sealed class FrameSocket : IDisposable
 
     private static void RequireAccepted(HttpResponseMessage response, string key)
     {
-        // RFC 6455 requires SHA-1. It only proves that the peer implements WebSocket.
+        // RFC 6455 requires SHA-1 here. The hash only proves that the peer implements the WebSocket protocol.
 #pragma warning disable CA5350
         string expected = Convert.ToBase64String(SHA1.HashData(Encoding.ASCII.GetBytes(key + AcceptSuffix)));
 #pragma warning restore CA5350

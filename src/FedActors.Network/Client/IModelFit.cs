@@ -1,18 +1,20 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Compares a run's model with a node's model whose trainer has extra information: tensor roles, alternative names or a frozen
-/// base.
+/// Checks a run's model against a node's model, using extra information from the node's trainer: tensor roles, alternative
+/// tensor names or a frozen base model.
 /// </summary>
 internal interface IModelFit
 {
     /// <summary>
-    /// Called if the run's model shape differs from the node's. Returns true if the node will prepare again for that shape.
+    /// Called if the run's model shape differs from the node's. Returns true if the node will set up its trainer again for the
+    /// run's shape.
     /// </summary>
     bool Follows(ModelShape run);
 
     /// <summary>
-    /// Returns the reason and the fix if the node would train a different model despite equal shapes; otherwise null.
+    /// Returns an explanation and a fix if the node would train a different model than the run even though the shapes match;
+    /// otherwise null.
     /// </summary>
     string? Validate(WelcomeTerms terms, ModelShape run);
 

@@ -1,6 +1,6 @@
 namespace FedActors.Network.Client;
 
-/// <summary>Adds the lane parameter, which selects the run queue or a concurrent run, to a request's query string.</summary>
+/// <summary>Adds the query parameter that directs a request to the run queue or to a concurrent run.</summary>
 internal static class LaneQuery
 {
     /// <param name="lane">See <see cref="NodeLinkOptions.Lane"/>.</param>

@@ -7,7 +7,7 @@ namespace FedActors.Network.Client;
 /// dead only if an established connection breaks and its port then refuses connections. An unresponsive leader is left to the
 /// lease timeout. Thread-safe.
 /// </summary>
-/// <param name="transport">The seed node's connections; not disposed by this class.</param>
+/// <param name="transport">The transport that opens the connections; not disposed by this class.</param>
 /// <param name="gone">Called with the epoch when the leader is dead, at most once per call of <see cref="Follow"/>.</param>
 /// <param name="resigned">Called when the leader announces that it is stopping; may be null.</param>
 /// <param name="trouble">Called with a description of an unexpected error, after which monitoring continues; may be null.</param>
@@ -20,7 +20,7 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
     private readonly LatestTask _watching = new();
 
-    /// <summary>Called each time the connection to the leader is established.</summary>
+    /// <summary>Called each time the monitoring connection to the leader is established.</summary>
     internal Action? Held { get; init; }
 
     /// <summary>Starts monitoring the given leader instead of the previous one.</summary>
@@ -28,7 +28,8 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
 
     /// <summary>Connects to a seed node in the same way as the leader monitor, then disconnects.</summary>
     /// <exception cref="Exception">
-    /// The seed node is unreachable, if <see cref="DialFailure.IsExpected"/> returns true.
+    /// The connection failed. If <see cref="DialFailure.IsExpected"/> returns true for the exception, the seed node is
+    /// unreachable.
     /// </exception>
     public static async Task GreetAsync(PeerTransport transport, Uri seed)
     {
@@ -89,7 +90,7 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
             isHeld = true;
             Held?.Invoke();
 
-            // The leader sends nothing on this connection. Only its closing matters.
+            // The leader sends nothing on this connection, so this loop only waits for the connection to close.
             while (await socket.ReceiveAsync(cancellation) is not null)
             {
                 cancellation.ThrowIfCancellationRequested();

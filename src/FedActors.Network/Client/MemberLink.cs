@@ -9,7 +9,8 @@ namespace FedActors.Network.Client;
 /// <param name="refused">Called with the reason when this node is temporarily refused by the cluster.</param>
 internal sealed class MemberLink(IClusterMembership membership, IReadOnlyList<string> seeds, Action<Refusal> refused) : IClusterMembership, IAsyncDisposable
 {
-    // During a run, the next session starts within this time, so no dedicated connection is opened.
+    // How long to wait for the next session before opening a dedicated connection. During a run, the next session starts within
+    // this time.
     private static readonly TimeSpan SessionWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
@@ -68,7 +69,8 @@ internal sealed class MemberLink(IClusterMembership membership, IReadOnlyList<st
     private void Seek() => _link?.Seek(seeds, membership.PrepareAttach, SessionWait);
 
     /// <summary>
-    /// The session's channel. It replaces the previous connection only once the seed node's first frame has arrived.
+    /// The receiver for a session's cluster channel. The session replaces the previous connection only after the seed node's
+    /// first frame has arrived.
     /// </summary>
     private sealed class SessionEnd(IChannelEnd end, MemberLink link) : IChannelEnd
     {

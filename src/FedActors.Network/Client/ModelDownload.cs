@@ -14,7 +14,7 @@ internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape, stri
     // A model of at least this size triggers a garbage collection before its download.
     private const long LongBytes = 1 << 24;
 
-    // An abandoned download has no clear last user, so the finalizer releases this handle.
+    // Not disposed explicitly, because an abandoned download has no single owner. The finalizer releases the handle.
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private SafetensorsIntake? _intake;
 
@@ -32,7 +32,7 @@ internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape, stri
 
     public long Position => _intake?.Position ?? 0;
 
-    /// <summary>Whether all bytes have arrived and only the digest check remains.</summary>
+    /// <summary>Whether all bytes have arrived, so that only the digest check remains.</summary>
     public bool IsAllHere => Position > 0 && Position == Length;
 
     /// <summary>The file's total length; 0 before the download starts.</summary>
@@ -92,8 +92,8 @@ internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape, stri
     }
 
     /// <summary>
-    /// Forces a collection of earlier rounds' models. Otherwise several accumulate, the node uses five times the memory it
-    /// needs, and zeroing fresh pages for each model takes longer than hashing it.
+    /// Forces a garbage collection to free earlier rounds' models. Otherwise several models accumulate, the node uses five
+    /// times the memory that it needs, and zeroing fresh pages for each model takes longer than hashing the model.
     /// </summary>
     private static void MakeRoom(long length)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// A link's current or interrupted model download; a new one replaces it. On shutdown, the partial content is saved to a
-/// directory for the next process. Thread-safe.
+/// Holds a link's current or interrupted model download; a new download replaces the previous one. On shutdown, the partial
+/// content is saved to a directory for the next process. Thread-safe.
 /// </summary>
 /// <param name="directory">A dedicated directory; null to keep nothing across restarts.</param>
 internal sealed class ModelDownloads(string? directory)
@@ -72,7 +72,7 @@ internal sealed class ModelDownloads(string? directory)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // Saving is only an optimisation, and a partly written file is still a usable prefix.
+            // Ignore the error: saving is only an optimisation, and a partly written file can still be used to resume.
             return;
         }
         finally
@@ -94,8 +94,8 @@ internal sealed class ModelDownloads(string? directory)
     }
 
     /// <summary>
-    /// Loads the previous process's partial download, once. All saved files are deleted, because each is either consumed or
-    /// obsolete.
+    /// Loads the partial download saved by the previous process, on the first call only. All saved files are then deleted,
+    /// because each has been loaded or is obsolete.
     /// </summary>
     private void TakeUp(ModelDownload download)
     {

@@ -29,7 +29,7 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
             }
             catch (ProblemException error) when (!error.Problem.Retryable)
             {
-                // The refusal is final for this seed node, but another one may have the model.
+                // This seed node will keep refusing the request, but another one may have the model.
                 left.Remove(seed);
                 reasons.Add(transport.Explain(error, seed));
                 if (left.Count == 0)
@@ -66,7 +66,7 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
         }
         catch (ProblemException error) when (error.Problem.Status == (int)HttpStatusCode.RequestedRangeNotSatisfiable && sink.Position > 0)
         {
-            // The file is already complete or too long. The digest check decides which.
+            // The partial file is already complete or is too long. The digest check detects which case applies.
             return;
         }
     }

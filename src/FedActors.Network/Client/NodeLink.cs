@@ -9,7 +9,8 @@ namespace FedActors.Network.Client;
 /// </summary>
 internal sealed class NodeLink : IClientPort, IAsyncDisposable
 {
-    // A transfer's result is never resent, so delivery is retried while the client's mailbox is briefly full.
+    // A transfer's result is delivered only once and never regenerated, so delivery is retried while the client's mailbox is
+    // briefly full.
     private const int AnswerTriesMax = 200;
 
     private static readonly TimeSpan AnswerRetry = TimeSpan.FromMilliseconds(50);
@@ -41,7 +42,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         (_options, _transport, _shape, _hasServed) = (options, transport, options.Shape, options.HasServed);
         _observe = happened =>
         {
-            // Lock, because attachment downloads report from other threads.
+            // Lock, because attachment downloads raise events from other threads.
             lock (_attachments!)
             {
                 if (!options.IsConcurrent)
@@ -86,7 +87,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         Transfer(key, replyTo, cancellation => FetchAsync(key, model, cancellation), reason => new ClientInput.FetchFailed(key, reason));
     }
 
-    /// <summary>Returns a model that is still cached from the last task, or null if it is not.</summary>
+    /// <summary>Returns the given model if it is still cached from the last task; otherwise null.</summary>
     public ModelVector? Held(Sha256Digest model) => _options.Cache.Find(model);
 
     /// <summary>Downloads a model outside any task, from any seed node. Throws if none provides it.</summary>
@@ -98,7 +99,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     {
         if (_session is { } session && IsShort(update, session.Terms) && FileOf(update) is { } file && _enclosed.TryKeep(key, update, file, session.Terms))
         {
-            // The update is sent inline with the state machine's next offer message.
+            // The update is sent inline with the state machine's next UpdateReady message, so report the upload as complete.
             _ = AnswerAsync(replyTo, new ClientInput.Uploaded(key));
             return;
         }
@@ -110,7 +111,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     {
         lock (_transfers)
         {
-            // A transfer that finishes concurrently disposes its token source under the same lock.
+            // The lock is needed because a transfer that finishes concurrently disposes its token source under the same lock.
             if (_transfers.TryRemove(key, out CancellationTokenSource? transfer))
             {
                 transfer.Cancel();
@@ -262,7 +263,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         }
         catch (Exception error) when (DialFailure.IsExpected(error) && !_stopping.IsCancellationRequested)
         {
-            // The exception type depends on the timing of the break, so report all of them in the same way.
+            // The exception type depends on when the connection broke, so report all of these types in the same way.
             reason = error is WebSocketException or IOException or SocketException ? "it broke without a close frame; the seed "
                 + "node has crashed, or the network is down" : _transport.Explain(error, seed);
         }
@@ -284,7 +285,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     {
         if (frame.Message is ClientMessage.TrainTask { Query: var query } && _options.Shape is null && (query is not null || _answersQueries))
         {
-            // Each query has its own length.
+            // Each query has its own length, so derive the expected shape from the query.
             (_shape, _answersQueries) = (query is null ? null : ModelShape.Flat(query.QueryLength), query is not null);
         }
 
@@ -400,8 +401,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
             IsOffer = _answersQueries && update.Note == QueryWork.NoteOf(update.Note.Body),
         };
 
-        // If the upload also served as the offer, the next task can arrive before the upload's response. Cancelling then would
-        // close the connection.
+        // If the upload also acts as the UpdateReady message, the next task can arrive before the upload's response. Cancelling
+        // at that point would close the connection, so cancellation is delayed briefly.
         using var patient = new CancellationTokenSource();
         using (cancellation.Register(() => patient.CancelAfter(TimeSpan.FromMilliseconds(250))))
         {
@@ -413,14 +414,15 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     }
 
     /// <summary>
-    /// Whether the update may be small enough to send inline with its offer. This check avoids encoding large updates.
+    /// Whether the update may be small enough to send inline with its UpdateReady message. This check avoids encoding large
+    /// updates.
     /// </summary>
     private static bool IsShort(LocalUpdate.Ready update, WelcomeTerms terms) =>
         update.BodyBytes <= Math.Min(terms.EnclosedBytesMax, EnclosedBody.BytesMax);
 
     /// <summary>
-    /// Returns an update's wire file: compressed, as the model's tensors, or as raw bits if it is masked or answers a query.
-    /// Returns null if none applies.
+    /// Returns the file in which an update is sent: compressed, as the model's tensors, or as raw bits if the update is masked
+    /// or answers a query. Returns null if no format applies.
     /// </summary>
     private IUpdateFile? FileOf(LocalUpdate.Ready update) =>
         _shape is not { } shape ? null

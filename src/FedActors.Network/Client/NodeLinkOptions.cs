@@ -15,7 +15,8 @@ internal sealed record NodeLinkOptions
     public Guid Boot { get; init; } = Guid.NewGuid();
 
     /// <summary>
-    /// The concurrent run to connect to; empty for the run queue. Null lets the seed node choose, as it does for older nodes.
+    /// The concurrent run to connect to; empty for the run queue. If null, the seed node chooses the run, as it does for nodes
+    /// of earlier releases.
     /// </summary>
     public string? Lane { get; init; }
 
@@ -25,7 +26,7 @@ internal sealed record NodeLinkOptions
     /// </summary>
     public bool IsConcurrent => Lane is { Length: > 0 };
 
-    /// <summary>The run that this link serves; it gives up if another run is active. Null accepts any run.</summary>
+    /// <summary>The run that this link serves; the link gives up if another run is active. Null accepts any run.</summary>
     public string? RunId { get; init; }
 
     /// <summary>
@@ -35,17 +36,22 @@ internal sealed record NodeLinkOptions
 
     /// <summary>
     /// Whether this process has taken part in a run before. If so, a model mismatch is not a configuration error, and the node
-    /// skips the run instead of exiting. The link also sets this after its first session.
+    /// skips the run instead of exiting. The link behaves as if this were true after its first session.
     /// </summary>
     public bool HasServed { get; init; }
 
     /// <summary>The digest of the tensors that the node does not train; null if it trains all.</summary>
     public Sha256Digest? Rest { get; init; }
 
-    /// <summary>Replaces <see cref="Rest"/> if the node's trainer holds the untrained tensors; otherwise null.</summary>
+    /// <summary>
+    /// Checks the run's model in place of the <see cref="Rest"/> digest, if the node's trainer holds the untrained tensors;
+    /// otherwise null.
+    /// </summary>
     public IModelFit? Fit { get; init; }
 
-    /// <summary>This node's model design, in the format of <see cref="WelcomeTerms.Design"/>; null to accept any.</summary>
+    /// <summary>
+    /// This node's model architecture details, in the format of <see cref="WelcomeTerms.Design"/>; null to accept any.
+    /// </summary>
     public string? Design { get; init; }
 
     /// <summary>Decides whether to join the run that a welcome message announces; null to take part in any run.</summary>
