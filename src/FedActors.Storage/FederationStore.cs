@@ -7,7 +7,8 @@ namespace FedActors.Storage;
 internal abstract class FederationStore : IDisposable
 {
     /// <summary>
-    /// The number of connections needed at failover for the nodes' registrations and the aggregator's own queries.
+    /// The number of connections to warm up. A failover needs this many for the nodes' registrations and the aggregator's own
+    /// queries.
     /// </summary>
     private protected const int RehearsedAtOnce = 5;
 
@@ -40,30 +41,30 @@ internal abstract class FederationStore : IDisposable
 
     public ICentreReports Reports => field ??= new SqlSiteReports(Database);
 
-    /// <summary>Opens the journal of committed rounds. Appends are made as the given lease holder.</summary>
+    /// <summary>Opens the journal of committed rounds. Records are appended on behalf of the given lease holder.</summary>
     public IRoundJournal OpenJournal(SeedIncarnation holder) => new SqlJournal(Database, _memory, holder);
 
     /// <summary>
-    /// Opens the record of the last closed round that a region sent to its parent run. Writes are made as the given lease
-    /// holder.
+    /// Opens the record of the last closed round that a region sent to its parent run. Writes are made on behalf of the given
+    /// lease holder.
     /// </summary>
     public IClosedRounds OpenClosedRounds(SeedIncarnation holder) => new SqlClosedRounds(Database, holder);
 
-    /// <summary>Opens the privacy ledgers. Appends are made as the given lease holder.</summary>
+    /// <summary>Opens the privacy ledgers. Entries are appended on behalf of the given lease holder.</summary>
     public IPrivacyLedgerStore OpenLedger(SeedIncarnation holder) => new SqlLedger(Database, holder);
 
     /// <summary>
     /// Opens a run's models for the leader of an epoch. Deletes have no effect once that leader has lost the lease. Opening the
     /// first run of an epoch also deletes the unreferenced models of failed attempts.
     /// </summary>
-    /// <param name="shape">Null for a computation's queries and result, whose lengths differ.</param>
-    /// <param name="keptMax">The number of committed models to keep in addition to the first; at least 2.</param>
+    /// <param name="shape">The tensors of every model; null for a computation's queries and result, which vary in length.</param>
+    /// <param name="keptMax">The number of committed models to keep in addition to the initial model; at least 2.</param>
     public IModelStore OpenModels(string runId, ModelShape? shape, SeedIncarnation holder, Epoch epoch, int keptMax = BlobModels.KeptMaxDefault) =>
         _retention.OpenModels(runId, shape, FenceBlobs(holder, epoch), epoch, keptMax);
 
     /// <summary>
-    /// Warms up the connections by running the read-only queries of a failover. Without this, the first queries take as long as
-    /// the rest of the failover.
+    /// Warms up the connections by running the read-only queries that a failover needs. Without the warm-up, the first queries
+    /// take as long as the rest of the failover.
     /// </summary>
     public void Rehearse(string runId) => Parallel.For(0, RehearsedAtOnce, _ =>
     {
@@ -122,6 +123,8 @@ internal abstract class FederationStore : IDisposable
 
     private protected abstract ISqlDatabase Database { get; }
 
-    /// <summary>Returns the blobs for the leader of an epoch. Deletes have no effect once another seed node leads.</summary>
+    /// <summary>
+    /// Returns the blob store for the leader of an epoch. Deletes have no effect once another seed node becomes leader.
+    /// </summary>
     private protected abstract IBlobStore FenceBlobs(SeedIncarnation holder, Epoch epoch);
 }

@@ -3,7 +3,7 @@ namespace FedActors.Storage;
 /// <summary>Decides which models a store retains while several runs add and delete models. Thread-safe.</summary>
 internal sealed class ModelRetention(FederationStore store)
 {
-    // Only the committed strategy state and its successor are kept, because only the next round reads them.
+    // Only the committed strategy state and the state that follows it are kept, because a state is read only by the next round.
     private const int ServerVectorsKept = 2;
 
     private readonly Lock _gate = new();
@@ -99,15 +99,15 @@ internal sealed class ModelRetention(FederationStore store)
                 (_epoch, _owners) = (epoch, new BlobOwners());
             }
 
-            // An earlier epoch gets a throwaway instance: its deletes are fenced and must not release the current epoch's
-            // claims.
+            // A caller from an earlier epoch gets a throwaway instance, because its deletes are fenced and must not release the
+            // current epoch's claims.
             return epoch == _epoch ? _owners : new BlobOwners();
         }
     }
 
     /// <summary>
-    /// Returns the blobs that a registered run references. The store holds the only copy of a run's weights, which each new
-    /// leader reads again.
+    /// Returns the blobs that a registered run references. The store holds the only copy of a run's initial weights, and each
+    /// new leader must read them.
     /// </summary>
     private static IEnumerable<Sha256Digest> NamedBy(RegisteredRun run) =>
         new[] { run.InitialModel, run.StartingWeights, run.WholeModel }.OfType<Sha256Digest>();

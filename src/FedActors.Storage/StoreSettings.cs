@@ -1,6 +1,6 @@
 namespace FedActors.Storage;
 
-/// <summary>Validates a store's metadata against this program.</summary>
+/// <summary>Checks that a store's metadata is compatible with this program.</summary>
 internal static class StoreSettings
 {
     /// <summary>Rejects a schema version that is unknown or newer than this program supports.</summary>
@@ -21,7 +21,7 @@ internal static class StoreSettings
         }
     }
 
-    /// <summary>Refuses the store of another federation.</summary>
+    /// <summary>Rejects a store that belongs to another federation.</summary>
     public static void RequireFederation(string store, string? found, string? wanted)
     {
         if (found is not null && wanted is not null && found != wanted)

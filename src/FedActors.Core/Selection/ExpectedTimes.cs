@@ -20,7 +20,9 @@ internal sealed class ExpectedTimes
         _pace = paces.Length == 0 ? 0 : paces[paces.Length / 2];
     }
 
-    /// <summary>Returns the site's expected task duration in seconds; 0 if no site's duration has been observed.</summary>
+    /// <summary>
+    /// Returns the site's expected task duration in seconds; 0 if there is no data on which to base an estimate.
+    /// </summary>
     public double Of(int client)
     {
         if (_draw.Known.Of(client).Seconds is { } last)

@@ -9,8 +9,7 @@ namespace FedActors.Network.Client;
 /// </summary>
 internal sealed class NodeLink : IClientPort, IAsyncDisposable
 {
-    // A transfer's result is delivered only once and never regenerated, so delivery is retried while the client's mailbox is
-    // briefly full.
+    // A transfer reports its result only once, so delivery of the result is retried while the client's mailbox is briefly full.
     private const int AnswerTriesMax = 200;
 
     private static readonly TimeSpan AnswerRetry = TimeSpan.FromMilliseconds(50);

@@ -10,8 +10,8 @@ internal sealed class NodeSession : IDisposable
     // resend dropped ones.
     private const int OutboxMax = 256;
 
-    // The acknowledgement of a task is delayed by this much, because it is redundant if training finishes quickly and the
-    // update is sent first.
+    // How long the acknowledgement of a task is delayed. The acknowledgement is unnecessary if training finishes quickly and
+    // the update is sent first.
     private static readonly TimeSpan AcceptedWaitMax = TimeSpan.FromMilliseconds(50);
 
     private readonly FrameSocket _socket;
@@ -113,8 +113,8 @@ internal sealed class NodeSession : IDisposable
             await _sent.Task.WaitAsync(patience.Token);
             await _socket.CloseAsync(WebSocketCloseStatus.NormalClosure, "leaving", patience.Token);
 
-            // Read until the seed node closes too. Closing with unread data resets the connection, which could discard the
-            // goodbye message.
+            // Keep reading until the seed node also closes. Closing with unread data resets the connection, which could discard
+            // this node's goodbye message.
             await _received.Task.WaitAsync(patience.Token);
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
@@ -133,7 +133,7 @@ internal sealed class NodeSession : IDisposable
             await _socket.CloseAsync(status, reason, patience.Token);
             while (await _socket.ReceiveAsync(patience.Token) is not null)
             {
-                // Drain the incoming messages, or a connection reset could discard the close frame.
+                // Drain the incoming messages; otherwise a connection reset could discard the close frame.
             }
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
@@ -209,7 +209,8 @@ internal sealed class NodeSession : IDisposable
     }
 
     /// <summary>
-    /// Whether a message is sent without delay. Only a task acknowledgement is delayed, because the update may replace it.
+    /// Whether a message is sent without delay. Only a task acknowledgement is delayed, because the update may make it
+    /// unnecessary.
     /// </summary>
     private static bool IsSentAtOnce(WireMessage.FromNode? message) => message is { Message: not AggregatorMessage.TaskAccepted };
 
@@ -221,7 +222,8 @@ internal sealed class NodeSession : IDisposable
         // Queue only one wake-up, because additional wake-ups would displace session messages.
         if (Interlocked.Exchange(ref _isWoken, 1) == 0)
         {
-            // Use another thread. Otherwise the writer would run synchronously here, and the caller may hold a lock.
+            // Wake the writer from another thread. Otherwise the writer would run synchronously here, while the caller may hold
+            // a lock.
             ThreadPool.UnsafeQueueUserWorkItem(outbox => outbox.TryWrite(null), _outbox.Writer, preferLocal: false);
         }
     }

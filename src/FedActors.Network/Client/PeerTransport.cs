@@ -6,8 +6,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// One identity's mutual TLS connections to the seed nodes. Control traffic (WebSockets) and bulk traffic (models and updates)
-/// use separate pools. Any number of links with the same identity can share an instance. Thread-safe.
+/// The mutual TLS connections to the seed nodes for one certificate identity. Control traffic (WebSockets) and bulk traffic
+/// (models and updates) use separate pools. Any number of links with the same identity can share an instance. Thread-safe.
 /// </summary>
 /// <remarks>
 /// Bulk traffic deliberately uses HTTP/1.1, with one TCP connection per transfer and kernel-sized windows. HTTP/2 would be
@@ -18,7 +18,8 @@ internal sealed class PeerTransport : IDisposable
     private static readonly TimeSpan PooledLifetime = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PooledIdle = TimeSpan.FromMinutes(1);
 
-    // An upper bound only. Callers set the actual timeout with their token, and extend it if seed nodes respond slowly.
+    // An upper bound on the connection timeout. Callers set the actual timeout through their cancellation token, and extend it
+    // if seed nodes respond slowly.
     private static readonly TimeSpan ControlConnectMax = TimeSpan.FromMinutes(1);
 
     private readonly Lock _renewing = new();

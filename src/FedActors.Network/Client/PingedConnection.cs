@@ -1,8 +1,8 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// The stream under a client WebSocket, which pings the peer and aborts if it stops responding. It replaces .NET's keep-alive,
-/// which checks the clock four times per ping and so wakes an idle node four times as often.
+/// The stream underlying a client WebSocket. It pings the peer and aborts the connection if the peer stops responding. It
+/// replaces .NET's keep-alive, which checks the clock four times per ping and so wakes an idle node four times as often.
 /// </summary>
 /// <param name="inner">The underlying connection; disposed with this instance.</param>
 /// <param name="interval">The interval between pings.</param>
@@ -38,7 +38,8 @@ internal sealed class PingedConnection(Stream inner, TimeSpan interval, TimeSpan
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // The WebSocket starts a new read after any data, including a pong, has arrived. Reads never overlap.
+        // The WebSocket starts a new read whenever data arrives, including a pong, so counting reads shows that the peer is
+        // alive. Reads never overlap.
         _reads++;
         return base.ReadAsync(buffer, cancellationToken);
     }
@@ -89,7 +90,7 @@ internal sealed class PingedConnection(Stream inner, TimeSpan interval, TimeSpan
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
         {
-            // The reader detects the broken connection too.
+            // Just stop pinging, because the reader also detects the broken connection.
             _timer?.Dispose();
         }
     }

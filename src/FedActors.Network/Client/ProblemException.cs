@@ -32,6 +32,6 @@ internal sealed class ProblemException(Problem problem) : Exception($"{problem.R
             + "in between cannot reach it, or another service is at this address");
     }
 
-    // A response that is not from a seed node may be temporary, so it is retryable and must not stop a node.
+    // An error that does not come from a seed node may be temporary, so it is marked retryable and must not stop a node.
     private static ProblemException Plain(int status, string detail) => new(new Problem(status, Reasons.InternalError, detail, Retryable: true));
 }

@@ -35,7 +35,8 @@ internal sealed class SeedClient
     public string? Lane { get; init; }
 
     /// <summary>
-    /// The last known leader, which is tried first for requests that only the leader answers. It need not be in the list.
+    /// The last known leader, which is tried first for requests that only the leader answers. It need not be one of the
+    /// configured seed nodes.
     /// </summary>
     public Uri? Leader { get; set; }
 
@@ -92,11 +93,12 @@ internal sealed class SeedClient
         AdminJson.Default.RunRow, cancellation);
 
     /// <summary>
-    /// Requests the run's description (the brief) from the leader, optionally sending this node's table description.
+    /// Requests the run's description from the leader, and optionally sends a description of this node's data table.
     /// </summary>
     /// <param name="table">The table description as JSON; null to send nothing.</param>
     /// <param name="after">
-    /// The version of the last response, which makes the seed node wait briefly for a newer one; -1 to return immediately.
+    /// The version in the last response, in which case the seed node waits briefly for a newer version; -1 to return
+    /// immediately.
     /// </param>
     public Task<T> BriefAsync<T>(byte[]? table, int after, JsonTypeInfo<T> answer, CancellationToken cancellation = default) =>
         AskLeaderAsync(

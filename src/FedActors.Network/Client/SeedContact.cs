@@ -41,8 +41,8 @@ internal sealed class SeedContact
     {
         lock (_gate)
         {
-            // Between runs, a node tries all seed nodes in turn. Contact is not lost if a seed node other than the responding
-            // one fails.
+            // Between runs, a node tries all seed nodes in turn, so contact counts as lost only if the seed node that last
+            // responded fails.
             if (seed is null || _answering is null || seed == _answering)
             {
                 Misses++;

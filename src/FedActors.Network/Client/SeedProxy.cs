@@ -34,8 +34,8 @@ internal sealed class SeedProxy : IWebProxy
     /// </param>
     /// <param name="variable">Reads an environment variable.</param>
     /// <remarks>
-    /// The environment is interpreted as curl does: https_proxy, then all_proxy, except for hosts in no_proxy, each in lower or
-    /// upper case. Local seed nodes are connected directly.
+    /// The environment variables are interpreted as in curl: https_proxy takes precedence over all_proxy, hosts in no_proxy are
+    /// excluded, and each name may be in lower or upper case. Connections to local seed nodes bypass the proxy.
     /// </remarks>
     public static SeedProxy? Of(string setting, Func<string, string?> variable)
     {
@@ -66,7 +66,9 @@ internal sealed class SeedProxy : IWebProxy
         return hasPort || address.Scheme != Uri.UriSchemeHttp ? address : new UriBuilder(address) { Port = PortDefault }.Uri;
     }
 
-    /// <summary>Returns the proxy's address without credentials, or null if the seed node is connected directly.</summary>
+    /// <summary>
+    /// Returns the proxy's address without credentials, or null if the connection to the seed node bypasses the proxy.
+    /// </summary>
     public Uri? GetProxy(Uri destination) => IsBypassed(destination) ? null : _address;
 
     public bool IsBypassed(Uri host) => _except is not null && (host.IsLoopback || _except.Any(entry => Covers(entry, host)));

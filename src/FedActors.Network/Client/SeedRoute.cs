@@ -1,8 +1,8 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Chooses the next seed node to connect to and the delay before it. It cycles through the list with exponential backoff, and
-/// follows a redirect to the leader immediately.
+/// Chooses which seed node to connect to next, and how long to wait first. It cycles through the seed nodes with exponential
+/// backoff, and follows a redirect to the leader immediately.
 /// </summary>
 /// <param name="jitter">Returns random numbers in [0, 1), so that many nodes do not reconnect at the same moment.</param>
 internal sealed class SeedRoute(Func<double> jitter)
@@ -11,8 +11,8 @@ internal sealed class SeedRoute(Func<double> jitter)
     public const int SeedsMax = 64;
 
     /// <summary>
-    /// The retry delay if all seed nodes refuse the node and one cites the certificate's validity period. It allows time to
-    /// renew the kit or correct the clock.
+    /// The retry delay if all seed nodes refuse the node and at least one reports that the certificate is expired or not yet
+    /// valid. The delay allows time to renew the kit or correct the clock.
     /// </summary>
     public static readonly TimeSpan CertificateWait = TimeSpan.FromSeconds(30);
 
@@ -23,13 +23,16 @@ internal sealed class SeedRoute(Func<double> jitter)
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AskedWaitMax = TimeSpan.FromSeconds(30);
 
-    // Timeouts grow to at most eight times their default, which lets a seed node answer ten thousand simultaneous connections.
+    // Timeouts grow to at most eight times their default, which gives a seed node enough time to answer ten thousand
+    // simultaneous connections.
     private const int DoublingsMax = 3;
 
-    // A session shorter than this does not reset the backoff, which protects a seed node that crashes after every handshake.
+    // A session shorter than this does not reset the backoff. This avoids a tight reconnect loop if a seed node crashes after
+    // every handshake.
     private static readonly TimeSpan LastingSession = TimeSpan.FromSeconds(0.5);
 
-    // How long a hung seed node is avoided. It exceeds the lease duration, so another seed node has taken over by then.
+    // How long a hung seed node is avoided. This is longer than the lease duration, so another seed node will have taken over
+    // by then.
     private static readonly TimeSpan HangingMax = TimeSpan.FromSeconds(5);
 
     private readonly List<Uri> _seeds = [];
@@ -57,7 +60,7 @@ internal sealed class SeedRoute(Func<double> jitter)
     }
 
     /// <summary>
-    /// The multiplier for timeouts. It doubles whenever all seed nodes time out. Otherwise, thousands of nodes that connect at
+    /// The multiplier for timeouts. It doubles whenever all seed nodes time out. Without it, thousands of nodes that connect at
     /// once would all time out and retry, and none would be admitted.
     /// </summary>
     public int Patience
@@ -116,7 +119,7 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>Records a refusal, with the leader or the retry delay that it specifies.</summary>
+    /// <summary>Records a refusal, along with any leader address or retry delay that the refusal specifies.</summary>
     public void Refused(string? leader, int? retryAfterMilliseconds)
     {
         Failed(isLate: false);
@@ -125,9 +128,9 @@ internal sealed class SeedRoute(Func<double> jitter)
     }
 
     /// <summary>
-    /// Whether a refusal is final. One seed node can have a wrong clock, an outdated revocation list or a different release, so
-    /// a refusal with such a cause is final only if all seed nodes refuse. A refusal about the certificate's validity period is
-    /// never final, because a kit can be renewed and a clock corrected.
+    /// Whether a refusal is final. A single seed node can have a wrong clock, an outdated revocation list or a different
+    /// release, so a refusal that could have such a cause is final only if all seed nodes refuse. A refusal because the
+    /// certificate is expired or not yet valid is never final, since the kit can be renewed or the clock corrected.
     /// </summary>
     public bool IsFinal(Uri seed, Refusal refusal)
     {
@@ -164,7 +167,9 @@ internal sealed class SeedRoute(Func<double> jitter)
         }
     }
 
-    /// <summary>Whether a refusal concerns the certificate's validity period, by the seed node's clock.</summary>
+    /// <summary>
+    /// Whether the reason is that the certificate is expired or not yet valid according to the seed node's clock.
+    /// </summary>
     public static bool IsOfTime(string reason) => reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid;
 
     /// <summary>Records a successful handshake, which clears all earlier refusals.</summary>
@@ -184,7 +189,8 @@ internal sealed class SeedRoute(Func<double> jitter)
     /// Whether the seed node announced its shutdown. Another one is taking over, so the next attempt is immediate.
     /// </param>
     /// <param name="isSilent">
-    /// Whether the seed node hangs. It is then avoided, because the others still name it as leader until its lease expires.
+    /// Whether the seed node has stopped responding. It is then avoided, because the other seed nodes keep redirecting to it
+    /// until its lease expires.
     /// </param>
     public void Lost(Uri seed, TimeSpan lasted, bool isFarewell = false, bool isSilent = false)
     {
@@ -209,7 +215,10 @@ internal sealed class SeedRoute(Func<double> jitter)
             ? new Uri(seed.GetLeftPart(UriPartial.Authority))
             : null;
 
-    /// <summary>Whether the refusal is based on the shared store, and not on one seed node's files or clock.</summary>
+    /// <summary>
+    /// Whether the refusal is based on the shared store, so that all seed nodes would give it, instead of on one seed node's
+    /// files or clock.
+    /// </summary>
     private static bool IsOfTheRun(string reason) =>
         reason is Reasons.Superseded or Reasons.RunEnded or Reasons.UnknownRun or Reasons.SiteNumberTaken;
 

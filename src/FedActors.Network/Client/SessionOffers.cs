@@ -1,12 +1,13 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Remembers the update offers that a node sent in one session, so that receipts need not repeat their content. One thread
-/// writes offers and another reads receipts.
+/// Remembers the update offers (UpdateReady messages) that a node sent in one session, so that the seed node's receipts need
+/// not repeat their content. One thread writes offers and another reads receipts.
 /// </summary>
 internal sealed class SessionOffers(WelcomeTerms terms)
 {
-    // A receipt belongs to the last offer that the seed node has seen, and only a few more can have been sent since.
+    // The number of offers to remember. A receipt refers to the last offer that the seed node has seen, and the node can have
+    // sent only a few more since.
     private const int KeptMax = 8;
 
     private readonly SaidOnce _node = new(), _seed = new();

@@ -20,8 +20,8 @@ internal sealed class SiteCredentials(SiteKit kit) : IPeerCredentials
 }
 
 /// <summary>
-/// A client's TLS identity and its trust in seed nodes. It is queried at each handshake, so renewed files take effect.
-/// Thread-safe.
+/// A client's TLS certificate and its rules for trusting seed nodes. The credentials are read at each handshake, so renewed
+/// files take effect. Thread-safe.
 /// </summary>
 internal interface IPeerCredentials
 {

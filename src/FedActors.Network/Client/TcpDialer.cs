@@ -16,7 +16,7 @@ internal sealed class TcpDialer(Func<string, CancellationToken, Task<IPAddress[]
 
     /// <summary>Opens a TCP connection to the endpoint.</summary>
     /// <exception cref="SocketException">
-    /// The name cannot be resolved, or all addresses failed. In that case it is the first address's error.
+    /// The name cannot be resolved, or all addresses failed. In the latter case, the exception is the first address's error.
     /// </exception>
     public async ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, CancellationToken cancellation)
     {
@@ -103,7 +103,10 @@ internal sealed class TcpDialer(Func<string, CancellationToken, Task<IPAddress[]
         }
     }
 
-    /// <summary>Alternates the address families, starting with that of the first address, which the system prefers.</summary>
+    /// <summary>
+    /// Orders the addresses so that address families alternate, starting with the family of the first address, which the system
+    /// prefers.
+    /// </summary>
     private static IPAddress[] Interleaved(IPAddress[] addresses)
     {
         if (addresses.Length < 2)

@@ -30,7 +30,10 @@ internal sealed class UpdateSend
         _path = LaneQuery.Add(WirePaths.Update(key, body), options.Lane);
     }
 
-    /// <summary>Whether the seed node may count the update as soon as it is complete, without waiting for the offer.</summary>
+    /// <summary>
+    /// Whether the seed node may count the update as soon as the upload is complete, without waiting for the UpdateReady
+    /// message.
+    /// </summary>
     public bool IsOffer { get; init; }
 
     /// <summary>The upload speed of the delivered chunks; null if they were too small to measure.</summary>
@@ -54,7 +57,7 @@ internal sealed class UpdateSend
             long before = _offset;
             TimeSpan wait;
 
-            // The offset at one seed node is not valid for another.
+            // An upload offset reported by one seed node is not valid for another seed node.
             _isOffsetKnown &= asked is null || asked == seed;
             asked = seed;
             try
@@ -156,7 +159,8 @@ internal sealed class UpdateSend
                 (_offset, _isOffsetKnown) = (Math.Min(problem.Offset ?? 0, _file.Length), problem.Offset is not null);
                 return true;
             case Reasons.DigestMismatch:
-                // The bytes were damaged in transit or in the spool, and the seed node has discarded them.
+                // The bytes were corrupted in transit or in the seed node's spool, and the seed node has discarded them.
+                // Restart from the beginning.
                 (_offset, _isOffsetKnown) = (0, true);
                 return true;
             case Reasons.Truncated:

@@ -11,7 +11,7 @@ internal static class WelcomeShape
     /// </param>
     /// <param name="own">The shape that the node trains; null if it accepts any.</param>
     /// <param name="rest">The digest of the tensors that the node does not train; null if it trains all.</param>
-    /// <param name="fit">If not null, compares the untrained tensors in place of the digest check.</param>
+    /// <param name="fit">If not null, this object checks the untrained tensors, and their digest is not compared.</param>
     /// <param name="shape">The run's shape; null if neither side specifies one.</param>
     public static string? Validate(WelcomeTerms terms, ModelShape? own, Sha256Digest? rest, out ModelShape? shape, IModelFit? fit = null)
     {
@@ -39,7 +39,8 @@ internal static class WelcomeShape
                 + "are too many to list here; compare with the output of \"fedactors model show\" for the run's first model.";
         }
 
-        // A strategy can share additional tensors. The node trains only the model, but its update covers all of them.
+        // A strategy can add its own shared tensors. The node trains only the model's tensors, but its update includes the
+        // strategy's too.
         shape = run;
         return own is null || own.Equals(SharedLayout.ModelOf(run)) ? own is null || fit is not null || rest == terms.Rest ? null
                 : $"run '{terms.RunId}' trains only some tensors, and the other tensors differ: their digest is "
@@ -54,20 +55,20 @@ internal static class WelcomeShape
     }
 
     /// <summary>
-    /// Returns the reason why a node with matching tensors would still train a different model, or null if the designs match or
-    /// one is unspecified.
+    /// Returns the reason why a node with matching tensors would still train a different model, or null if the architecture
+    /// details match or either side does not specify them.
     /// </summary>
     public static string? ValidateDesign(WelcomeTerms terms, string? own) => own is null || terms.Design is not { } run || run == own ? null
         : $"run '{terms.RunId}' trains the model {ShownText.Shorten(run, 300, " ...")}; this node is set up for {own}. Give the "
             + "node the same model section as the seed node.";
 
     /// <summary>
-    /// Returns the reason for a failed <see cref="Validate"/> to send to the seed node. A close frame holds 123 bytes, so it
-    /// names only the first tensor that differs.
+    /// Returns the reason to send to the seed node after <see cref="Validate"/> has failed. A close frame holds only 123 bytes,
+    /// so the reason names only the first tensor that differs.
     /// </summary>
     public static string Objection(ModelShape? own, ModelShape? run)
     {
-        // Validate returns the node's own shape if it cannot read the run's.
+        // Validate returns the node's own shape if it cannot read the run's shape.
         if (own is null || run is null || ReferenceEquals(own, run))
         {
             return "the node's model differs from the run's, or it cannot read the run's tensors";

@@ -56,7 +56,7 @@ internal static class ServiceProcess
     }
 
     /// <summary>
-    /// Leaves signal handling to the hosted process code, which distinguishes the first signal from the second.
+    /// Leaves signal handling to the hosted code, which treats the first and second termination signals differently.
     /// </summary>
     private sealed class NoLifetime : IHostLifetime
     {

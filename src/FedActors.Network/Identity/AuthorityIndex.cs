@@ -1,8 +1,8 @@
 namespace FedActors.Network.Identity;
 
 /// <summary>
-/// The authoritative record of everything that a certificate authority has issued and revoked. Its other files are regenerated
-/// from it after a crash.
+/// The authoritative record of everything that a certificate authority has issued and revoked. After a crash, the authority's
+/// other files are regenerated from this index.
 /// </summary>
 internal sealed record AuthorityIndex
 {
@@ -13,7 +13,7 @@ internal sealed record AuthorityIndex
 
     public required string Federation { get; init; }
 
-    /// <summary>The number of the newest revocation lists.</summary>
+    /// <summary>The CRL number of the newest revocation lists.</summary>
     public required long RevocationNumber { get; init; }
 
     public required IReadOnlyList<IssuedRoot> Roots { get; init; }
@@ -98,7 +98,10 @@ internal sealed record IssuedCertificate
     /// <summary>The certificate's SHA-1 thumbprint in hexadecimal, as other tools display it.</summary>
     public required string Thumbprint { get; init; }
 
-    /// <summary>The public key (SubjectPublicKeyInfo, base64), which allows a renewal without a new key at the site.</summary>
+    /// <summary>
+    /// The public key (SubjectPublicKeyInfo, base64). It is stored so that the certificate can be renewed without the site
+    /// generating a new key.
+    /// </summary>
     public required string PublicKey { get; init; }
 
     public required int Root { get; init; }

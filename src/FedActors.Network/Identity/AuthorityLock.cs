@@ -5,7 +5,8 @@ internal sealed class AuthorityLock : IDisposable
 {
     public const string FileName = "ca.lock";
 
-    // A command takes well under a second, including the passphrase's key derivation.
+    // The lock timeout and the polling interval. A command takes well under a second, including key derivation from the
+    // passphrase.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15), Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly FileStream _file;

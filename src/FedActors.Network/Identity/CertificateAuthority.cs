@@ -29,7 +29,7 @@ internal sealed class CertificateAuthority
 
     public string Directory { get; }
 
-    // The current time in whole seconds, the resolution of certificates.
+    // The current time in whole seconds, which is the resolution of certificate timestamps.
     private DateTimeOffset Now => DateTimeOffset.FromUnixTimeSeconds(_time.GetUtcNow().ToUnixTimeSeconds());
 
     /// <summary>Creates a certificate authority.</summary>
@@ -131,7 +131,7 @@ internal sealed class CertificateAuthority
                 + "`fedactors provision retire-root`.");
         }
 
-        // Verify the passphrase against the old key, because the new key uses the same one.
+        // Verify the passphrase against the old key, because the new key is encrypted with the same passphrase.
         OpenRoot(index, mayBeExpired: true).Dispose();
         IssuedRoot root = NewRoot(index.Federation, index.Roots.Max(root => root.Number) + 1, lifetime);
         Save(index with { Roots = [root, .. index.Roots], RevocationNumber = index.RevocationNumber + 1 });

@@ -17,7 +17,7 @@ internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time) :
         }
         catch (CryptographicException error)
         {
-            // Some parts of a certificate are parsed lazily, so parsing can fail this late.
+            // Some parts of a certificate are parsed lazily, so a parse error can still occur here.
             refusal = $"the presented certificate is invalid: {error.Message.TrimEnd('.')}";
             return default;
         }

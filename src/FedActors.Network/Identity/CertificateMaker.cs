@@ -43,8 +43,8 @@ internal static class CertificateMaker
             list.AddEntry(Convert.FromHexString(certificate.Serial), certificate.RevokedAt);
         }
 
-        // The list is valid until the root expires. The operator distributes new lists manually, so an earlier expiry could
-        // stop the federation.
+        // The revocation list is valid until the root expires. The operator distributes new lists manually, so an earlier
+        // expiry could halt the federation.
         DateTimeOffset ends = new(root.NotAfter.ToUniversalTime());
         byte[] der = list.Build(root, new BigInteger(number), ends > now ? ends : now.AddDays(1), HashAlgorithmName.SHA256, thisUpdate: now);
         return PemEncoding.WriteString("X509 CRL", der) + "\n";

@@ -47,7 +47,9 @@ internal sealed class ExaminedCertificate
     /// <summary>Whether the key is an elliptic curve key, which sites need for signing.</summary>
     public bool IsOnCurve => _publicKey.Oid.Value == KeyStrength.EllipticCurve;
 
-    /// <summary>Returns the reason why a TLS handshake with this certificate must fail, or null if it may proceed.</summary>
+    /// <summary>
+    /// Returns the reason why a TLS handshake with this certificate must be rejected, or null if it may proceed.
+    /// </summary>
     public string? HandshakeFault(bool forServer) => forServer ? _serverFault : _clientFault;
 
     /// <summary>
@@ -146,7 +148,8 @@ internal sealed class ExaminedCertificate
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
                 RevocationMode = X509RevocationMode.NoCheck,
                 DisableCertificateDownloads = true,
-                // The Judge method checks the validity period on each request instead, so that the peer can be sent the reason.
+                // Ignore the validity period here. The Judge method checks it on each request, so that the peer can be sent the
+                // reason for a refusal.
                 VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
             },
         };
@@ -154,8 +157,8 @@ internal sealed class ExaminedCertificate
         try
         {
             bool isBuilt = chain.Build(certificate);
-            // Require exactly two elements. Roots sign members directly, so the machine's certificate stores must not supply an
-            // intermediate.
+            // Require a chain of exactly two certificates. Roots sign member certificates directly, so an intermediate from the
+            // machine's certificate stores must not be accepted.
             X509Certificate2? root = isBuilt && chain.ChainElements.Count == 2
                 ? bundle.Roots.FirstOrDefault(root => root.RawDataMemory.Span.SequenceEqual(chain.ChainElements[1].Certificate.RawDataMemory.Span))
                 : null;

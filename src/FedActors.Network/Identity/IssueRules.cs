@@ -3,20 +3,21 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Network.Identity;
 
-/// <summary>The rules for issuing certificates, based on those already issued.</summary>
+/// <summary>The rules for issuing a certificate, which take the previously issued certificates into account.</summary>
 internal static class IssueRules
 {
-    // The maximum lifetime is the 398-day limit that browsers enforce. Certificates must expire even though they can be
-    // revoked.
+    // The maximum lifetime is the 398-day limit that browsers enforce. Certificates must have an expiry date even though they
+    // can be revoked.
     private static readonly TimeSpan LifetimeMin = TimeSpan.FromMinutes(1), LifetimeMax = TimeSpan.FromDays(398);
 
     // Certificates are backdated by this much, so that a site with a slow clock can use its kit immediately.
     public static readonly TimeSpan ClockSlack = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// Validates an order for a first certificate, or the first after revocation or expiry, and returns its terms.
+    /// Validates an order for a member that has no valid certificate (none yet, revoked or expired), and returns the new
+    /// certificate's terms.
     /// </summary>
-    /// <exception cref="ArgumentException">The order is invalid. The message gives the reason and the alternative.</exception>
+    /// <exception cref="ArgumentException">The order is invalid. The message gives the reason and what to do instead.</exception>
     public static MemberTerms Accept(AuthorityIndex index, IssueOrder order, DateTimeOffset now)
     {
         SiteNames.Require("--name", order.Name);
@@ -35,7 +36,7 @@ internal static class IssueRules
         return Terms(index, order.Role, order.Name, Number(index, order, earlier), Hosts(order.Role, order.Hosts, order.Name), order.Lifetime, now);
     }
 
-    /// <summary>Returns the terms of a renewal, which change only the validity period.</summary>
+    /// <summary>Returns the terms of a renewed certificate. Only the validity period changes.</summary>
     public static (MemberTerms Terms, IssuedCertificate Earlier) Renew(AuthorityIndex index, string name, TimeSpan lifetime, DateTimeOffset now)
     {
         RequireLifetime(lifetime);

@@ -9,7 +9,7 @@ internal static class KeyStrength
     public const string EllipticCurve = "1.2.840.10045.2.1";
     private const string Rsa = "1.2.840.113549.1.1.1";
 
-    // The upper limit prevents a peer from consuming seconds of CPU time with one signature.
+    // The upper limit prevents a peer from using a huge key to consume seconds of CPU time per signature check.
     private const int RsaBitsMin = 3072, RsaBitsMax = 16384;
 
     // The DER-encoded curve OIDs. Curves given by explicit parameters are always rejected.

@@ -11,8 +11,8 @@ internal static class KitDirectory
     public static string ConfigurationFile(PeerRole role) => $"{PeerUrn.Word(role)}.conf";
 
     /// <summary>
-    /// Checks that a new kit can be written to the directory. It must be new, empty, or the one in which the site created its
-    /// signing request.
+    /// Checks that a new kit can be written to the directory. The directory must be new, empty, or the one in which the site
+    /// created its signing request.
     /// </summary>
     /// <exception cref="ArgumentException">The directory contains other files.</exception>
     public static void RequireFree(string directory)
@@ -31,7 +31,8 @@ internal static class KitDirectory
     }
 
     /// <summary>
-    /// Checks, before issuing, that the directory can take a kit for this request. An existing key must match the request.
+    /// Checks, before a certificate is issued, that a kit for this signing request can be written to the directory. Any key
+    /// already there must match the request.
     /// </summary>
     /// <param name="signingRequest">The PEM signing request; null if the key will be generated with the kit.</param>
     /// <exception cref="ArgumentException">The directory contains other files.</exception>
@@ -140,11 +141,12 @@ internal static class KitDirectory
 
         if (kit.Key is not null)
         {
-            // Skip the flush, which is slow for a thousand trial kits. A kit lost in a power failure can be reissued.
+            // Skip the flush to disk, which is slow when generating a thousand kits for a trial. A kit lost in a power failure
+            // can be reissued.
             SecretFile.WriteSecret(Path.Combine(directory, SiteKit.KeyFile), kit.Key, isDurable: false);
         }
 
-        // Write the certificate last. A process that watches the kit keeps its old files until the certificate changes.
+        // Write the certificate last. A process that watches the kit keeps using the old files until the certificate changes.
         SecretFile.WritePublic(Path.Combine(directory, SiteKit.CertificateFile), kit.Certificate);
     }
 }

@@ -6,7 +6,8 @@ internal sealed record KitSettings
     public IReadOnlyList<string> Seeds { get; init; } = [];
 
     /// <summary>
-    /// The 1-based partition that a trial node uses, and the number of partitions; null if the site has its own data.
+    /// The 1-based data partition that a node uses in a trial federation, and the number of partitions; null if the site has
+    /// its own data.
     /// </summary>
     public (int Part, int Parts)? Partition { get; init; }
 

@@ -44,7 +44,10 @@ internal static class KitTexts
         };
     }
 
-    /// <summary>Returns a kit's README, which explains its files, its secrets, how to start, and when it expires.</summary>
+    /// <summary>
+    /// Returns a kit's README, which explains the kit's files, which of them are secret, how to start the process, and when the
+    /// kit expires.
+    /// </summary>
     public static string Readme(IssuedKit kit)
     {
         IssuedCertificate entry = kit.Entry;

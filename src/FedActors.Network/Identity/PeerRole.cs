@@ -3,7 +3,7 @@ namespace FedActors.Network.Identity;
 /// <summary>The role that a certificate grants to its holder.</summary>
 public enum PeerRole
 {
-    /// <summary>A site's node, which trains.</summary>
+    /// <summary>A site's node, which trains on the site's data.</summary>
     [JsonStringEnumMemberName("node")]
     Node,
 

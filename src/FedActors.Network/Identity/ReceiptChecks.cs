@@ -28,7 +28,9 @@ internal sealed class ReceiptChecks
         }
     }
 
-    /// <summary>Runs all checks and returns the findings in the order of the chain of evidence.</summary>
+    /// <summary>
+    /// Runs all checks and returns their findings in order, starting with the site's certificate and signature.
+    /// </summary>
     public IReadOnlyList<ReceiptFinding> Check(CountersignedReceipt receipt, RoundRecord? record)
     {
         UpdateReceipt words = receipt.Signed.Receipt;

@@ -118,7 +118,8 @@ internal sealed class RevocationList
             }
             else if (isCritical)
             {
-                // An unknown critical extension could mark a partial list. Treating that as complete would miss revocations.
+                // An unknown critical extension could mean that the list is partial. Treating a partial list as complete would
+                // miss revocations.
                 throw new FormatException($"it has an unknown critical extension ({kind})");
             }
         }

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace FedActors.Network.Identity;
 
 /// <summary>
-/// Records, in a file in the kit, the highest revocation list number seen for each root. This prevents reinstating revoked
-/// certificates by restoring an older list while the process is down.
+/// Records, in a file in the kit, the highest revocation list number seen for each root. This prevents someone from reinstating
+/// revoked certificates by restoring an older list while the process is down.
 /// </summary>
 internal sealed class SeenLists
 {
@@ -19,7 +19,7 @@ internal sealed class SeenLists
 
     private SeenLists(string path, Dictionary<string, BigInteger> numbers) => (_path, _numbers) = (path, numbers);
 
-    /// <summary>The reason why the latest number could not be saved; null if it was saved.</summary>
+    /// <summary>The reason why the latest revocation list number could not be saved; null if it was saved.</summary>
     public string? Trouble { get; private set; }
 
     /// <summary>Reads the file, which does not exist at the first start.</summary>
@@ -51,7 +51,7 @@ internal sealed class SeenLists
         return new SeenLists(path, numbers);
     }
 
-    /// <summary>Throws if any list is older than one that was in effect before.</summary>
+    /// <summary>Throws if any revocation list is older than a list that was previously in effect.</summary>
     public void RequireNotOlder(TrustBundle bundle, string file)
     {
         foreach ((string root, RevocationList list) in bundle.Lists)

@@ -5,7 +5,7 @@ namespace FedActors.Network.Identity;
 
 /// <summary>
 /// A kit: the directory with a member's certificate, private key and trusted roots. Renewed files take effect within a second,
-/// and the old ones stay in use until the new ones are consistent. Thread-safe.
+/// and the old files stay in use until the new ones are consistent with each other. Thread-safe.
 /// </summary>
 internal sealed class SiteKit
 {
@@ -40,11 +40,11 @@ internal sealed class SiteKit
     /// <summary>The current certificate's context for SslStream, cached so that TLS sessions can be resumed.</summary>
     public SslStreamCertificateContext TlsContext => _files.Current.TlsContext;
 
-    /// <summary>The reason why changed files are not in use; null if all are in use.</summary>
+    /// <summary>The reason why changed kit files have not been loaded; null if the current files are in use.</summary>
     public string? Problem => _files.Problem ?? Anchors.Problem;
 
     /// <summary>Opens a kit.</summary>
-    /// <param name="time">The clock that paces the checks for changed files; the system clock by default.</param>
+    /// <param name="time">The clock that determines when to check for changed files; the system clock by default.</param>
     /// <exception cref="MalformedInputException">
     /// A file is missing or damaged, or the files do not match. The message names the file and the fix.
     /// </exception>
@@ -85,7 +85,7 @@ internal sealed class SiteKit
 
     private Held Take(string?[] texts, Held? present)
     {
-        // Reload the roots first, because the new certificate may be signed by a root that arrived with it.
+        // Reload the roots first, because the new certificate may be signed by a root that was installed at the same time.
         _anchors?.LookNow();
         X509Certificate2 certificate = Open(texts[0]!, texts[1]!);
         if (present is not null && certificate.RawDataMemory.Span.SequenceEqual(present.Certificate.RawDataMemory.Span))

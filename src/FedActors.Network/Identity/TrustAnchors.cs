@@ -24,12 +24,12 @@ internal sealed class TrustAnchors
 
     public IReadOnlyList<X509Certificate2> Roots => _files.Current.Bundle.Roots;
 
-    /// <summary>The reason why the files on disk are not in effect; null if they are.</summary>
+    /// <summary>The reason why the files on disk could not be loaded; null if they are in use.</summary>
     public string? Problem => _files.Problem;
 
     /// <summary>
-    /// The reason why the newest revocation list's number could not be saved, in which case a restart would not detect a
-    /// rollback; otherwise null.
+    /// The reason why the newest revocation list's number could not be saved, or null if it was saved. Without the saved
+    /// number, a rollback to an older list would go undetected after a restart.
     /// </summary>
     public string? Forgetfulness => _seen.Trouble;
 
@@ -37,7 +37,7 @@ internal sealed class TrustAnchors
     /// <param name="needsRevocations">
     /// Whether every root must have a revocation list. True for seed nodes, which control admission.
     /// </param>
-    /// <param name="time">The clock that paces the checks for changed files; the system clock by default.</param>
+    /// <param name="time">The clock that determines when to check for changed files; the system clock by default.</param>
     /// <exception cref="MalformedInputException">
     /// A file is missing, damaged or forged. The message names the file and the fix.
     /// </exception>
@@ -50,15 +50,15 @@ internal sealed class TrustAnchors
     public CertificateVerdict Check(X509Certificate2 certificate, PeerRole? expected, DateTimeOffset now) => _files.Current.Examine(certificate).Judge(expected, now);
 
     /// <summary>
-    /// Examines a certificate given as bytes. Returns null unless they are exactly one DER certificate within the message size
-    /// limit.
+    /// Examines a certificate given as bytes. Returns null unless the bytes are exactly one DER certificate within the message
+    /// size limit.
     /// </summary>
     public ExaminedCertificate? Examine(ReadOnlySpan<byte> der) => der.Length is 0 or > WireLimits.CertificateBytesMax ? null : _files.Current.Examine(der);
 
     /// <summary>
-    /// Returns a clause that explains why a TLS handshake must fail (untrusted signer, wrong purpose or weak key), or null if
-    /// it may proceed. Validity period, revocation and role are left to <see cref="Check"/>, so that the peer can be sent the
-    /// reason.
+    /// Returns a clause that explains why a TLS handshake must be rejected (untrusted signer, wrong purpose or weak key), or
+    /// null if it may proceed. The validity period, revocation and role are checked later by <see cref="Check"/>, so that the
+    /// peer can be sent the reason.
     /// </summary>
     public string? ChainFault(X509Certificate2? certificate, bool forServer) =>
         certificate is null ? "the peer presented no certificate" : _files.Current.Examine(certificate).HandshakeFault(forServer);
@@ -102,7 +102,7 @@ internal sealed class TrustAnchors
         }
 
         /// <summary>
-        /// Requires exact DER. The library would also accept surrounding text, but each certificate must have a single
+        /// Accepts only exact DER. The .NET loader would also accept surrounding text, but each certificate must have a single
         /// encoding.
         /// </summary>
         public ExaminedCertificate? Examine(ReadOnlySpan<byte> der)

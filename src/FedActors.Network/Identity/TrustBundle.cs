@@ -5,7 +5,8 @@ namespace FedActors.Network.Identity;
 /// <summary>An immutable snapshot of the trusted roots and their revocation lists.</summary>
 internal sealed class TrustBundle
 {
-    // A roll-over needs two roots. A larger number indicates that old roots were never retired.
+    // The maximum number of trusted roots. A roll-over needs two, so many more would indicate that old roots were never
+    // retired.
     private const int RootsMax = 8;
 
     private TrustBundle(string federation, IReadOnlyList<X509Certificate2> roots, IReadOnlyDictionary<string, RevocationList> lists) =>
@@ -85,7 +86,8 @@ internal sealed class TrustBundle
                         + $"has not signed it: it is forged or damaged. {Fix}");
                 }
 
-                // Ignore lists of roots that are not trusted, because the two files are never replaced at the same instant.
+                // Ignore revocation lists from untrusted roots instead of failing, because the roots file and the lists file
+                // are not replaced atomically.
                 foreach (X509Certificate2 root in named.Where(list.IsSignedBy))
                 {
                     if (!lists.TryAdd(root.Thumbprint, list))

@@ -9,10 +9,11 @@ namespace FedActors.Network.Identity;
 internal sealed class WatchedFiles<T>
     where T : class
 {
-    // A list of 10,000 revoked certificates has about 400 KB.
+    // The maximum file size. A list of 10,000 revoked certificates takes about 400 KB.
     private const int BytesMax = 4 << 20;
 
-    // Two writes within the file system's timestamp resolution look identical, so a file modified within Settled is read again.
+    // Two writes within the file system's timestamp resolution have the same timestamp, so a file that was modified less than
+    // the Settled interval ago is read again at the next check.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1), Settled = TimeSpan.FromSeconds(2);
 
     private readonly Lock _looking = new();
@@ -26,8 +27,8 @@ internal sealed class WatchedFiles<T>
     private volatile string? _problem;
 
     /// <param name="take">
-    /// Builds the new value from the files' contents (null for a missing optional file) and the previous value (null at first).
-    /// It throws to keep the previous value.
+    /// Builds the new value from the files' contents (null for a missing optional file) and the previous value (null on the
+    /// first call). If it throws, the previous value is kept.
     /// </param>
     /// <exception cref="MalformedInputException">The files are invalid.</exception>
     public WatchedFiles(string directory, TimeProvider time, Func<string?[], T?, T> take, params IReadOnlyList<(string Name, bool IsRequired)> names)
@@ -56,7 +57,7 @@ internal sealed class WatchedFiles<T>
         }
     }
 
-    /// <summary>The reason why the files on disk are not in effect; null if they are.</summary>
+    /// <summary>The reason why the files on disk could not be loaded; null if they are in use.</summary>
     public string? Problem => _problem;
 
     public void LookNow()
@@ -77,7 +78,7 @@ internal sealed class WatchedFiles<T>
         }
         catch (MalformedInputException error)
         {
-            // A partly written file or renewal is usually complete at the next check.
+            // A file or a renewal that is only partly written is usually complete by the next check.
             _problem = error.Message;
         }
         catch (Exception error)
@@ -119,7 +120,7 @@ internal sealed class WatchedFiles<T>
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The subsequent read reports the error.
+            // Ignore the error here, because reading the file will report it.
             return (true, -1, default);
         }
     }

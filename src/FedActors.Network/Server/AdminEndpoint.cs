@@ -14,15 +14,15 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     private const long FirstModelBytesMax = (sizeof(float) * (long)ModelShape.DimensionMax) + SafetensorsHeader.LengthMax;
 
-    // The lowest store throughput that the upload timeout allows for.
+    // The slowest store write speed that the upload timeout is designed to tolerate.
     private const double StoredBytesPerSecondMin = 1 << 22;
 
-    // A standby is not notified when a run ends, so it checks again after this time.
+    // The maximum wait for a run's result. A standby is not notified when a run ends, so it checks again after this time.
     private static readonly TimeSpan ResultWaitMax = TimeSpan.FromSeconds(1);
 
     private readonly StoreQuestions _store = new(view);
 
-    /// <summary>The directory for uploaded initial models before they are stored.</summary>
+    /// <summary>The directory that holds uploaded initial models until they are written to the store.</summary>
     public string Uploads { get; init; } = Path.GetTempPath();
 
     internal Task<Problem?> Status(HttpContext context) => Tell(context, view.Status(), AdminJson.Default.SeedStatus);
@@ -90,7 +90,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     }
 
     /// <summary>
-    /// Hides values that sites measured from other sites' nodes, because the values can disclose information about the data.
+    /// Removes site-measured metric values from the response to a node, because they can disclose information about other
+    /// sites' data.
     /// </summary>
     private static ModelPlace? PlaceFor(PeerRole reader, ModelPlace? place) =>
         reader == PeerRole.Node && place is { IsMedian: true } ? new ModelPlace(place.RunId, place.Round, place.Digest, place.Path, LastRound: place.LastRound) { Whole = place.Whole, LastCounted = place.LastCounted } : place;
@@ -147,8 +148,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     }
 
     /// <summary>
-    /// Returns 503 only if the seed node cannot work. Alarms are warnings, which must not remove it from a load balancer.
-    /// ASP.NET Core's health checks are not used, because they log every probe that finds a warning.
+    /// Returns 503 only if the seed node cannot serve requests. Alarms are only warnings and must not cause a load balancer to
+    /// remove the seed node. ASP.NET Core's health checks are not used, because they log every probe that finds a warning.
     /// </summary>
     internal async Task<Problem?> Health(HttpContext context)
     {
@@ -169,7 +170,7 @@ internal sealed class AdminEndpoint(ISeedView view)
         return await Tell(context, new HealthReport(word, status.Standing, isToldAll ? status.Alarms : []) { Runs = runs }, AdminJson.Default.HealthReport);
     }
 
-    /// <summary>Kestrel leaves an encoded slash undecoded so that the name stays one path segment, so decode it here.</summary>
+    /// <summary>Kestrel does not decode %2F, so that a run name stays one path segment. Decode it here.</summary>
     private static string RunOf(HttpContext context) => $"{context.GetRouteValue("run")}".Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 
     private static string NameOf(HttpContext context) => Peer.Of(context).Identity.Name;

@@ -6,14 +6,15 @@ namespace FedActors.Network.Server;
 /// </summary>
 internal sealed class AssignedTasks
 {
-    // No late-update policy keeps more tasks than this open for one client.
+    // The number of tasks tracked per client. No late-update policy keeps more tasks than this open for one client.
     private const int TasksPerClientMax = 8;
 
     private readonly ConcurrentDictionary<ClientId, List<AskedTask>> _asked = new();
     private readonly Lock _progress = new();
     private (int Round, int Attempt) _open;
 
-    // The first round that this aggregator opened. A previous aggregator may have assigned tasks for it that are unknown here.
+    // The first round that this aggregator opened. A previous aggregator may have assigned tasks for that round that this
+    // aggregator does not know about.
     private int _first;
     private int _committed;
     private int _stalenessMax;
@@ -30,7 +31,7 @@ internal sealed class AssignedTasks
         }
     }
 
-    /// <summary>Resets the state for a new aggregator, which invalidates its predecessor's tasks.</summary>
+    /// <summary>Resets the state for a new aggregator. Tasks assigned by the previous aggregator become invalid.</summary>
     /// <param name="stalenessMax">The maximum number of rounds by which an update may be late.</param>
     public void Begin(int stalenessMax)
     {
@@ -55,8 +56,8 @@ internal sealed class AssignedTasks
     }
 
     /// <summary>
-    /// Records the task that a node reports it is working on, which a previous aggregator may have assigned. If late updates
-    /// count, one such update per client is accepted, and the aggregator decides whether to use it.
+    /// Records the task that a node reports as in progress, which a previous aggregator may have assigned. If the run counts
+    /// late updates, one such task per client may be uploaded, and the aggregator decides whether to use the update.
     /// </summary>
     public void Adopt(ClientId client, TaskKey working)
     {
@@ -206,7 +207,10 @@ internal sealed class AssignedTasks
         /// <summary>Whether the task is known only from the node's own report.</summary>
         public bool IsAdopted { get; init; }
 
-        /// <summary>Records the aggregator's answer. If the body was missing, the same update may be uploaded again.</summary>
+        /// <summary>
+        /// Records the aggregator's answer. If the aggregator did not find the update's content, the same update may be
+        /// uploaded again.
+        /// </summary>
         public AskedTask Answered(UpdateAnswer answer) => answer == UpdateAnswer.BodyMissing
             ? this with { Answer = null, Receipt = null }
             : this with { Answer = answer };

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Inserts a <see cref="FrameBatch"/> under the WebSocket of an upgraded request.</summary>
+/// <summary>Inserts a <see cref="FrameBatch"/> between the connection and the WebSocket of an upgraded request.</summary>
 internal sealed class BatchedUpgrade(IHttpUpgradeFeature inner) : IHttpUpgradeFeature
 {
     public bool IsUpgradableRequest => inner.IsUpgradableRequest;

@@ -12,7 +12,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
 {
     private const int SmallMax = 16;
 
-    // A cached file can be evicted between the lookup and the open.
+    // The maximum number of attempts to open a blob, because a cached file can be evicted between being looked up and being
+    // opened.
     private const int OpeningsMax = 3;
 
     private static readonly TimeSpan LookupWait = TimeSpan.FromMilliseconds(200);
@@ -27,8 +28,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     public Func<Sha256Digest, bool>? IsWithheldFromNodes { get; init; }
 
     /// <summary>
-    /// The router for the run queue and concurrent runs, whose attachments and deltas are also served; set by the server. Any
-    /// run can supply a blob, because blobs are identified by digest.
+    /// The router for the run queue and concurrent runs; set by the server. The runs' attachments and model deltas are served
+    /// as blobs too. Any run can supply a blob, because blobs are identified by digest.
     /// </summary>
     internal LaneRouter? Lanes { get; set; }
 

@@ -19,11 +19,12 @@ internal sealed class BlobLookup(IBlobStore blobs)
 
     /// <summary>
     /// Blobs up to this size are cached in memory, because opening a file for each of a thousand nodes costs more than sending
-    /// it.
+    /// the content.
     /// </summary>
     public const int SmallBytesMax = 1 << 17;
 
-    // A cached file can be evicted between the lookup and the open.
+    // The maximum number of attempts to open a blob, because a cached file can be evicted between being looked up and being
+    // opened.
     private const int OpeningsMax = 3;
 
     private readonly Lock _lock = new();
@@ -55,7 +56,7 @@ internal sealed class BlobLookup(IBlobStore blobs)
                 return null;
             }
 
-            // Use a dedicated thread, because an unreachable store blocks it for seconds.
+            // Use a dedicated thread, because a lookup blocks for seconds if the store is unreachable.
             Task<FoundBlob?> task = Task.Factory.StartNew(() => Look(digest), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
             _running.Add(digest, (asker, task));
             return task;

@@ -3,13 +3,14 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace FedActors.Network.Server;
 
-/// <summary>Serves the list of concurrent runs, and each run's description (the brief), to nodes.</summary>
+/// <summary>Serves the list of concurrent runs, and each run's description, to nodes.</summary>
 internal sealed class BriefEndpoint(LaneRouter lanes)
 {
-    // A description of 60,000 columns with names of a few words takes two megabytes.
+    // The maximum size of a node's table description. A description of 60,000 columns, with names of a few words each, takes
+    // two megabytes.
     private const int TableBytesMax = 16 << 20;
 
-    // For each node that does not name a run, the hub that last answered it.
+    // For each node whose requests do not name a run, the session hub that served its last request.
     private readonly ConcurrentDictionary<ClientId, SessionHub> _lastLane = new();
 
     public async Task<Problem?> ListRuns(HttpContext context)
@@ -41,7 +42,8 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
             (body, after) = (null, -1);
         }
 
-        // This is checked again after waiting, because an analysis run can start in the meantime.
+        // Refuses a node that is too old for the run. The check is repeated after the long poll, because an analysis run can
+        // start in the meantime.
         Problem? Outdated() =>
             context.Request.Query.ContainsKey(WirePaths.ProtocolQuery) || hub.Tables!.RefusalOfOlder(peer.Identity) is not { } older
                 ? null : Problem.From(older);

@@ -14,7 +14,7 @@ namespace FedActors.Network.Server;
 /// </summary>
 internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limits, TimeProvider time) : IAuthorizationMiddlewareResultHandler
 {
-    // Only holders of a trusted certificate are added, which bounds the size.
+    // Only holders of a trusted certificate are added, which bounds the size of this dictionary.
     private readonly ConcurrentDictionary<(PeerRole Role, string Name), (ClaimsPrincipal User, IdentityQuota Quota)> _known = new();
 
     public Task Identify(HttpContext context, RequestDelegate next)

@@ -26,8 +26,8 @@ internal sealed class ClusterEndpoint
     public void NoteRefusal(PeerIdentity? who, string reason, string detail) => Refusals!.Note(who, "cluster", reason, detail);
 
     /// <summary>
-    /// Whether <see cref="Attach"/> will be set soon. Members are then told to retry instead of concluding that this seed node
-    /// is too old.
+    /// Whether <see cref="Attach"/> will be set soon. If so, members are asked to retry, so that they do not treat this seed
+    /// node as too old to support clustering.
     /// </summary>
     public bool IsStarting { get; init; }
 
@@ -68,7 +68,7 @@ internal sealed class ClusterEndpoint
         return null;
     }
 
-    /// <summary>Closes the connections whose certificates are no longer valid.</summary>
+    /// <summary>Closes the connections whose peer certificates are no longer valid.</summary>
     /// <param name="recheck">Validates a peer's certificate and logs any failure.</param>
     public void Recheck(Func<Peer, bool> recheck)
     {
@@ -88,7 +88,8 @@ internal sealed class ClusterEndpoint
     }
 
     /// <summary>
-    /// As with sessions, a site's newest process stays connected, and older ones are notified that they were superseded.
+    /// As with sessions, a site's newest process stays connected, and its older processes are notified that they were
+    /// superseded.
     /// </summary>
     private void Replace(Line line)
     {

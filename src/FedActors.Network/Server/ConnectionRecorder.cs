@@ -5,9 +5,9 @@ namespace FedActors.Network.Server;
 /// registered needs no store access, which matters when all nodes reconnect after a network outage.
 /// </summary>
 /// <remarks>
-/// A site's incarnations are numbered in the order of its connections. A node starts a new incarnation with each run and may
-/// have abandoned a connection of the previous incarnation. If the abandoned connection were numbered last, it would count as a
-/// newer process and stop the node.
+/// A site's incarnations are numbered in the order in which they are registered. A node starts a new incarnation with each run,
+/// and may have abandoned a connection from the previous incarnation. If the abandoned connection were registered last, it
+/// would count as a newer process and stop the node.
 /// </remarks>
 internal sealed class ConnectionRecorder(ISiteRegistry sites, ServerLimits limits)
 {

@@ -1,19 +1,20 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Accepts small updates that are sent inline with their offers, under the same rules as uploads. A rejected update is treated
-/// as not sent: the aggregator finds no body, and the node uploads it separately and then receives the error.
+/// Accepts small updates that are sent inline with their UpdateReady messages, under the same rules as uploads. A rejected
+/// update is treated as if it had not been sent: the aggregator reports it as missing, and the node then uploads it separately
+/// and receives the error.
 /// </summary>
 internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks tasks, ServerLimits limits, NetworkMetrics metrics, TimeProvider time)
 {
-    /// <summary>Adds an offer's inline body to the spool.</summary>
-    /// <returns>The reason for rejecting the body, for the log; null if it was accepted or was already present.</returns>
+    /// <summary>Adds an update that was sent inline with its UpdateReady message to the spool.</summary>
+    /// <returns>The reason for rejecting the update, for the log; null if it was accepted or was already present.</returns>
     public async Task<Problem?> Take(Peer peer, AggregatorMessage.UpdateReady offer, EnclosedBody enclosed)
     {
         ReadOnlyMemory<byte> file = enclosed.File;
         if (spool.FormFor(peer.Client) is not { } form || tasks.Judge(peer.Client, offer.Key, offer.Note.Body, out UploadReceipt? receipt) is not null || receipt is not null)
         {
-            // The update is no longer needed or is already present. The aggregator's answer tells the node which.
+            // The update is no longer needed or is already present. The aggregator's reply reports which case applies.
             return null;
         }
 
@@ -48,7 +49,7 @@ internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks tasks, Se
         using WriterTurn turn = await body.Enter(() => { });
         if (body.IsRemoved || (body.Source is null && body.Received != 0))
         {
-            // The update was discarded meanwhile, or a separate upload has already started and continues by itself.
+            // The update was discarded in the meantime, or a separate upload of it is already in progress.
             return null;
         }
 

@@ -27,7 +27,7 @@ internal sealed class Handshakes(SiteKit kit, RefusalLog refusals)
         SslServerAuthenticationOptions? options = _options;
         if (options is null || !ReferenceEquals(options.ServerCertificateContext, context))
         {
-            // After a renewal, two connections can race here. Either result is valid.
+            // After a certificate renewal, two connections can race to rebuild the options. Either result is valid.
             _options = options = Make(context);
         }
 

@@ -32,7 +32,9 @@ internal interface ISeedView
     /// <param name="problem">Set if the round was committed but its model is no longer kept; otherwise null.</param>
     ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem);
 
-    /// <summary>Returns a run's participation and the sites' evaluation reports, or null if there is no such run.</summary>
+    /// <summary>
+    /// Returns the sites' participation in a run and their evaluation reports, or null if there is no such run.
+    /// </summary>
     CentresSummary? Centres(string run);
 
     /// <summary>Returns a run's schema and model section as JSON, or null if there is no such run or it has no schema.</summary>
@@ -43,10 +45,10 @@ internal interface ISeedView
 
     /// <summary>Returns the result of an analysis run as JSON, or null if the run does not exist.</summary>
     /// <param name="run">The run's name; null for the newest analysis run.</param>
-    /// <param name="problem">The reason why the run has no result, or none yet; otherwise null.</param>
+    /// <param name="problem">The reason why the run has no result or has no result yet; otherwise null.</param>
     JsonDocument? Result(string? run, out Problem? problem);
 
-    /// <summary>Completes when a run that this seed node leads may have ended.</summary>
+    /// <summary>Completes when a run led by this seed node may have ended, so that callers can check the run again.</summary>
     Task RunsChanged { get; }
 
     /// <summary>Stops an analysis run and restarts it without the given sites. Returns null if the run does not exist.</summary>
@@ -77,8 +79,8 @@ internal interface ISeedView
 }
 
 /// <summary>
-/// Receives the nodes' table descriptions and returns the run's description (the brief). Both are JSON that the network layer
-/// does not interpret.
+/// Receives descriptions of the nodes' data tables and returns the run's description. Both are JSON documents that the network
+/// layer does not interpret.
 /// </summary>
 internal interface ITableRegistry
 {

@@ -5,9 +5,9 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// One identity's quotas across all its connections. ASP.NET Core's rate limiter is unsuitable: it refills ten times a second,
-/// so a small burst size lowers the effective rate; it cannot charge for a body already received; and it polls every open
-/// session. Thread-safe.
+/// One identity's quotas across all its connections. ASP.NET Core's rate limiter is unsuitable for three reasons. It refills
+/// ten times a second, so a small burst size lowers the effective rate. It cannot charge for a body that has already been
+/// received. It also polls every open session. Thread-safe.
 /// </summary>
 internal sealed class IdentityQuota(ServerLimits limits, TimeProvider time)
 {
@@ -19,8 +19,8 @@ internal sealed class IdentityQuota(ServerLimits limits, TimeProvider time)
     public TokenBucket UploadBytes { get; } = new(limits.UploadBytesPerSecond, limits.UploadBytesBurst, time);
 
     /// <summary>
-    /// Returns the concurrency limits for a request. Concurrent runs share a separate pool, whose size is the run queue's limit
-    /// times the maximum number of runs.
+    /// Returns the concurrency limits for a request. Requests for concurrent runs share a separate pool, whose size is the run
+    /// queue's limit multiplied by the maximum number of runs.
     /// </summary>
     public Places PlacesFor(HttpRequest request) => LaneRouter.RunOf(request) is { Length: > 0 } ? _ofConcurrentRuns : _ofQueue;
 
@@ -36,8 +36,8 @@ internal sealed class Places(ServerLimits limits, int runs)
     public Pool Requests { get; } = new(limits.RequestsPerIdentityMax, runs);
 
     /// <summary>
-    /// Sessions, counted from the upgrade. This includes sessions that have not completed the handshake, and standbys'
-    /// monitoring connections.
+    /// Open sessions, counted from the WebSocket upgrade. This includes sessions that have not completed the handshake, and
+    /// standbys' monitoring connections.
     /// </summary>
     public Pool Sessions { get; } = new(limits.SessionsPerIdentityMax, runs);
 

@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Routes a node's request to a lane, which is either the run queue or one concurrent run. <c>?run=NAME</c> selects a
-/// concurrent run, and <c>?run=</c> selects the queue. A request without the parameter comes from a node that takes part in one
-/// run at a time. Thread-safe.
+/// Routes a node's request to the run queue or to one concurrent run; each of these targets is called a lane. <c>?run=NAME</c>
+/// selects a concurrent run, and <c>?run=</c> selects the queue. A request without the parameter comes from a node that takes
+/// part in one run at a time. Thread-safe.
 /// </summary>
 internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 {
@@ -15,7 +15,8 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, bool> _ended = new(StringComparer.Ordinal);
 
-    // Versions start at a random value, so that a node does not mistake another seed node's list for the one it already has.
+    // List versions start at a random value, so that a node does not mistake another seed node's run list for the one that it
+    // already has.
     private volatile Snapshot _now = new(Random.Shared.Next(1 << 30), [], QueueSince: 0, SessionHub.JustStarted);
 
     public SessionHub Queue => queue;
@@ -27,7 +28,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     public static string? RunOf(HttpRequest request) =>
         request.QueryString.HasValue && request.Query.TryGetValue(WirePaths.RunQuery, out var run) ? run.ToString() : null;
 
-    /// <summary>Marks this seed node as the leader. All active concurrent runs must have been added.</summary>
+    /// <summary>Marks this seed node as the leader. Call it only after all active concurrent runs have been added.</summary>
     public void Open() => Change(now => now with { NotLeading = null });
 
     /// <summary>Adds a concurrent run's session hub, replacing the hub of an earlier attempt at the run.</summary>
@@ -37,7 +38,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Run != run), new Lane(run, hub, Since: null)] });
     }
 
-    /// <summary>Sets whether a hub has a run that sites can take part in. Only such runs are offered to nodes.</summary>
+    /// <summary>Sets whether a session hub has a run that sites can take part in. Only such runs are offered to nodes.</summary>
     public void SetNeedsSites(SessionHub hub, bool needsSites) => Change(now =>
     {
         int? Since(int? before) => needsSites ? before ?? now.Version : null;
@@ -45,7 +46,10 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
             : now with { Lanes = [.. now.Lanes.Select(lane => lane.Hub == hub ? lane with { Since = Since(lane.Since) } : lane)] };
     });
 
-    /// <summary>Marks a run as ended, so that requests for it are refused with that reason once its hub is removed.</summary>
+    /// <summary>
+    /// Marks a run as ended, so that once its session hub is removed, requests for the run are refused with the reason "run
+    /// ended".
+    /// </summary>
     public void MarkEnded(string run) => _ended[run] = true;
 
     public void Remove(SessionHub hub) => Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Hub != hub)] });
@@ -96,7 +100,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     }
 
     /// <summary>
-    /// Waits briefly while there is no leader, because a refused node would reconnect later than the next leader is ready.
+    /// Waits briefly while there is no leader. The next leader is usually ready sooner than a refused node would reconnect.
     /// </summary>
     public async Task WaitForLeaderAsync(TimeSpan patience, CancellationToken cancellation) =>
         await WaitAsync(now => now.NotLeading?.Reason == Reasons.NoLeader, patience, cancellation);
@@ -115,9 +119,9 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     }
 
     /// <summary>
-    /// Chooses the hub for a node that names no run: the hub of its current session, or else that of the run that has needed
-    /// sites the longest. Nodes at their run limit choose in the same order, which prevents two runs from deadlocking on each
-    /// other's nodes.
+    /// Chooses the session hub for a node that names no run: the hub of the node's current session, or else the hub of the run
+    /// that has needed sites the longest. Nodes that have reached their limit on concurrent runs choose in the same order, so
+    /// two runs cannot deadlock by each holding nodes that the other needs.
     /// </summary>
     private SessionHub OnlyLaneOf(ClientId node, Snapshot now) => now.Lanes.Length == 0 ? queue
         : (Array.Find(now.Lanes, lane => lane.Hub.IsOnlyLaneOf(node))
@@ -150,7 +154,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         }
     }
 
-    /// <param name="Since">The list version at which the run started to need sites; null if it needs none.</param>
+    /// <param name="Since">The version of the run list at which the run started to need sites; null if it needs none.</param>
     private sealed record Lane(string Run, SessionHub Hub, int? Since)
     {
         public bool NeedsSites => Since is not null;

@@ -6,8 +6,8 @@ internal sealed record LeaderTerms
     public required IInbox<RunInput> Aggregator { get; init; }
 
     /// <summary>
-    /// The template for welcome messages. Version, client, incarnation and heartbeat interval are set per node; the template's
-    /// interval is the minimum.
+    /// The template for welcome messages. The version, client, incarnation and heartbeat interval are set per node; the
+    /// template's heartbeat interval is the minimum.
     /// </summary>
     public required WelcomeTerms Welcome { get; init; }
 
@@ -26,8 +26,8 @@ internal sealed record LeaderTerms
     public bool IsEncrypted { get; init; }
 
     /// <summary>
-    /// Whether tasks require more than plain training: the client side of a strategy, whole models, or keeping an update until
-    /// it is requested.
+    /// Whether tasks require more than plain training: running a strategy's site-side code, sending whole models, or keeping an
+    /// update until it is requested.
     /// </summary>
     public bool NamesStrategy { get; init; }
 
@@ -38,13 +38,18 @@ internal sealed record LeaderTerms
     public int VersionMin => AsksQueries ? ProtocolVersion.Queries
         : NamesStrategy ? ProtocolVersion.Strategies : IsEncrypted ? ProtocolVersion.Encrypting : IsMasked ? ProtocolVersion.Masking : 1;
 
-    /// <summary>Verifies receipts before their offers reach the aggregator; null if the run uses no receipts.</summary>
+    /// <summary>
+    /// Verifies the receipt in each UpdateReady message before the message reaches the aggregator; null if the run uses no
+    /// receipts.
+    /// </summary>
     public OfferedReceipts? Receipts { get; init; }
 
     /// <summary>Returns the reason why a node cannot be admitted yet; null to admit all nodes.</summary>
     public Func<PeerIdentity, Refusal?>? Refusal { get; init; }
 
-    /// <summary>The minimum number of nodes expected, which determines the heartbeat interval for the first nodes.</summary>
+    /// <summary>
+    /// The minimum number of nodes expected. It determines the heartbeat interval of the first nodes to connect.
+    /// </summary>
     public int MembersMin { get; init; }
 
     /// <summary>

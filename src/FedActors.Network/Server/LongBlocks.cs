@@ -36,7 +36,8 @@ internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
 
     protected override void Dispose(bool disposing)
     {
-        // Nothing to release. Connections that close later still return blocks, and the garbage collector frees them all.
+        // Nothing to release. Connections that close later still return their blocks, and the garbage collector frees all
+        // blocks.
     }
 
     private void Return(Block block)

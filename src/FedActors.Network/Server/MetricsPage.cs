@@ -38,8 +38,8 @@ internal static class MetricsPage
     }
 
     /// <summary>
-    /// Writes the series with a <c>run</c> label. They have separate names, so that queries on the other metrics still return
-    /// one series per seed node.
+    /// Writes the per-run series, which have a <c>run</c> label. They use separate metric names, so that queries on the other
+    /// metrics still return one series per seed node.
     /// </summary>
     private static void EachRun(StringBuilder page, IReadOnlyList<RunStatus> runs)
     {

@@ -36,7 +36,7 @@ internal sealed class NetworkMetrics : IDisposable
     /// <summary>Adds gauges for the state of the seed node and its runs.</summary>
     public void Watch(Func<SeedStatus> status)
     {
-        // Sessions already have their own counter.
+        // Skip the sessions gauge, because sessions already have their own counter.
         foreach ((StateFigure figure, int i) in StateFigure.Of(status()).Select((figure, i) => (figure, i)).Where(each => each.figure.Name != "sessions"))
         {
             _meter.CreateObservableGauge(

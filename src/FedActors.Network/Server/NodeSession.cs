@@ -30,12 +30,14 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     public Peer Peer => peer;
 
     /// <summary>
-    /// Records that an upload also served as the offer, so that the node's own offer message is not reported as late.
+    /// Records that an upload has already acted as this UpdateReady message, so that the node's own copy of the message is not
+    /// reported as late.
     /// </summary>
     public void NoteOffered(AggregatorMessage.UpdateReady offer) => Volatile.Write(ref _offered, offer);
 
     /// <summary>
-    /// Whether an upload has already served as this offer. Returns true only once, so that a retry is not suppressed.
+    /// Whether an upload has already acted as this UpdateReady message. Returns true only once, so that a retry by the node is
+    /// not suppressed.
     /// </summary>
     public bool WasOffered(AggregatorMessage.UpdateReady offer) =>
         Volatile.Read(ref _offered) is { } made && made == offer && Interlocked.CompareExchange(ref _offered, null, made) == made;
@@ -57,7 +59,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
     public Incarnation Incarnation { get; set; }
 
-    /// <summary>The leader terms under which the session was accepted; null before the handshake completes.</summary>
+    /// <summary>The leader's run parameters at the time the session was accepted; null before the handshake completes.</summary>
     public LeaderTerms? Terms { get; set; }
 
     public int Version { get; set; }
@@ -73,7 +75,8 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     public DateTimeOffset ConnectedAt { get; } = time.GetUtcNow();
 
     /// <summary>
-    /// When the last frame arrived. A stalled node counts as gone from this time, not from when its connection is closed.
+    /// When the last frame arrived. A stalled node is considered disconnected from this time, not from when its connection is
+    /// closed.
     /// </summary>
     public DateTimeOffset HeardAt { get; private set; } = time.GetUtcNow();
 
@@ -319,7 +322,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         }
     }
 
-    /// <summary>Aborts the connection of a node that has not answered the close frame.</summary>
+    /// <summary>Aborts the connection if the node has not answered the close frame.</summary>
     private void CutIfOpen()
     {
         // Do not abort after the request has ended, because its connection may be serving another request.

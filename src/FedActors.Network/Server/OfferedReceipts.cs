@@ -1,16 +1,16 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Verifies each offer's receipt on its session's thread and caches the result for the aggregator. Verifying a signature takes
-/// longer than the rest of the aggregator's work on an update, and the aggregator is single-threaded. Thread-safe.
+/// Verifies the receipt in each UpdateReady message on the session's thread, and caches the result for the aggregator. The
+/// aggregator is single-threaded, and verifying a signature takes longer than the rest of its work on an update. Thread-safe.
 /// </summary>
-/// <param name="openBook">Creates a directory that identifies sites by their certificates.</param>
+/// <param name="openBook">Creates a lookup that identifies sites by their certificates.</param>
 internal sealed class OfferedReceipts(string runId, Func<ISiteBook> openBook)
 {
-    // One entry per site, because a site has one offer at a time and a newer one replaces it.
+    // One entry per site, because a site offers one update at a time, and a newer offer replaces the previous one.
     private readonly ConcurrentDictionary<ClientId, Checked> _checked = new();
 
-    /// <summary>Verifies an offer's receipt before the offer reaches the aggregator.</summary>
+    /// <summary>Verifies the receipt in an UpdateReady message before the message reaches the aggregator.</summary>
     public void Check(ClientId client, Core.Protocol.AggregatorMessage.UpdateReady offer)
     {
         if (offer.Note.Seal is { } seal)

@@ -121,6 +121,6 @@ internal interface IPageSource
 /// <param name="Show">The run to show. If it is null or not active, the queue's current run is shown.</param>
 /// <param name="Run">The run whose rounds the dashboard already has; null for none.</param>
 /// <param name="After">The last round that the dashboard already has.</param>
-/// <param name="Heard">The position in the sites' events that the previous response returned.</param>
+/// <param name="Heard">The position in the stream of site events, as returned in the previous response.</param>
 /// <param name="Measure">The measure to plot. If it is null or unavailable, the run's default measure is used.</param>
 internal sealed record PageQuery(string? Show, string? Run, int After, long Heard, string? Measure);

@@ -20,13 +20,13 @@ internal static class RequestShape
     }
 
     /// <summary>
-    /// Detects cross-site request forgery. A browser presents the operator's certificate for any page, but its Origin header is
-    /// reliable.
+    /// Detects cross-site request forgery. A browser presents the operator's certificate regardless of which page makes the
+    /// request, but the Origin header reliably identifies that page.
     /// </summary>
     private static bool IsOfAnotherPage(HttpRequest request) =>
         request.Headers.Origin is [{ } origin] && !HttpMethods.IsGet(request.Method) && !string.Equals(origin, $"https://{request.Host}", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Converts an error that Kestrel raised while reading the body.</summary>
+    /// <summary>Converts an error that Kestrel raised while reading the request body into a problem response.</summary>
     public static Problem ProblemOf(BadHttpRequestException error) => error.StatusCode switch
     {
         408 => new Problem(408, Reasons.TooSlow, "The body arrived too slowly. The received bytes are kept; resume from "

@@ -171,7 +171,8 @@ internal sealed class SeedServer : IAsyncDisposable
         }
         catch (Exception error) when (context.RequestAborted.IsCancellationRequested || error is ConnectionResetException or ConnectionAbortedException)
         {
-            // The client is gone, and its partial upload is kept for resuming. Abort, or Kestrel would try to drain the body.
+            // The client has disconnected, and its partial upload is kept so that it can resume. Abort the connection, because
+            // Kestrel would otherwise try to drain the body.
             context.Abort();
         }
         catch (BadHttpRequestException error)
@@ -196,7 +197,7 @@ internal sealed class SeedServer : IAsyncDisposable
             + "routes.", Retryable: false));
 }
 
-/// <summary>Leaves signals and the console to the program that hosts the server.</summary>
+/// <summary>Leaves signal handling and console output to the program that hosts the server.</summary>
 internal sealed class SilentLifetime : IHostLifetime
 {
     public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

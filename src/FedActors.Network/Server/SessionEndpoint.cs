@@ -21,8 +21,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
     public int Count => Volatile.Read(ref _count);
 
     /// <summary>
-    /// The expected number of sessions: the peak so far, or the number that the runs are waiting for. It prevents the first
-    /// nodes from getting a heartbeat rate that suits only a small federation.
+    /// The expected number of sessions: the peak so far or the number that the runs are waiting for, whichever is larger. This
+    /// prevents the first nodes from being given a heartbeat rate that suits only a small federation.
     /// </summary>
     private int Crowd => Math.Max(Volatile.Read(ref _most), seed.Lanes.Hubs.Sum(hub => hub.MembersMin));
 
@@ -55,7 +55,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             context.Response.Headers[WirePaths.PingMilliseconds] =
                 ((int)(1000 * Crowd / _limits.PingsPerSecond)).ToString(CultureInfo.InvariantCulture);
 
-            // Number the connection before accepting the upgrade, because afterwards the node may abandon it and reconnect.
+            // Assign the connection's sequence number before accepting the upgrade, because after that the node may abandon
+            // this connection and open a newer one.
             long dial = Interlocked.Increment(ref _dials);
             using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync(ProtocolVersion.SubProtocol);
             seed.Metrics.Sessions(1);
@@ -107,7 +108,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             refusals.Note(session.Identity, "session", Reasons.Malformed, error.Message);
             session.Leave();
 
-            // The close frame was sent. Wait, because closing the connection at once could discard it before the node reads it.
+            // The close frame was sent. Wait briefly, because closing the connection immediately could discard the frame before
+            // the node reads it.
             await Task.Delay(LastWordTime, _time);
         }
         catch (Exception error) when (error is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException)
@@ -147,7 +149,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
 
         if (await hub.TermsAsync(session.Identity, patience - _time.GetElapsedTime(began), cancellation) is not { } terms)
         {
-            // A node that names no run must not mistake the end of the queue's last run for the end of its own run.
+            // If a node that names no run now belongs to another hub, do not send it this hub's refusal. The node would mistake
+            // the end of the queue's last run for the end of its own run.
             bool hasOtherLane = seed.Lanes.Find(session.Run, session.Client).Hub != hub && session.Run is null;
             return (hasOtherLane ? null : hub.NotLeading) ?? SessionHub.LeaderChanges;
         }
@@ -260,7 +263,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
     }
 
     /// <summary>
-    /// Processes as much of an offer as possible on the session's thread, to offload the single-threaded aggregator.
+    /// Processes as much of an UpdateReady message as possible on the session's thread, to reduce the load on the
+    /// single-threaded aggregator.
     /// </summary>
     private async Task TakeOffer(
         NodeSession session, SessionHub hub, LeaderTerms terms, AggregatorMessage.UpdateReady offer, EnclosedBody? enclosed)

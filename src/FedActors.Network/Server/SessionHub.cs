@@ -22,8 +22,8 @@ internal sealed class SessionHub : IClientLinks
 
     private readonly ConcurrentDictionary<ClientId, NodeSession> _sessions = new();
 
-    // The clients that received a task since their last commit notice, with the task's round. Other clients need no commit
-    // notice.
+    // The clients that have received a task since their last commit notification, with the task's round. Other clients need no
+    // commit notification.
     private readonly ConcurrentDictionary<ClientId, int> _untold = new();
     // The name of every site that has connected. Names are kept, because most log lines about a node follow the end of its
     // session.
@@ -36,8 +36,8 @@ internal sealed class SessionHub : IClientLinks
     private readonly TimeProvider _time;
     private volatile Admission _admission = new(null, JustStarted);
 
-    // The sessions whose messages are held until the aggregator finishes its current step. This list also serves as the lock
-    // for itself and for the list of delayed sessions.
+    // The sessions whose messages are held back until the aggregator finishes its current step. This list is also the lock
+    // object for both itself and the list of delayed sessions.
     private readonly List<NodeSession> _held = [];
 
     // The sessions with a message that is delayed so that it can be batched with the next one. Guarded by the lock on the list
@@ -64,7 +64,9 @@ internal sealed class SessionHub : IClientLinks
 
     public UpdateSpool Spool { get; }
 
-    /// <summary>The latest delta, which nodes that have the previous model can download instead of the next model.</summary>
+    /// <summary>
+    /// The latest model delta. Nodes that have the previous model can download it instead of the whole next model.
+    /// </summary>
     public OfferedStep? Step { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>
@@ -81,8 +83,8 @@ internal sealed class SessionHub : IClientLinks
     internal ConcurrentDictionary<ClientId, long> LastDials { get; } = new();
 
     /// <summary>
-    /// How long a welcome message is delayed while there is no leader. It is longer than a failover and shorter than a node's
-    /// timeout.
+    /// How long a connecting node is kept waiting while there is no leader. This is longer than a failover and shorter than a
+    /// node's timeout.
     /// </summary>
     internal TimeSpan UndecidedMax { get; set; } = TimeSpan.FromMilliseconds(500);
 
@@ -138,7 +140,8 @@ internal sealed class SessionHub : IClientLinks
     }
 
     /// <summary>
-    /// Ends all sessions with a refusal that gives the reason and the leader. It is called again whenever either changes.
+    /// Ends all sessions with a refusal that gives the reason and the current leader. It is called again whenever the reason or
+    /// the leader changes.
     /// </summary>
     public void StepDown(Refusal refusal) => StepDown(refusal, refusal);
 
@@ -152,7 +155,7 @@ internal sealed class SessionHub : IClientLinks
 
     /// <summary>
     /// Stops admitting nodes because this seed node is shutting down. Existing sessions are notified only when the server
-    /// stops, after the standbys. Otherwise a standby would redirect them back here.
+    /// stops, after the standbys have been notified. Otherwise a standby would redirect the nodes back to this seed node.
     /// </summary>
     public void Part(Refusal refusal)
     {
@@ -229,7 +232,8 @@ internal sealed class SessionHub : IClientLinks
     }
 
     /// <summary>
-    /// Submits the offer for an uploaded answer on the node's behalf. If this fails, the node still sends its own offer.
+    /// Sends the aggregator the UpdateReady message for an uploaded query answer, on the node's behalf. If this fails, the node
+    /// still sends the message itself.
     /// </summary>
     internal void OfferAnswer(ClientId client, AggregatorMessage.UpdateReady offer)
     {
@@ -240,12 +244,12 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>Whether the node has a session here that did not name a run.</summary>
+    /// <summary>Whether the node has a session in this hub that was opened without naming a run.</summary>
     internal bool IsOnlyLaneOf(ClientId node) => _sessions.TryGetValue(node, out NodeSession? session) && session.Run is null;
 
     /// <summary>
-    /// Returns the terms of this hub's aggregator, or null if there is no aggregator. If one is expected, waits for it up to
-    /// the timeout.
+    /// Returns the run parameters of this hub's aggregator, or null if there is no aggregator. If an aggregator is expected,
+    /// waits for it until the timeout.
     /// </summary>
     internal async Task<LeaderTerms?> TermsAsync(PeerIdentity node, TimeSpan patience, CancellationToken cancellation)
     {
@@ -293,7 +297,8 @@ internal sealed class SessionHub : IClientLinks
             _names[session.Client] = session.Identity.Name;
             _left.TryRemove(session.Client, out _);
 
-            // Send the welcome message before adding the session to the table, so that it is the first frame.
+            // Send the welcome message before adding the session to the session table, so that the welcome message is the first
+            // frame.
             session.Send(frame);
             (session.Terms, session.Version) = (terms, welcome.Version);
             _sessions[session.Client] = session;
@@ -309,7 +314,7 @@ internal sealed class SessionHub : IClientLinks
 
     private static void Replace(NodeSession older, Incarnation newer)
     {
-        // If the same process has reconnected, its old connection is dead and needs no notice.
+        // If the same process has reconnected, its old connection is dead, so no notification needs to be sent on it.
         older.Close(WebSocketCloseStatus.PolicyViolation, Reasons.Superseded,
             older.Incarnation == newer ? default(ReadOnlyMemory<byte>) : SessionFrames.Of(new ClientMessage.Superseded(newer)));
     }
@@ -396,7 +401,8 @@ internal sealed class SessionHub : IClientLinks
     }
 
     /// <summary>
-    /// Notifies only the nodes that had a task, so that thousands of idle nodes do not receive a message every round.
+    /// Sends the commit notification only to nodes that had a task, so that thousands of idle nodes do not receive a message
+    /// every round.
     /// </summary>
     private void TellOfCommit(int round, byte[] frame)
     {
@@ -409,7 +415,10 @@ internal sealed class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>An older node would reject a receipt with a per-round signature as malformed and end the session.</summary>
+    /// <summary>
+    /// Whether the node can parse the message. An older node would reject a receipt with a per-round signature as malformed,
+    /// and end the session.
+    /// </summary>
     private static bool MayRead(NodeSession session, ClientMessage message) =>
         message is not ClientMessage.Receipted || session.Version >= ProtocolVersion.RoundReceipts;
 

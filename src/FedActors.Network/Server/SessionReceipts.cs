@@ -1,15 +1,17 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Deduplicates the certificates in one session's receipts. They make up most of a receipt and are the same in every round. One
-/// thread reads offers and another writes receipts.
+/// Deduplicates the certificates in one session's receipts. Certificates make up most of a receipt and are the same in every
+/// round. One thread reads the node's update offers and another writes receipts.
 /// </summary>
 internal sealed class SessionReceipts
 {
     private readonly SaidOnce _node = new(), _seed = new();
     private volatile ReceiptSeal? _offered;
 
-    /// <summary>Restores the certificate in an offer if the node omitted it after sending it earlier in the session.</summary>
+    /// <summary>
+    /// Restores the certificate in an UpdateReady message if the node omitted it because it was sent earlier in the session.
+    /// </summary>
     public WireMessage Complete(WireMessage message)
     {
         if (message is not WireMessage.FromNode { Message: AggregatorMessage.UpdateReady { Note.Seal: { } seal } offer } node)

@@ -1,7 +1,7 @@
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// At intervals, ends the connections whose certificates are no longer valid, and drops updates that can no longer count.
+/// Periodically closes connections whose certificates are no longer valid, and discards updates that are too old to be counted.
 /// </summary>
 internal sealed class SessionSweep(SeedServerOptions seed, RefusalLog refusals) : IDisposable
 {

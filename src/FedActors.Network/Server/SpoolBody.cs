@@ -2,7 +2,8 @@ namespace FedActors.Network.Server;
 
 /// <summary>
 /// One update that is being uploaded or is waiting to be added to the sum. Its header is validated on arrival, and its digest
-/// when it is complete. One request writes at a time, and a newer request preempts an older one, whose connection may be dead.
+/// is verified when the upload is complete. One request writes at a time, and a newer request preempts an older one, whose
+/// connection may be dead.
 /// </summary>
 internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest digest, long total, SpoolPlace place, long received)
 {
@@ -16,7 +17,7 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
 
     public ClientId Client => client;
 
-    /// <summary>The task for which the update was uploaded. Other attempts at the same round can use it too.</summary>
+    /// <summary>The task for which the update was uploaded. Other attempts at the same round can also use the update.</summary>
     public TaskKey Key => key;
 
     /// <summary>The SHA-256 of the update's float32 values.</summary>
@@ -123,7 +124,8 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
             return UpdateForm.ProblemOf(flaw, total);
         }
 
-        // Compressed updates stay compressed, because decoding would exceed the memory reserved for them many times over.
+        // Compressed updates stay compressed, because the decoded values would need many times the memory that is reserved for
+        // them.
         float[]? values = place is MemoryPlace && layout is SafetensorsLayout ? Read(source) : null;
         Sha256Digest found = HashOf(source, values);
         if (found != digest)
@@ -219,7 +221,7 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
     }
 }
 
-/// <summary>One request's exclusive access for writing an update. Disposing it admits the next request.</summary>
+/// <summary>One request's exclusive write access to an update. Disposing it lets the next request proceed.</summary>
 internal sealed class WriterTurn(Action interrupt) : IDisposable
 {
     private readonly Lock _lock = new();

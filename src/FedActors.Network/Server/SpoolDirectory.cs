@@ -2,7 +2,7 @@ namespace FedActors.Network.Server;
 
 /// <summary>
 /// The spool files in a run's directory: <c>client-7/DIGEST.ROUND.ATTEMPT.SLOT.BYTES.part</c>, renamed to <c>.update</c> when
-/// complete. The name contains everything that a later process needs to resume.
+/// complete. The file name contains everything that a later process needs to resume the upload.
 /// </summary>
 internal sealed class SpoolDirectory
 {
@@ -30,8 +30,8 @@ internal sealed class SpoolDirectory
     }
 
     /// <summary>
-    /// Returns a run's spool directory and deletes those of other runs. Rounds, attempts and slots restart in each run, so
-    /// another run's update could be mistaken for this run's.
+    /// Returns a run's spool directory and deletes the directories of other runs. Round, attempt and slot numbers restart in
+    /// each run, so another run's update could be mistaken for one from this run.
     /// </summary>
     public static string OfRun(string root, string runId)
     {
@@ -55,7 +55,7 @@ internal sealed class SpoolDirectory
         return Path.Combine(root, name);
     }
 
-    /// <summary>Returns the updates that an earlier process left. Other files are ignored.</summary>
+    /// <summary>Returns the updates that an earlier process left in the directory. Other files are ignored.</summary>
     public IEnumerable<SpoolBody> TakeStock()
     {
         foreach (string directory in Directory.EnumerateDirectories(_root, Prefix + "*"))
@@ -84,7 +84,8 @@ internal sealed class SpoolDirectory
     }
 
     /// <summary>
-    /// Whether a directory belongs to a run, or to a client in the layout of earlier releases. No other directory is deleted.
+    /// Whether a directory is a run's spool, or a client's spool in the layout of earlier releases. Only such directories are
+    /// ever deleted.
     /// </summary>
     private static bool IsSpool(string name) =>
         (name.StartsWith(Run, StringComparison.Ordinal) && name.Length == Run.Length + RunDigits && name[Run.Length..].All(char.IsAsciiHexDigitLower))

@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace FedActors.Network.Server;
 
-/// <summary>The storage for one update's bytes while it is uploaded and waits.</summary>
+/// <summary>The storage for one update's bytes while the update is being uploaded or is waiting to be summed.</summary>
 internal abstract class SpoolPlace
 {
     /// <summary>Writes bytes at an offset. Calls must be sequential and must not overlap.</summary>

@@ -13,7 +13,7 @@ internal sealed class SpoolSpace(ServerLimits limits)
 
     public bool TryTakeDisk(long bytes) => TryTake(ref _disk, bytes, limits.SpoolBytesMax);
 
-    /// <summary>Accounts for a file that is already on disk, even if it exceeds the limit.</summary>
+    /// <summary>Accounts for a file that is already on disk, even if this exceeds the disk limit.</summary>
     public void TakeDisk(long bytes) => Interlocked.Add(ref _disk, bytes);
 
     public void Return(long bytes, bool inMemory) => Interlocked.Add(ref inMemory ? ref _memory : ref _disk, -bytes);

@@ -9,8 +9,8 @@ internal sealed class StoreQuestions(ISeedView view)
 {
     private const int AtOnceMax = 4;
 
-    // The leadership detects a hung store within two seconds, and polling passes that on to waiting requests. The overall
-    // timeout is below the clients' 10 s.
+    // Leader election detects a hung store within two seconds, and waiting requests poll for that status. The overall timeout
+    // is shorter than the clients' 10-second timeout.
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250), AnswerMax = TimeSpan.FromSeconds(8);
 
     // Limits concurrency, so that operator requests cannot flood the store.
@@ -36,8 +36,8 @@ internal sealed class StoreQuestions(ISeedView view)
             cancellation.ThrowIfCancellationRequested();
             if ((StoreAway() ?? Late(Stopwatch.GetElapsedTime(begun) - longer)) is { } problem)
             {
-                // Cancel a query that has not started, so that it cannot run after the refusal. A running query cannot be
-                // cancelled.
+                // Cancel a query that has not started, so that it cannot run after the request has been refused. A running
+                // query cannot be cancelled.
                 await turn.CancelAsync();
                 return (null, problem);
             }
@@ -46,7 +46,7 @@ internal sealed class StoreQuestions(ISeedView view)
         return await asked;
     }
 
-    /// <summary>Returns the start of a sentence that states when the store became unreachable.</summary>
+    /// <summary>Returns a clause, for the start of a message, that states since when the store has been unreachable.</summary>
     public static string Silence(StoreStatus store) => $"The {store.Kind} store has not answered{(store.Since is { } moment ? $" since {moment:u}" : "")}";
 
     public static Problem Unavailable(string detail) => new(503, Reasons.StoreUnavailable, detail, Retryable: true, RetryAfterMilliseconds: 1000);

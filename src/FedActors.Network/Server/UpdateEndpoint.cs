@@ -238,7 +238,8 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
             taken += count;
             if (taken >= TurnBytes)
             {
-                // Yield, because a node that sends as fast as the server reads would hold the thread for its whole body.
+                // Yield, because a node that sends as fast as the server reads would otherwise occupy this thread for the
+                // entire request body.
                 taken = 0;
                 await Task.Yield();
             }

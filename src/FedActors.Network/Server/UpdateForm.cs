@@ -6,7 +6,8 @@ namespace FedActors.Network.Server;
 /// Whether updates are masked or encrypted. They then contain ring elements and a weight instead of the model's tensors.
 /// </param>
 /// <param name="IsEncrypted">
-/// Whether updates are encrypted and can therefore be longer. The sum validates their exact length.
+/// Whether updates are encrypted and can therefore be longer than the model. Their exact length is validated when they are
+/// summed.
 /// </param>
 internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compression, int HeadBytesMax, bool IsMasked = false, bool IsEncrypted = false)
 {
@@ -20,10 +21,12 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
     /// <summary>The number of int64 values in an answer, if the round is a query.</summary>
     public int? AnswerLength { get; private init; }
 
-    // Caches the last header. Nodes of one release always write the same header, so most need no parsing.
+    // Caches the last parsed header. All nodes of one release write the same header, so most headers need no parsing.
     private volatile Seen? _last;
 
-    /// <summary>The maximum file size. An encrypted update is larger than its model, but such models are small.</summary>
+    /// <summary>
+    /// The maximum file size. An encrypted update is larger than its model, but only small models are encrypted.
+    /// </summary>
     public long BytesMax => AnswerLength is { } values ? ((long)values * sizeof(long)) + HeadBytesMax :
         Math.Max(Math.Max((TakesSums ? RegionBody.LengthFor(Shape.Dimension) : Shape.Dimension) * sizeof(float), _plan?.Bytes ?? 0), IsEncrypted ? SecAggSetting.KeyCohortMax * SecAggSetting.SumLengthMax : 0) + HeadBytesMax
         + (IsMasked ? MetricElements * sizeof(float) : 0);
@@ -80,7 +83,7 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
         SafetensorsException refused;
         try
         {
-            // Whether this round allows metrics is checked later, when the update is summed.
+            // Allow room for metrics here. Whether this round permits metrics is checked later, when the update is summed.
             int ring = Shape.Dimension + 1, extra = total > ((long)ring + MetricElements) * sizeof(float) ? MetricElements : 0;
             return IsMasked ? SafetensorsLayout.ReadRing(head, total, ring, IsEncrypted ? int.MaxValue : ring + extra)
                 : _plan is not null ? CodedLayout.Read(head, total, _plan)

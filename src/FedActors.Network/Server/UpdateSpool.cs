@@ -6,8 +6,8 @@ namespace FedActors.Network.Server;
 /// </summary>
 internal sealed class UpdateSpool : IUpdateStore
 {
-    // The maximum number of a client's updates that the aggregator can hold, which exceeds the number of tracked tasks. Any
-    // excess belongs to a previous aggregator and would never be released.
+    // The maximum number of one client's updates that the aggregator can hold; it is larger than the number of tasks tracked
+    // per client. Any further updates must be held by a previous aggregator, which would never release them.
     private const int LentPerClientMax = 16;
 
     private readonly SpoolDirectory _directory;
@@ -52,7 +52,7 @@ internal sealed class UpdateSpool : IUpdateStore
         }
     }
 
-    /// <summary>The required format of updates; null until this seed node has been the leader.</summary>
+    /// <summary>The required format of updates; null until this seed node first becomes the leader.</summary>
     internal UpdateForm? Form
     {
         get => Volatile.Read(ref _form);
@@ -64,7 +64,7 @@ internal sealed class UpdateSpool : IUpdateStore
     }
 
     /// <summary>
-    /// Returns the required format for one client. A region may send the sum of its sites instead of an update.
+    /// Returns the required format for one client. A region may send the sum of its sites' updates instead of a single update.
     /// </summary>
     internal UpdateForm? FormFor(ClientId client) => _regions.ContainsKey(client) ? Volatile.Read(ref _formOfRegions) : Volatile.Read(ref _form);
 
@@ -110,7 +110,7 @@ internal sealed class UpdateSpool : IUpdateStore
 
             lock (_lock)
             {
-                // From now on the update cannot be evicted, but it may already have been removed.
+                // Mark the update as in use so that it cannot be evicted, unless it has already been removed.
                 body.IsLent = !body.IsRemoved;
             }
 
@@ -204,8 +204,9 @@ internal sealed class UpdateSpool : IUpdateStore
     }
 
     /// <summary>
-    /// Evicts the updates that the new one replaces, and the oldest ones beyond the per-client limit. Updates that the
-    /// aggregator is using are kept and not counted, because they may already be acknowledged and would never be resent.
+    /// Evicts the updates that the new update replaces, and the oldest updates beyond the per-client limit. Updates that the
+    /// aggregator is using are kept and do not count towards the limit, because they may already have been acknowledged and
+    /// would never be resent.
     /// </summary>
     private void MakeRoom(List<SpoolBody> own, TaskKey key, Sha256Digest digest)
     {
@@ -276,7 +277,7 @@ internal sealed class UpdateSpool : IUpdateStore
 
             _space.Return(body.Total, inMemory: body.Place is MemoryPlace);
 
-            // An active writer or reader continues with its open handle, but nobody else can find the file.
+            // An active writer or reader can continue with its open handle, but the file can no longer be opened.
             body.Place.Remove(isRead: body.IsLent || body.Source is null);
         }
     }

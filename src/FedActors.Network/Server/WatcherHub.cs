@@ -36,7 +36,7 @@ internal sealed class WatcherHub(ServerLimits limits)
             _open.TryAdd(socket, Peer.Of(context).Identity.Name);
             if (_isClosed)
             {
-                // This standby connected while the others were being notified of the shutdown.
+                // This standby connected while the other standbys were being notified of the shutdown, so notify it too.
                 Close();
             }
 
@@ -85,7 +85,7 @@ internal sealed class WatcherHub(ServerLimits limits)
         }
         catch (Exception error) when (error is WebSocketException or OperationCanceledException or IOException)
         {
-            // The other seed node is gone. It reconnects when it is back.
+            // The other seed node has disconnected. It reconnects when it is available again.
             socket.Abort();
         }
     }

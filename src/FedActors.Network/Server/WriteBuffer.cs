@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Buffers writes of a large update, because TLS delivers 16 KiB at a time and writing eight times as much takes little longer.
-/// The buffer is flushed after a short idle time and when the request ends.
+/// Buffers the writes of a large update. TLS delivers 16 KiB at a time, and a write of eight times that size takes only
+/// slightly longer. The buffer is flushed after a short idle time and when the request ends.
 /// </summary>
 internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider time) : IDisposable
 {
@@ -71,8 +71,8 @@ internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider 
     }
 
     /// <summary>
-    /// Adds the next bytes. A small update and a large update's header are written immediately, so that the header is validated
-    /// early.
+    /// Adds the next bytes. Small updates, and the header of a large update, are written immediately, so that the header is
+    /// validated early.
     /// </summary>
     public Problem? Add(in ReadOnlySequence<byte> bytes)
     {
@@ -119,7 +119,8 @@ internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider 
         }
         catch (IOException)
         {
-            // The request has already failed for another reason, which is reported. The node will query the offset and resume.
+            // Ignore the write error, because the request has already failed and that failure is reported. The node will query
+            // the offset and resume.
             _length = 0;
         }
 

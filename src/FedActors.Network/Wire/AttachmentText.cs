@@ -6,7 +6,8 @@ namespace FedActors.Network.Wire;
 internal static class AttachmentText
 {
     /// <summary>
-    /// Returns the message's list, which is identified by reference during its stage, or null if the message has none.
+    /// Returns the list that the message carries, or null if it has none. The same list instance is used throughout a protocol
+    /// stage, so lists can be compared by reference.
     /// </summary>
     public static object? ListOf(SecAggAsk ask) => ask switch
     {

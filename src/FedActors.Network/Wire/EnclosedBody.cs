@@ -1,8 +1,8 @@
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// A small body that is sent inline to save a request: a model with its task, or an update with its offer. It is only an
-/// optimisation: if it is missing or invalid, the body is transferred separately.
+/// A small payload that is sent inline to save a request: a model with its task, or an update with its UpdateReady message.
+/// This is only an optimisation: if the payload is missing or invalid, it is transferred separately.
 /// </summary>
 /// <param name="file">The bytes of a safetensors file, which must not be modified afterwards.</param>
 internal sealed class EnclosedBody(ReadOnlyMemory<byte> file) : IEquatable<EnclosedBody>

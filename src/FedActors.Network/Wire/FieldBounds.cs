@@ -6,8 +6,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// The constraints on one field. By default, integers are non-negative, other numbers are finite, and strings have the length
-/// limit of names. For a list, the range and string length apply to its elements.
+/// The constraints on one field. By default, integers must be non-negative, other numbers must be finite, and strings have the
+/// same length limit as names. For a list, the range and string length apply to its elements.
 /// </summary>
 internal sealed class FieldBounds
 {

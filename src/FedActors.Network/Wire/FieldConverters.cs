@@ -40,7 +40,8 @@ internal static class FieldConverters
         : throw new WireException(Reasons.Malformed, $"\"{field.Name}\" is {value}; only finite numbers can be sent.");
 
     /// <summary>
-    /// Digests cover the value's bits, so a number that is not exactly a float32 could differ between the two sides.
+    /// Rejects a number that is not exactly representable as float32. Digests are computed over the value's bits, which could
+    /// otherwise differ between the two sides.
     /// </summary>
     private static float Single(ref Utf8JsonReader json, FieldBounds field) =>
         field.Finite(ref json) is var value && (float)value == value ? (float)value : throw field.Refused("a number that float32 holds exactly");

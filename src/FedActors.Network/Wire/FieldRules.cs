@@ -11,7 +11,7 @@ namespace FedActors.Network.Wire;
 /// </summary>
 internal static class FieldRules
 {
-    // Half precision as the first release encoded it, which nodes of that release still expect.
+    // The half-precision setting in the first release's encoding, which nodes of that release still expect.
     private static UpdateCompression Half { get; } = UpdateCompression.None with { Values = ValueCode.Float16 };
 
     public static void Apply(JsonTypeInfo type)
@@ -38,7 +38,8 @@ internal static class FieldRules
         {
             JsonPropertyInfo first = type.CreateJsonPropertyInfo(typeof(string), "type");
             first.Get = _ => kind;
-            // For a record without fields, the serializer detects a duplicate "type" only if the property has a setter.
+            // In a record with no other fields, the serializer detects a duplicate "type" field only if that property has a
+            // setter.
             first.Set = type.Properties.Count == 0 ? (_, _) => { } : null;
             type.Properties.Insert(0, first);
         }

@@ -1,14 +1,14 @@
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// The stream under a WebSocket, which batches frames that are known to be followed by others. A batch needs one TLS record,
-/// one system call and one wake-up of the peer, instead of one for each frame. It serves one WebSocket, which writes one frame
-/// at a time.
+/// The stream underlying a WebSocket. It buffers a frame if more frames are known to follow. A batch needs one TLS record, one
+/// system call and one wake-up of the peer, instead of one for each frame. An instance serves one WebSocket, which writes one
+/// frame at a time.
 /// </summary>
 /// <param name="inner">The underlying connection; disposed with this instance.</param>
 internal class FrameBatch(Stream inner) : Stream
 {
-    // Beyond this size, copying costs more than the system call that it saves.
+    // The maximum size of a batch. Beyond this size, copying costs more than the system call that it saves.
     private const int HeldMax = 1 << 14;
 
     private byte[] _held = [];
@@ -83,7 +83,7 @@ internal class FrameBatch(Stream inner) : Stream
         _count += frame.Length;
     }
 
-    /// <summary>Writes the batch and returns the buffer to the pool, so that idle sessions hold none.</summary>
+    /// <summary>Writes the batch and returns the buffer to the pool, so that idle sessions hold no buffer.</summary>
     private async ValueTask WriteHeld(CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> frames = _held.AsMemory(0, _count);

@@ -49,7 +49,10 @@ internal sealed record RevealSharesFrame(
         this, Task, new SecAggAsk.Reveal(new UnmaskRequest(Context, Alive, Dropped, SignedEntry.Signatures(Signatures, Context), Sum)), Signatures is not null, Letter);
 }
 
-/// <summary>The wire forms of a node's secure aggregation replies. The sender is the task's slot and is not repeated.</summary>
+/// <summary>
+/// The wire forms of a node's secure aggregation replies. The task's slot identifies the sender, so the replies have no sender
+/// field.
+/// </summary>
 internal static class SecuredFrames
 {
     public static object Of(AggregatorMessage.Secured message) => message.Reply switch

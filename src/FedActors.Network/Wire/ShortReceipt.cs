@@ -3,8 +3,11 @@ using System.ComponentModel;
 
 namespace FedActors.Network.Wire;
 
-/// <summary>The parts of a countersigned receipt that a node does not already have from its offer in the same session.</summary>
-/// <param name="Nonce">The nonce of the offer's seal, which identifies the offer.</param>
+/// <summary>
+/// The parts of a countersigned receipt that the node does not already have. The node sent the other parts when it offered its
+/// update in the same session.
+/// </summary>
+/// <param name="Nonce">The nonce that the node included when it signed its update offer. It identifies the offer.</param>
 /// <param name="Record">The hash of the round's record.</param>
 /// <param name="Index">The receipt's index among the round's receipts.</param>
 /// <param name="Path">The Merkle proof: the concatenated digests from the receipt to the root.</param>
@@ -53,7 +56,9 @@ internal sealed class SaidOnce
 {
     private byte[]? _last;
 
-    /// <summary>Returns the bytes to send: the certificate, or an empty array if it was the last one sent.</summary>
+    /// <summary>
+    /// Returns the bytes to send: the certificate, or an empty array if the same certificate was sent last time.
+    /// </summary>
     public byte[] Say(byte[] certificate)
     {
         if (_last is not null && certificate.AsSpan().SequenceEqual(_last))
@@ -64,7 +69,9 @@ internal sealed class SaidOnce
         return _last = certificate;
     }
 
-    /// <summary>Returns the certificate that the peer sent, or its previous one if it sent none.</summary>
+    /// <summary>
+    /// Returns the certificate that the peer sent, or the peer's previous certificate if it sent none this time.
+    /// </summary>
     /// <exception cref="WireException">The peer has not sent any certificate yet.</exception>
     public byte[] Hear(byte[] said) => said.Length > 0 ? _last = said
         : _last ?? throw new WireException(Reasons.Malformed, "the session's first receipt has no certificate.");

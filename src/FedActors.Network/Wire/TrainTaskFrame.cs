@@ -105,9 +105,11 @@ internal sealed record MaskedTerms(
 /// <param name="RoundWeightMax">
 /// The bound on the total weight of all sites in the round, including those of other regions.
 /// </param>
-/// <param name="Exponent">The scale exponent s: one ring unit is 2^-s.</param>
+/// <param name="Exponent">The fixed-point scale exponent s: the integer 1 in the sum represents the value 2^-s.</param>
 /// <param name="Numbers">The number of additional values that accompany the model.</param>
-/// <param name="NumberMax">The bound on the magnitude of those values; 0 if there are none.</param>
+/// <param name="NumberMax">
+/// The bound on the magnitude of the additional values that accompany the model; 0 if there are none.
+/// </param>
 internal sealed record RegionTerms(
     [property: Range(1, long.MaxValue)] long ExamplesMax,
     [property: Range(1, long.MaxValue)] long WeightMax,

@@ -9,8 +9,8 @@ internal sealed record UpdateReadyFrame(TaskKey Task, UpdateNote Note, [property
 }
 
 /// <summary>
-/// The wire form of <see cref="ClientMessage.Receipted"/>. The receipt is sent as the bytes of its file, so that it has a
-/// single format.
+/// The wire form of <see cref="ClientMessage.Receipted"/>. The receipt is sent in its file format, so that only one receipt
+/// format exists.
 /// </summary>
 internal sealed record ReceiptFrame([property: Length(1, ReceiptJson.BytesMax)] byte[] Receipt) : IFrame
 {

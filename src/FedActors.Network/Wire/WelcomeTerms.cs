@@ -44,12 +44,15 @@ internal sealed record WelcomeTerms
     public required string UpdateDtype { get; init; }
 
     /// <summary>
-    /// The maximum size in bytes of an update that is sent inline with its offer; 0 if inline updates are not allowed.
+    /// The maximum size in bytes of an update that is sent inline with its UpdateReady message; 0 if inline updates are not
+    /// allowed.
     /// </summary>
     [DefaultValue(0)]
     public int EnclosedBytesMax { get; init; }
 
-    /// <summary>The additional channel that the seed node accepted from those the node offered; null for none.</summary>
+    /// <summary>
+    /// The additional channel that the seed node selected from the node's list of supported channels; null for none.
+    /// </summary>
     public string? Channel { get; init; }
 
     /// <summary>
@@ -57,11 +60,12 @@ internal sealed record WelcomeTerms
     /// </summary>
     public Sha256Digest? Rest { get; init; }
 
-    /// <summary>The digest of the integer and constant buffers; null if the first model records none.</summary>
+    /// <summary>The digest of the model's integer and constant buffers; null if the initial model records none.</summary>
     public Sha256Digest? Kept { get; init; }
 
     /// <summary>
-    /// The properties of a built-in model that its tensors do not show, such as its activation function; null for other models.
+    /// The properties of a built-in model that cannot be inferred from its tensors, such as its activation function; null for
+    /// other models.
     /// </summary>
     public string? Design { get; init; }
 
@@ -70,10 +74,15 @@ internal sealed record WelcomeTerms
     /// </summary>
     public Sha256Digest? Description { get; init; }
 
-    /// <summary>Replaces <see cref="Tensors"/> if they do not fit in a message; otherwise null.</summary>
+    /// <summary>
+    /// A summary that is sent instead of <see cref="Tensors"/> if the tensor list does not fit in a message; otherwise null.
+    /// </summary>
     public ShapeOutline? Outline { get; init; }
 
-    /// <summary>Returns these terms with the model's tensors, or with their outline if they do not fit.</summary>
+    /// <summary>
+    /// Returns a copy of these terms that lists the model's tensors, or that summarises them if the list does not fit in a
+    /// message.
+    /// </summary>
     public WelcomeTerms Describing(ModelShape shape, Strategy strategy)
     {
         // Reserves space for the fields that are set per node.
@@ -87,7 +96,9 @@ internal sealed record WelcomeTerms
     }
 }
 
-/// <summary>A summary from which a node can derive the run's tensors from its own model and verify them.</summary>
+/// <summary>
+/// A summary of the run's tensors. A node combines it with its own model to reconstruct the tensor list and verify it.
+/// </summary>
 /// <param name="Digest">The digest of all tensors, including the strategy's.</param>
 /// <param name="Vectors">The names of the vectors that the strategy shares in addition to the model.</param>
 /// <param name="Numbers">The names of the scalars that the strategy shares.</param>

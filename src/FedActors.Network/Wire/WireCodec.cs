@@ -17,7 +17,9 @@ internal static class WireCodec
     }
 
     /// <summary>Reads one message.</summary>
-    /// <param name="from">The sender. A message type of the other side is rejected as unknown.</param>
+    /// <param name="from">
+    /// The side that sent the message. A message type that only the other side may send is rejected as unknown.
+    /// </param>
     public static WireMessage Read(ReadOnlySpan<byte> utf8, WireSide from)
     {
         if (utf8.Length > WireLimits.MessageBytesMax)

@@ -55,7 +55,8 @@ internal static partial class WireJson
     }
 
     /// <summary>
-    /// Builds the error for malformed JSON. The serializer wraps its reader's exceptions; its own exceptions name the field.
+    /// Builds the error for malformed JSON. The serializer wraps exceptions thrown by the JSON reader, whereas the serializer's
+    /// own exceptions name the field.
     /// </summary>
     public static WireException Malformed(Exception error, string what) => new(Reasons.Malformed, $"{what}: " + (error.InnerException ?? error) switch
     {

@@ -18,7 +18,7 @@ internal static class WireLimits
     public const int TensorsMax = 4096;
     public const int DimensionsMax = 16;
 
-    /// <summary>The maximum number of shared vectors, and of shared scalars, in a model's outline.</summary>
+    /// <summary>The maximum number of shared vectors, and of shared scalars, in the summary of a model's tensors.</summary>
     public const int SharedMax = 64;
 
     /// <summary>The largest cohort for secure aggregation. Its keys and certificates always fit in one attachment.</summary>

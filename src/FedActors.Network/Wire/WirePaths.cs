@@ -34,7 +34,9 @@ internal static class WirePaths
     /// <summary>The header with an update's total length in bytes.</summary>
     public const string UploadLength = "Upload-Length";
 
-    /// <summary>The header that makes the upload of a query's answer also serve as its offer, which saves a round trip.</summary>
+    /// <summary>
+    /// The header that makes the upload of a query's answer also act as the UpdateReady message, which saves a round trip.
+    /// </summary>
     public const string UploadOffers = "Upload-Offers";
 
     /// <summary>The header with which a node accepts a delta from the model that it already has (RFC 3229).</summary>
@@ -46,7 +48,7 @@ internal static class WirePaths
     /// <summary>The header that names a delta's base model (RFC 3229).</summary>
     public const string StepBase = "Delta-Base";
 
-    /// <summary>The name of the delta encoding in those headers.</summary>
+    /// <summary>The name of the delta encoding in the A-IM and IM headers.</summary>
     public const string StepName = "fedactors-step";
 
     /// <summary>

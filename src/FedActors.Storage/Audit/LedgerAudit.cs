@@ -1,12 +1,13 @@
 namespace FedActors.Storage.Audit;
 
 /// <summary>
-/// Verifies that every private round was charged. Each round must have its own ledger entry with the run's configured noise,
-/// and its epsilon must match the cost of all entries up to and including that entry.
+/// Verifies that every round with differential privacy was charged to the privacy ledger. Each round must have its own ledger
+/// entry with the run's configured noise, and the round's epsilon must match the cost of all entries up to and including that
+/// entry.
 /// </summary>
 /// <param name="notes">Collects the findings.</param>
 /// <param name="optionsOf">
-/// Returns a run's settings in an epoch, or null if they are unknown. The delegate itself is null if settings cannot be read.
+/// Returns a run's settings in an epoch, or null if they are unknown. Pass null if settings cannot be read at all.
 /// </param>
 internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<string, Epoch, RunOptions?>? optionsOf)
 {
@@ -64,8 +65,8 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
     }
 
     /// <summary>
-    /// Compares a charge with the run's privacy settings. The noise and the sampling rate are checked on the ledger entries
-    /// instead, because some entries have no round.
+    /// Compares a round's privacy charge with the run's privacy settings. The noise and the sampling rate are checked on the
+    /// ledger entries instead, because some entries belong to no committed round.
     /// </summary>
     private void CheckPromise(RoundRecord record, PrivacyCharge charge, RunOptions options)
     {
@@ -97,7 +98,7 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
     {
         if (!_ledgers.TryGetValue(population, out IReadOnlyList<PrivacyDraw>? draws))
         {
-            // The lease holder is irrelevant for reading.
+            // Any holder name will do, because reading the ledger does not require the lease.
             _ledgers[population] = draws = store.OpenLedger(new SeedIncarnation("audit", Guid.Empty)).Read(population);
             for (int i = 0; i < draws.Count; i++)
             {
@@ -116,8 +117,8 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
     }
 
     /// <summary>
-    /// Compares every entry with the settings of the run that wrote it. Entries of failed attempts are included, because they
-    /// count towards all later charges.
+    /// Compares every ledger entry with the settings of the run that wrote it. Entries of failed attempts are included, because
+    /// they count towards all later privacy charges.
     /// </summary>
     private void CheckEntries(string population, IReadOnlyList<PrivacyDraw> draws)
     {

@@ -9,7 +9,8 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
     // A round sums the norm in blocks and the audit sums it in one pass, so the float64 results can differ slightly.
     private const double NormTolerance = 1e-9;
 
-    // A run that continues during the audit deletes its older models, so the check is retried with the newer record.
+    // The maximum number of attempts. A run that is still active during the audit deletes its older models, so the check is
+    // retried with the run's newer record.
     private const int LooksMax = 10;
 
     private readonly HashSet<Sha256Digest> _stored = [.. store.ListBlobs()];

@@ -1,9 +1,9 @@
 namespace FedActors.Storage.Audit;
 
-/// <summary>Verifies the rounds of one run in order, each by itself and against the preceding rounds.</summary>
+/// <summary>Verifies the rounds of one run in order. Each round is checked on its own and against the preceding rounds.</summary>
 internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnlyDictionary<long, LeaseTerm> terms, AuditNotes notes)
 {
-    // No setting allows an update that is more than this many rounds old to be counted.
+    // The number of earlier rounds to remember. No setting allows an update older than this to be counted.
     private const int RoundsInMind = 1000;
 
     private readonly Queue<HashSet<(RoundNumber Round, ClientId Client)>> _counted = new();
@@ -93,7 +93,7 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
         }
     }
 
-    /// <summary>A computation is exact only if the same sites have answered each of its queries.</summary>
+    /// <summary>Checks that the same sites answered every query, because a computation is exact only in that case.</summary>
     private void CheckAnswers(RoundRecord record)
     {
         if (record.Strategy != QueryBlob.RecordKind)

@@ -102,7 +102,7 @@ internal sealed class BlobCache : IDisposable
             }
             catch (FileNotFoundException) when (attempt < OpeningsMax)
             {
-                // The copy was evicted by more recently used blobs.
+                // The cached copy was evicted to make room for more recently used blobs, so try again.
                 continue;
             }
         }

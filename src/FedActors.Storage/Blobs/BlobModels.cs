@@ -1,12 +1,12 @@
 namespace FedActors.Storage.Blobs;
 
 /// <summary>
-/// Stores a run's models as safetensors blobs, keeping the first and the last few. Models are written directly from memory
-/// without a copy and are not cached. Thread-safe.
+/// Stores a run's models as safetensors blobs, and retains the initial model and the most recent ones. Models are written
+/// directly from memory without a copy and are not cached. Thread-safe.
 /// </summary>
 internal sealed class BlobModels : IModelStore
 {
-    /// <summary>The default number of committed models to keep in addition to the first.</summary>
+    /// <summary>The default number of committed models to keep in addition to the initial model.</summary>
     public const int KeptMaxDefault = 8;
     private const int OpeningsMax = 3;
 
@@ -17,7 +17,7 @@ internal sealed class BlobModels : IModelStore
 
     /// <summary>Creates the model store for a new run.</summary>
     /// <param name="shape">The tensors of every model.</param>
-    /// <param name="keptMax">The number of committed models to keep in addition to the first; at least 2.</param>
+    /// <param name="keptMax">The number of committed models to keep in addition to the initial model; at least 2.</param>
     public BlobModels(IBlobStore blobs, ModelShape shape, int keptMax = KeptMaxDefault)
         : this(blobs, shape, new RecentModels(keptMax))
     {
@@ -78,7 +78,8 @@ internal sealed class BlobModels : IModelStore
     }
 
     /// <summary>
-    /// Opens a blob's file. Retries if the file is evicted from the cache first, because the store may still have the blob.
+    /// Opens a blob's file. Retries if the file is evicted from the cache before it can be opened, because the store may still
+    /// have the blob.
     /// </summary>
     private FileStream? Open(Sha256Digest digest)
     {

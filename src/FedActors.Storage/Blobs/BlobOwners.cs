@@ -3,8 +3,9 @@ using System.Collections.Concurrent;
 namespace FedActors.Storage.Blobs;
 
 /// <summary>
-/// Tracks the owners of each blob during one leadership term. The store alone cannot show what may be deleted, because runs
-/// with equal settings produce identical models, and a model is stored before a record references it. Thread-safe.
+/// Tracks the owners of each blob during one leadership term. The store's records are not enough to decide which blobs may be
+/// deleted, because runs with equal settings produce identical models, and a model is stored before a record references it.
+/// Thread-safe.
 /// </summary>
 internal sealed class BlobOwners
 {
@@ -35,7 +36,7 @@ internal sealed class BlobOwners
     /// <param name="owner">The owner; null to delete the blob only if it is unclaimed.</param>
     public void Release(string? owner, Sha256Digest digest, IBlobStore blobs)
     {
-        // A concurrent claim waits for this lock and then stores the blob again.
+        // If another owner claims the blob concurrently, it waits for this lock and then stores the blob again.
         lock (_turns.Of(digest))
         {
             if (_owners.TryGetValue(digest, out HashSet<string>? owners) && owners.Any(other => other != owner))

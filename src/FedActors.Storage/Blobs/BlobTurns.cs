@@ -1,8 +1,8 @@
 namespace FedActors.Storage.Blobs;
 
 /// <summary>
-/// Striped per-blob locks, so that concurrent requests for a missing blob cause only one read. Another blob is blocked only if
-/// it shares the stripe, which has a probability of about one in a thousand.
+/// Striped per-blob locks, so that concurrent requests for a missing blob cause only one read. Two different blobs block each
+/// other only if they share a stripe, which has a probability of about one in a thousand.
 /// </summary>
 internal sealed class BlobTurns
 {

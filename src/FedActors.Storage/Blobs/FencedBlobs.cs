@@ -1,9 +1,9 @@
 namespace FedActors.Storage.Blobs;
 
 /// <summary>
-/// One leader's view of the blobs, in which deletes are fenced by epoch. Without fencing, a paused aggregator could mistake a
-/// model that its successor has committed for a failed attempt's model and delete it. Writes need no fencing, because blobs are
-/// content-addressed.
+/// One leader's view of the blobs, in which deletes are fenced by epoch. Without fencing, an aggregator that resumes after a
+/// pause could delete a model that its successor has committed, mistaking it for the model of a failed attempt. Writes need no
+/// fencing, because blobs are content-addressed.
 /// </summary>
 internal sealed class FencedBlobs(IBlobStore blobs, Func<Sha256Digest, bool> delete) : IBlobStore
 {

@@ -7,8 +7,8 @@ namespace FedActors.Storage.Blobs;
 /// </summary>
 /// <remarks>
 /// After a failed flush, the operating system may mark unwritten pages as clean (PostgreSQL's "fsyncgate"), so the file is
-/// abandoned instead of flushed again. If the disk was full, a retry writes a new file. After any other failure, nothing is
-/// stored until a restart.
+/// abandoned instead of flushed again. If the disk was full, a retry writes a new file. After any other failure, all writes are
+/// refused until the process restarts.
 /// </remarks>
 internal sealed class FileBlobs : IBlobStore
 {
@@ -164,7 +164,8 @@ internal sealed class FileBlobs : IBlobStore
         }
         catch (Exception error) when (error is not StoreException and (IOException or UnauthorizedAccessException))
         {
-            // Hide the temporary file name. It changes on every try, which would make the same failure look new each time.
+            // Replace the temporary file's name in the message. That name changes on every attempt, which would make a repeated
+            // failure look like a new one.
             string what = error.Message.Replace(part, path, StringComparison.Ordinal);
             throw new StoreException(_directory, doing, $"{what} Free space or repair the disk; the write will be retried with "
                 + "a new file.", error);
@@ -183,7 +184,9 @@ internal sealed class FileBlobs : IBlobStore
         return true;
     }
 
-    /// <summary>Flushes to disk. After any failure other than a full disk, nothing more is stored until a restart.</summary>
+    /// <summary>
+    /// Flushes to disk. After any failure other than a full disk, all writes are refused until the process restarts.
+    /// </summary>
     private void Flush(string doing, Action flush, bool isName = false)
     {
         if (_flush != BlobFlush.ToDisk)
@@ -197,7 +200,7 @@ internal sealed class FileBlobs : IBlobStore
         }
         catch (IOException error) when (isName || !DiskRoom.IsUsedUp(error))
         {
-            // After a failed flush, a file can be abandoned and written again, but the directory cannot.
+            // Mark the disk as failed. After a failed flush, a file can be abandoned and written again, but a directory cannot.
             throw new StoreException(_directory, doing, _health.Fail(error.Message.TrimEnd('.')), error);
         }
     }

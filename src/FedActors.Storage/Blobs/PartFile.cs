@@ -8,8 +8,7 @@ internal sealed class PartFile : Stream
     // Writeback to disk is started after each range of this many bytes.
     private const long StretchBytes = 1 << 23;
 
-    // The size of each written piece. It is small enough that a piece is still in the CPU cache when it is written after
-    // hashing.
+    // The size of each write. It is small enough that the data is still in the CPU cache when it is written after being hashed.
     private const int PieceBytes = 1 << 18;
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

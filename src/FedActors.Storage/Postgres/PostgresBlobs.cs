@@ -45,8 +45,8 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
     }
 
     /// <summary>
-    /// Deletes a blob if the holder still has the lease in that epoch, checked in the same statement. The commit is
-    /// asynchronous: if a crash restores the blob, the next leader deletes it.
+    /// Deletes a blob if the holder still has the lease in the given epoch; the same statement checks the lease. The commit is
+    /// asynchronous: if a database crash undoes the deletion, the next leader deletes the blob.
     /// </summary>
     public bool DeleteAs(Sha256Digest digest, SeedIncarnation holder, Epoch epoch)
     {

@@ -116,8 +116,8 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
             }
             catch (NpgsqlException error)
             {
-                // A demoted primary still responds, so reconnect to reach the new one. The lease never reuses a connection that
-                // has failed.
+                // A demoted primary still responds, so reconnect to reach the new primary. The lease's connection is never
+                // reused after a failure.
                 if (pool == _lease || error.SqlState == PostgresErrorCodes.ReadOnlySqlTransaction)
                 {
                     pool.Clear();
@@ -159,8 +159,8 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
             // TLS protects the connection. Negotiating Kerberos first can hang indefinitely if no server responds.
             GssEncryptionMode = GssEncryptionMode.Disable,
 
-            // Server-side timeouts keep a paused or vanished client from holding a lock that a failover needs. The statements
-            // require read committed isolation, regardless of the database's default.
+            // Server-side timeouts prevent a paused or disconnected client from holding a lock that a failover needs. The
+            // statements require the read committed isolation level, regardless of the database's default.
             Options = string.Create(
                 CultureInfo.InvariantCulture,
                 $"-c statement_timeout={commandSeconds * 1000} -c lock_timeout={lockMilliseconds} -c idle_in_transaction_session_timeout={idleMilliseconds} -c tcp_user_timeout={Math.Max(2, commandSeconds) * 1000} -c synchronous_commit=on -c default_transaction_isolation=read\\ committed"),

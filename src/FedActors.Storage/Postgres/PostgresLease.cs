@@ -9,9 +9,10 @@ namespace FedActors.Storage.Postgres;
 /// </summary>
 internal sealed class PostgresLease(PostgresDatabase database) : ILeaseStore
 {
-    // The holder's claim on an unexpired lease is a renewal and keeps the epoch, unless it overrides that epoch. Any other
-    // successful claim gets an epoch above the highest ever used, so a manually reset epoch is never reused. The term is
-    // recorded in the same transaction, and its primary key prevents two holders per epoch.
+    // If the current holder claims an unexpired lease, the claim is a renewal and keeps the epoch, unless the claim explicitly
+    // overrides that epoch. Any other successful claim gets an epoch above the highest ever used, so an epoch is never reused
+    // even after a manual reset. The leadership term is recorded in the same transaction, and the primary key of the terms
+    // table prevents two holders in one epoch.
     private const string ClaimStatement = """
         with top as (
             select greatest(coalesce((select max(epoch) from terms), 0), coalesce((select max(epoch) from rounds), 0)) as epoch),

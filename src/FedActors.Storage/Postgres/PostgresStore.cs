@@ -99,7 +99,7 @@ internal sealed class PostgresStore : FederationStore
     private void RequireTables(SqlSession session, string schema)
     {
         string[] missing = [.. Tables.Where(table => !HasTable(session, schema, table))];
-        // A store from an earlier release lacks only the tables added since. Create them empty.
+        // A store from an earlier release lacks only the tables that were added later. Create them as empty tables.
         bool isEarlier = missing.All(LaterTables.Contains);
         if (missing.Length > 0 && isEarlier && !_options.ReadOnly)
         {

@@ -23,8 +23,8 @@ internal interface ISqlDatabase
     TResult Together<TResult>(string doing, Func<SqlSession, TResult> work);
 
     /// <summary>
-    /// Writes without waiting for the disk. The changes become durable with the next write; a crash before then loses both
-    /// writes.
+    /// Writes without waiting for a flush to disk. The changes become durable together with the next write; a crash before that
+    /// write completes loses both.
     /// </summary>
     /// <param name="work">
     /// Returns the number of changed rows. Its last statement must include <see cref="SqlDialect.NotAwaited"/> as a condition.
@@ -59,7 +59,7 @@ internal abstract class SqlSession
     }
 }
 
-/// <summary>SQL fragments that only a multi-user database needs.</summary>
+/// <summary>SQL fragments that PostgreSQL needs for concurrent access and SQLite does not.</summary>
 /// <param name="ForShare">Takes a shared lock on the selected rows until the transaction commits.</param>
 /// <param name="ForUpdate">Takes an exclusive lock on the selected rows.</param>
 /// <param name="NotAwaited">An always-true condition that makes the commit asynchronous.</param>

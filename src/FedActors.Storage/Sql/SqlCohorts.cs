@@ -2,8 +2,8 @@ namespace FedActors.Storage.Sql;
 
 /// <summary>
 /// Stores the fixed cohorts of analysis runs, as text that the seed node formats. The cohorts are kept in the key-value table,
-/// which also exists in stores from earlier releases. The key includes the configuration, because the settings of a run without
-/// a committed round can be corrected.
+/// which also exists in stores from earlier releases. The key includes the configuration digest, because a run's settings can
+/// still be corrected until its first round is committed.
 /// </summary>
 internal sealed class SqlCohorts(ISqlDatabase database)
 {

@@ -3,8 +3,8 @@ using System.Data.Common;
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// The journal of committed rounds. Appends are made on behalf of one lease holder. A commit is a single statement that locks
-/// the lease row, so it waits for a concurrent failover and is then fenced.
+/// The journal of committed rounds. Records are appended on behalf of one lease holder. A commit is a single statement that
+/// locks the lease row, so during a failover it waits for the failover to finish and is then rejected (fenced).
 /// </summary>
 internal sealed class SqlJournal(ISqlDatabase database, StoreMemory memory, SeedIncarnation holder) : IRoundJournal
 {
@@ -38,7 +38,8 @@ internal sealed class SqlJournal(ISqlDatabase database, StoreMemory memory, Seed
                 _append, record.RunId, record.Round.Value, record.Epoch.Value, holder.ToString(), hash, record.Previous, json, default(Sha256Digest),
                 record.Privacy?.LedgerVersion ?? 0, record.Privacy?.Population ?? "", record.Attempt);
 
-            // If no row was added, either this record was already committed and the response was lost, or the writer is fenced.
+            // If no row was added, either this record was already committed and the response was lost, or the writer has lost
+            // the lease.
             return added > 0 || session.Scalar("select 1 from rounds where run_id = $1 and round = $2 and hash = $3", record.RunId, record.Round.Value, hash) is not null
                 ? CommitOutcome.Committed
                 : CommitOutcome.Fenced;

@@ -1,8 +1,8 @@
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// Stores the receipts of committed rounds, keyed by their Merkle root so that writes need no fencing. They are written
-/// asynchronously before the record that references them, so a round waits for the disk only once.
+/// Stores the receipts of committed rounds, keyed by their Merkle root so that writes need no fencing. Receipts are written
+/// without a flush, before the record that references them, so a round waits for only one flush to disk.
 /// </summary>
 internal sealed class SqlReceipts(ISqlDatabase database) : IReceiptStore
 {

@@ -68,9 +68,9 @@ internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
 }
 
 /// <summary>
-/// The keys under which the <c>store</c> table keeps a run's settings from before a correction:
-/// <c>earlier-settings:EPOCH:RUN</c>, with a 19-digit epoch. A dedicated table would be missing in stores from earlier
-/// releases.
+/// The keys under which the <c>store</c> table keeps the settings that a run had before they were corrected:
+/// <c>earlier-settings:EPOCH:RUN</c>, with a 19-digit epoch. A dedicated table is not used, because stores from earlier
+/// releases would lack it.
 /// </summary>
 internal static class EarlierKeys
 {

@@ -56,8 +56,8 @@ internal static class ScoresEntry
     public static string KeyOf(string runId, ClientId client) => string.Create(CultureInfo.InvariantCulture, $"{KeyOf(runId)}{client.Value}");
 
     /// <summary>
-    /// Writes the classes, outputs and sums, followed by the detail, the rows and the named metrics. Earlier releases treat an
-    /// entry with more than three space-separated fields as having no scores.
+    /// Writes the scores' class count, output count and sums, followed by their level of detail, the row count and the named
+    /// metrics. Earlier releases treat an entry with more than three space-separated fields as having no scores.
     /// </summary>
     public static string Write(CentreReport report) => (report.Scores is { } scores
         ? string.Create(CultureInfo.InvariantCulture, $"{scores.Classes} {scores.Outputs} {scores.Sums} ;{scores.Detail};{report.Rows}")

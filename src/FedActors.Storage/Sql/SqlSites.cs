@@ -36,7 +36,9 @@ internal sealed class SqlSites(ISqlDatabase database) : ISiteRegistry
 /// <summary>The rules that every site registry enforces.</summary>
 internal static class SiteRules
 {
-    /// <summary>The number of incarnations remembered per site. An older process would be treated as a new one.</summary>
+    /// <summary>
+    /// The number of incarnations remembered per site. A process older than these would be treated as a new one.
+    /// </summary>
     public const int LivesMax = 1_000;
 
     /// <summary>Rejects a site whose name or number belongs to another site.</summary>

@@ -1,9 +1,9 @@
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// The latest journal position that this process has seen for each run. It detects a database that was restored from an old
-/// backup or failed over to a lagging replica, where continuing would silently fork the run. The leadership code checks epochs
-/// separately.
+/// The latest journal position that this process has seen for each run. It is used to detect a database that was restored from
+/// an old backup or failed over to a lagging replica, because continuing would silently fork the run. The leadership code
+/// checks epochs separately.
 /// </summary>
 internal sealed class StoreMemory(string store)
 {
@@ -14,8 +14,8 @@ internal sealed class StoreMemory(string store)
     private readonly Dictionary<string, (int Round, Sha256Digest Hash)> _rounds = [];
 
     /// <summary>
-    /// Reads a run's last committed round and compares it with the position known before the read. The read is not required to
-    /// see commits that are made while it runs.
+    /// Reads a run's last committed round and compares it with the position that was known before the read. The read may miss
+    /// commits that are made while it is running.
     /// </summary>
     /// <param name="read">Reads the last round, or returns null if the run has none.</param>
     /// <exception cref="MalformedInputException">The database is behind the position that this process has seen.</exception>

@@ -132,7 +132,7 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
             }
             catch (StoreException)
             {
-                // The next writer receives the error. After a disk failure, every later caller receives it.
+                // Ignore the error here; the next write reports it. After a disk failure, every later operation reports it.
             }
         }
     }
@@ -204,8 +204,8 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
         _connection.Open();
         if (!readOnly)
         {
-            // Keep the write-ahead log on close, even after a failed start. The directory's marker file requires the log to
-            // exist until an explicit checkpoint.
+            // Keep the write-ahead log on close, even after a failed start. While the directory's marker file exists, the log
+            // must exist too, and only an explicit checkpoint may remove it.
             sqlite3_db_config(_connection.Handle, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
             Require("wal", Scalar("pragma journal_mode = wal"));
             Run("pragma synchronous = full");

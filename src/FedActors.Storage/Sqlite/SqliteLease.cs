@@ -33,8 +33,8 @@ internal sealed class SqliteLease(SqliteDatabase database, TimeProvider clock) :
             return new LeaseView(claim.Holder, claim.Address, new Epoch(epoch), claim.TimeToLive);
         });
 
-        // Frequent renewals also commit the deferred writes. A failure is ignored, so that a leader with a full disk keeps the
-        // lease.
+        // The lease is renewed frequently, so use renewals to commit the deferred writes. A failure is ignored, so that a
+        // leader with a full disk keeps the lease.
         database.TrySettle();
         return view;
     }

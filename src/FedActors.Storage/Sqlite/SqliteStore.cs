@@ -64,7 +64,7 @@ internal sealed class SqliteStore : FederationStore
         _closed = true;
         try
         {
-            // If another program is still reading the write-ahead log, the log is still needed, so keep the marker file.
+            // If another program is still reading the write-ahead log, the log cannot be removed yet, so keep the marker file.
             if (!_options.ReadOnly && _database.Fold())
             {
                 _directory.NoteClosed();
@@ -112,7 +112,7 @@ internal sealed class SqliteStore : FederationStore
             _database.Together("recording the schema version", session => session.Execute(
                 "insert into store (key, value) values ('schema', $1) on conflict do nothing", StoreSchema.Version.ToString(CultureInfo.InvariantCulture)));
 
-            // This write also creates the write-ahead log, which must exist while the marker file does.
+            // This write also creates the write-ahead log, which must exist for as long as the marker file exists.
             _database.Together("recording the time of opening", session => session.Execute(
                 "insert into store (key, value) values ('opened', $1) on conflict (key) do update set value = excluded.value",
                 _options.Clock.GetUtcNow().ToString("O", CultureInfo.InvariantCulture)));

@@ -55,7 +55,9 @@ internal sealed class StoreDirectory : IDisposable
         DurableFile.Replace(NotePath, file => file.Write(Encoding.UTF8.GetBytes(note)));
     }
 
-    /// <summary>Deletes the marker file after a full checkpoint, so that a missing log is no longer an error.</summary>
+    /// <summary>
+    /// Deletes the marker file after a full checkpoint, so that a missing write-ahead log is no longer an error.
+    /// </summary>
     public void NoteClosed()
     {
         File.Delete(NotePath);
@@ -108,7 +110,8 @@ internal sealed class StoreDirectory : IDisposable
     }
 
     /// <summary>
-    /// Detects a write-ahead log that was deleted while still needed. SQLite would silently lose the rounds in it.
+    /// Detects a write-ahead log that was deleted while still needed. SQLite would otherwise silently lose the rounds that the
+    /// log contained.
     /// </summary>
     private void RequireLog()
     {
