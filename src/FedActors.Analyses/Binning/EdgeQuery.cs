@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Binning;
 /// <summary>A query for the number of a column's values in each subinterval of the given key intervals.</summary>
 /// <param name="Shift">Each subinterval spans 2^Shift keys.</param>
 /// <param name="Lowers">
-/// The first key of each interval, in ascending order. Empty in the first round, which divides the whole key range.
+/// The first key of each interval, in ascending order. Empty in the first round, which subdivides the whole key range.
 /// </param>
 internal sealed record EdgeQuery(int Feature, int Shift, int[] Lowers)
 {
@@ -30,7 +30,7 @@ internal sealed record EdgeQuery(int Feature, int Shift, int[] Lowers)
             return;
         }
 
-        // The key of NaN lies outside every interval.
+        // The key of NaN lies outside every interval, so missing values are not counted.
         (int[] lowers, int shift) = (Lowers, Shift);
         var search = new KeySearch(lowers.AsSpan(1));
         foreach (int row in rows)

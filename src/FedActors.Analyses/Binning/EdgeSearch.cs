@@ -1,16 +1,18 @@
 namespace FedActors.Analyses.Binning;
 
 /// <summary>
-/// The seed node's search for the bin edges of one column, using only summed counts. The search counts the values by the first
-/// 12 bits of their keys, and then subdivides intervals by five more bits per round. A column with few distinct values gets one
-/// bin per value; any other column is cut at quantiles. An interval with a single row is never subdivided, which hides an
-/// outlier's exact value.
+/// The seed node's search for the bin edges of one column, using only summed counts. Values are mapped to order-preserving
+/// integer keys and counted by the first 12 bits of the key; each later round subdivides the intervals by five more bits. A
+/// column with few distinct values gets one bin per value; any other column is cut at quantiles. An interval with a single row
+/// is never subdivided, so an outlier's exact value stays hidden.
 /// </summary>
 /// <param name="Shift">
 /// The number of low key bits that remain undetermined after the next round; negative if the search is complete.
 /// </param>
 /// <param name="Rows">The number of rows that have a value.</param>
-/// <param name="UsesQuantiles">Whether there are more occupied intervals than bins.</param>
+/// <param name="UsesQuantiles">
+/// Whether the edges are placed at quantiles, because there are more non-empty intervals than bins.
+/// </param>
 /// <param name="Packed">The intervals that can still become edges, as <see cref="KeyInterval"/> values.</param>
 internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQuantiles, byte[] Packed)
 {
@@ -33,7 +35,7 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
         List<KeyInterval> intervals = Subdivide(counts);
         long rows = Shift == EdgeQuery.FirstShift ? intervals.Sum(interval => interval.Count) : Rows;
 
-        // Missing values take one of the 256 codes of a byte.
+        // A bin code is one byte. If any values are missing, one code is reserved for them, which leaves at most 255 bins.
         bins = rows < allRows ? Math.Min(bins, byte.MaxValue) : bins;
         bool usesQuantiles = UsesQuantiles || intervals.Count > bins;
         long closedMax = usesQuantiles ? Math.Max(1, rows / (4 * bins)) : 1;

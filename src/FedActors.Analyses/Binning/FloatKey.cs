@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Binning;
 
-/// <summary>Maps a float32 to an int32 with the same order, so that a prefix of the key is an interval of values.</summary>
+/// <summary>
+/// Maps a float32 to an order-preserving int32 key, so that all keys with a common bit prefix form an interval of values.
+/// </summary>
 internal static class FloatKey
 {
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -28,7 +28,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     public BoostState Start()
     {
-        // Reject an incompatible earlier model before the sites do any work.
+        // Load the model that the run continues from now, so that an incompatible model is rejected before the sites do any
+        // work.
         _ = Earlier;
         return new BoostState(0, null, null, null);
     }

@@ -21,10 +21,13 @@ internal sealed record TrainingState(string Setup)
     /// <summary>The number of finished iterations of this run.</summary>
     public int Iteration { get; init; }
 
-    /// <summary>The head of the list of finished trees, with one item per iteration.</summary>
+    /// <summary>The key of the head of the linked list of finished trees. The list has one item per iteration.</summary>
     public string? Trees { get; init; }
 
-    /// <summary>The head of the list of test metrics, with one item per iteration and one before the first.</summary>
+    /// <summary>
+    /// The key of the head of the linked list of test metrics. The list has one item for the initial model and one per
+    /// iteration.
+    /// </summary>
     public string? History { get; init; }
 
     /// <summary>The unfinished trees, or null if no further iteration follows.</summary>
@@ -48,7 +51,9 @@ internal sealed record TrainingState(string Setup)
 /// <summary>A query to the sites during training. If all properties are null, the query requests label counts.</summary>
 internal sealed record BoostQuery(BinningQuery? Binning, LevelQuery? Level);
 
-/// <param name="LabelBound">The scale for the sum of the labels, or null if that sum is not needed.</param>
+/// <param name="LabelBound">
+/// The bound on label magnitudes that is used to sum the labels in fixed point, or null if the sum is not needed.
+/// </param>
 internal sealed record BinningQuery(EdgeQuery[] Columns, double? LabelBound);
 
 /// <summary>

@@ -37,7 +37,10 @@ internal static class EarlierModel
         return model with { Label = problem.Label, Features = features, Trees = trees };
     }
 
-    /// <summary>Adapts a tree of this run so that it treats the appended levels as missing values, as training did.</summary>
+    /// <summary>
+    /// Adapts a tree of this run so that levels known only to the earlier model are treated as missing values, as they were
+    /// during training.
+    /// </summary>
     public static Tree Extend(Tree tree, TreeModel earlier, TreeProblem problem) => AsMissing(tree, feature =>
         Enumerable.Range(0, earlier.Features[feature].Levels!.Count).Skip(problem.Features[feature].Levels!.Count));
 

@@ -11,10 +11,11 @@ namespace FedActors.Analyses.Boosting;
 /// <param name="MostRowsRepeat">Whether most rows have an identical row at their site, which makes test scores unreliable.</param>
 internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, double LabelBound, bool MostRowsRepeat)
 {
-    // Magnitudes are counted in steps of a factor of 16, which reveals little about an extreme label.
+    // Label magnitudes are counted in coarse buckets, each spanning a factor of 16, so that the counts reveal little about an
+    // extreme label.
     private const int StepBits = 4, ExponentMin = -64, ExponentMax = 52, Steps = ((ExponentMax - ExponentMin) / StepBits) + 1;
 
-    /// <summary>The mean label of the training rows. The first round of the edge search provides it.</summary>
+    /// <summary>The mean label of the training rows. It is computed in the first round of the search for bin edges.</summary>
     public double? Mean { get; init; }
 
     public static SumLayout Layout(TreeProblem problem) =>
@@ -42,7 +43,7 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         }
     }
 
-    /// <summary>Returns the sum of the training labels in units of the gradient.</summary>
+    /// <summary>Returns the sum of the training labels, in the fixed-point units used for gradients.</summary>
     public static long SumOfLabels(ReadOnlySpan<double> labels, int[] rows, double bound)
     {
         long sum = 0;
@@ -72,7 +73,9 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         return problemFound is null ? census : throw new AnalysisException(problemFound);
     }
 
-    /// <summary>Completes the setup with the class weights and XGBoost's base margins.</summary>
+    /// <summary>
+    /// Builds the training setup from the bin edges, the class weights and the base margins, which are computed as in XGBoost.
+    /// </summary>
     public BoostSetup SetupWith(TreeProblem problem, float[][] edges)
     {
         bool countsRows = problem.LeafRowsMin > 1;

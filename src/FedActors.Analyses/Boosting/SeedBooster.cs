@@ -4,7 +4,10 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Boosting;
 
-/// <summary>The seed node's part of training: one round per tree level, test metrics once per iteration, and early stopping.</summary>
+/// <summary>
+/// The seed node's side of boosted-tree training: one round per tree level, test metrics once per iteration, and early
+/// stopping.
+/// </summary>
 /// <param name="earlier">The trees of the model that the run continues from; empty for a new model.</param>
 /// <param name="hasTestRows">Whether any site scores held-out rows.</param>
 internal sealed class SeedBooster(
@@ -78,8 +81,8 @@ internal sealed class SeedBooster(
         Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / 2) / layout.Length);
 
     /// <summary>
-    /// Rounds the number of histograms up to a power of two if they are large, so that answer lengths repeat and buffers can be
-    /// reused.
+    /// For large histograms, rounds their number up to a power of two, so that answers have few distinct lengths and buffers
+    /// can be reused.
     /// </summary>
     private int Padded(int histograms, HistogramLayout layout) => layout.Length < PaddedLengthMin ? histograms
         : Math.Min(HistogramsMax(layout), (int)BitOperations.RoundUpToPowerOf2((uint)histograms));

@@ -4,10 +4,14 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Boosting;
 
-/// <summary>A site's part of training. It keeps the margins between queries, so that a query carries only the newest trees.</summary>
+/// <summary>
+/// The site's side of boosted-tree training. The site keeps each row's margin between queries, so that a query carries only the
+/// newest trees.
+/// </summary>
 internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISiteData data)
 {
-    // Below this row count, a shard's separate histograms cost more time than the extra thread saves.
+    // The minimum number of rows per shard. For a smaller shard, keeping separate histograms costs more time than the extra
+    // thread saves.
     private const int ShardRowsMin = 1 << 15;
 
     private readonly IRangeRunner _threads = data.Threads;
@@ -120,9 +124,9 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
     }
 
     /// <summary>
-    /// Answers with random values. Zeros would reveal the sum of the other sites to the seed node, which could then derive this
-    /// site's histograms from the repeated query. A repeated task gets the same values, because a mask must never be reused for
-    /// a different answer.
+    /// Fills the answer with random values when the site cannot compute it. If the site sent zeros, the seed node would learn
+    /// the sum of the other sites, and could derive this site's histograms once the query is repeated. A retried task gets the
+    /// same random values, because a mask must never be reused for a different answer.
     /// </summary>
     private void Conceal(int step, Span<long> sums)
     {

@@ -45,7 +45,10 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     private float _nodeScore, _bestGain;
     private GradientSum _bestLeft;
 
-    /// <summary>Slightly less than the score that a candidate must exceed, in fixed-point units.</summary>
+    /// <summary>
+    /// A threshold for rejecting candidate splits quickly: slightly less than the score needed to improve on the best split, in
+    /// fixed-point units.
+    /// </summary>
     private double Bar => ((double)_bestGain + _nodeScore) * (1 - 1e-5) * _hessianUnit / (GradientUnit * GradientUnit);
 
     /// <summary>Whether the node is large enough to be split into two leaves.</summary>
@@ -58,7 +61,7 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
             Cover = (float)(node.Sum.Hessian * _hessianUnit),
         };
 
-    /// <summary>Returns the best split without its child index, or null if no split has enough gain.</summary>
+    /// <summary>Returns the best split, with its child index not yet set, or null if no split has enough gain.</summary>
     public (TreeNode Split, NodeTotals Left, NodeTotals Right)? Find(NodeTotals node, ReadOnlySpan<long> histogram, HistogramLayout layout)
     {
         (_node, _bestGain, _nodeScore) = (node, 0, Score(node.Sum, Weight(node.Sum, node)));

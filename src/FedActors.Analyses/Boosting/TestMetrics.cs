@@ -112,7 +112,10 @@ internal sealed class TestMetrics
         }
     }
 
-    /// <summary>Adds a value from -1 to 1 with 60 fraction bits, split over two words so that neither can overflow.</summary>
+    /// <summary>
+    /// Adds a value between -1 and 1 as a fixed-point number with 60 fraction bits. The number is split over two int64 sums so
+    /// that neither can overflow.
+    /// </summary>
     private static void AddFraction(Span<long> sums, int index, double value)
     {
         long scaled = (long)(value * (1L << (2 * Bits)));

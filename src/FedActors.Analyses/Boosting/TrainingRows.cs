@@ -48,8 +48,8 @@ internal sealed class TrainingRows
             () => new TrainingRows(problem, data));
 
     /// <summary>
-    /// Whether the site may score its test rows. The final scores use the same rule; otherwise, comparing them with the
-    /// learning curve would reveal a site's contribution.
+    /// Whether the site may score its test rows. The final scores must use the same rule as the learning curve, because
+    /// otherwise the difference between the two would reveal a site's contribution.
     /// </summary>
     private static bool MayScore(TreeProblem problem, ISiteData data, int[] rows) =>
         data.Permits(SitePermissions.TestScores) && rows.Length >= data.CellMin

@@ -46,8 +46,8 @@ internal sealed class TreeGrowth
     public List<OpenSiblings> Open { get; }
 
     /// <summary>
-    /// The partially grown trees. Leaves have no values yet, because a leaf may become an inner node, whose value must not
-    /// reach the sites.
+    /// The partially grown trees. Leaves have no values yet, because a leaf may later be split, and the values of inner nodes
+    /// must not be disclosed to the sites.
     /// </summary>
     public IEnumerable<Tree> Trees => _nodes.Select(nodes => new Tree([.. nodes]));
 
@@ -64,8 +64,8 @@ internal sealed class TreeGrowth
         open.Parent < 0 ? [0] : [_nodes[open.Output][open.Parent].Left, _nodes[open.Output][open.Parent].Left + 1];
 
     /// <summary>
-    /// Returns the nodes that the sites must sum: the sibling with the smaller Hessian sum, or every node of the entry if
-    /// subtraction is not possible.
+    /// Returns the nodes whose histograms the sites must compute: the sibling with the smaller Hessian sum, or all nodes of the
+    /// queue entry if histogram subtraction is not possible.
     /// </summary>
     public int[] AskedOf(OpenSiblings open)
     {

@@ -15,7 +15,10 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
 
     public IReadOnlyList<IAnalysisMethod> Methods => methods;
 
-    /// <summary>The values of <c>analysis.kind</c>. Trees are selected with <c>model.kind</c> instead.</summary>
+    /// <summary>
+    /// The valid values of <c>analysis.kind</c>. Boosted trees are not included, because they are selected with
+    /// <c>model.kind</c>.
+    /// </summary>
     public IReadOnlyList<string> Kinds => [.. methods.Select(method => method.Kind).Where(kind => kind != StudyPlan.TreesKind)];
 
     public IAnalysisMethod? Find(string kind) => methods.FirstOrDefault(method => method.Kind == kind);

@@ -2,7 +2,10 @@ using FedActors.Analyses.Numerics;
 
 namespace FedActors.Analyses.Cox;
 
-/// <summary>Harrell's concordance over the pairs within strata, with R's infinitesimal jackknife error.</summary>
+/// <summary>
+/// Harrell's concordance index, computed from pairs of rows in the same stratum, with the infinitesimal jackknife standard
+/// error that R uses.
+/// </summary>
 /// <param name="ErrorMax">An upper bound of the error caused by binning, or null if no risks were binned.</param>
 internal sealed record Concordance(double Value, double StandardError, double? ErrorMax = null)
 {

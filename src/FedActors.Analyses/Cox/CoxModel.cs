@@ -10,8 +10,8 @@ internal sealed record CoxModel(Coding Coding, double[] Coefficients, BaselinePo
     public static CoxModel Read(JsonElement model) => model.Deserialize(CoxJson.Default.CoxModel)!;
 
     /// <summary>
-    /// Builds the model of a finished fit. Each published step of the baseline covers at least as many events as the disclosure
-    /// threshold.
+    /// Builds the model from a finished fit. Each published step of the baseline hazard covers at least as many events as the
+    /// disclosure threshold requires.
     /// </summary>
     public static CoxModel Of(CoxPlan plan, CoxQuery last)
     {
@@ -25,7 +25,7 @@ internal sealed record CoxModel(Coding Coding, double[] Coefficients, BaselinePo
         var baseline = new List<BaselinePoint>();
         foreach ((int interval, long tied, double hazard) in times.Cells.Zip(times.Sets.Events, last.Hazards!.Cumulative))
         {
-            // The number of remaining events is a lower bound of the rows that are still at risk.
+            // The number of remaining events is a lower bound on the number of rows that are still at risk.
             if (all - events >= plan.Frame.Study.CellMin && published.Admit(events += tied))
             {
                 baseline.Add(new BaselinePoint(plan.Grid!.TimeOf(interval), Math.Log(hazard) - atCentre));

@@ -3,16 +3,23 @@ using FedActors.Analyses.Survival;
 
 namespace FedActors.Analyses.Cox;
 
-/// <summary>A Cox model's settings, and the steps that both kinds of baseline share.</summary>
+/// <summary>
+/// A Cox model's settings, and the steps that are the same for a common baseline hazard and for per-site baseline hazards.
+/// </summary>
 /// <param name="Grid">The time grid, or null if times are not rounded.</param>
 internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
 {
     private const double ValueMax = 1e75;
 
-    /// <summary>Together with the design matrix, the cache key for a site's rows arranged by event time.</summary>
+    /// <summary>
+    /// The part of the cache key, besides the design matrix, that identifies a site's rows arranged by event time.
+    /// </summary>
     public object Key => (Frame.Formula.Text, Frame.OutcomeLabel, Grid);
 
-    /// <summary>Writes the fields, or only a flag if exp(xb) overflowed. The seed node then halves the step.</summary>
+    /// <summary>
+    /// Writes the fields to the answer. If exp(xb) overflowed, writes only an overflow flag, and the seed node then halves the
+    /// Newton step.
+    /// </summary>
     public static void WriteUnlessOverflown(SumWriter sum, params (string Name, double[] Values)[] fields)
     {
         bool fits = fields.All(field => field.Values.All(value => Math.Abs(value) < ValueMax));

@@ -12,8 +12,10 @@ internal sealed class CoxRows
     // The values in row-major order. Each row holds its terms and then its offset.
     private readonly double[] _values;
 
-    /// <param name="rows">The position of each row in the site's table, and the event time that it belongs to.</param>
-    /// <param name="centreOf">Returns the values to subtract from the terms and the offset of the rows of an event time.</param>
+    /// <param name="rows">For each row, its position in the site's table and the last event time at which it is at risk.</param>
+    /// <param name="centreOf">
+    /// Given an event time, returns the centring values to subtract from the terms and offset of that time's rows.
+    /// </param>
     public CoxRows(SiteDesign design, RiskSets sets, List<(int Row, int Time)> rows, Func<int, double[]> centreOf)
     {
         (Sets, _terms, _values) = (sets, design.Terms, new double[checked(rows.Count * (design.Terms + 1))]);

@@ -36,19 +36,21 @@ internal sealed record CoxQuery(CoxStep Step)
 
     public SharedTimes? Times { get; init; }
 
-    /// <summary>The common baseline at the last accepted coefficients.</summary>
+    /// <summary>The common baseline hazard at the last accepted coefficients.</summary>
     public Hazards? Hazards { get; init; }
 
-    /// <summary>The mean and standard deviation of xb at the last accepted coefficients.</summary>
+    /// <summary>The mean and standard deviation of the linear predictor at the last accepted coefficients.</summary>
     public double[] Spread { get; init; } = [];
 
-    /// <summary>The non-empty risk bins that a second counting round subdivides; null otherwise.</summary>
+    /// <summary>
+    /// The non-empty risk bins to subdivide in the second round of concordance counts; null in all other rounds.
+    /// </summary>
     public int[]? Occupied { get; init; }
 }
 
 /// <summary>The event times of all sites.</summary>
 /// <param name="Cells">The cell index of each event time: stratum * number of grid intervals + interval.</param>
-/// <param name="Centre">The mean terms and offset of the rows with an event.</param>
+/// <param name="Centre">The mean of each term and of the offset, over the rows that have an event.</param>
 internal sealed record SharedTimes(int[] Cells, RiskSets Sets, double[] Centre);
 
 internal sealed record CoxState(CoxQuery Query)
@@ -62,7 +64,8 @@ internal sealed record CoxState(CoxQuery Query)
     public string? StrataWarning { get; init; }
 
     /// <summary>
-    /// Returns the state that evaluates the fit's trial coefficients, or the concordance if the fit has finished.
+    /// Returns the next state, which evaluates the fit's trial coefficients or, if the fit has finished, computes the
+    /// concordance.
     /// </summary>
     public CoxState With(NewtonFit fit, CoxStep evaluation) => this with
     {

@@ -26,7 +26,10 @@ internal sealed record NewtonFit(
         ? throw new AnalysisException("the offset is too large for exp(). It must be a log hazard ratio.") { Setting = "formula" }
         : this with { Trial = [.. Trial.Zip(Best.Coefficients, (far, near) => (far + near) / 2)], Evaluations = Evaluations + 1 };
 
-    /// <param name="constant">Flags the constant terms, whose information is only rounding error. May be empty.</param>
+    /// <param name="constant">
+    /// For each term, whether it is constant, in which case its entry in the information matrix is only rounding error. May be
+    /// empty.
+    /// </param>
     public NewtonFit Advance(double logLikelihood, double[] score, double[] information, bool[] constant)
     {
         var system = Null is null ? new SymmetricSystem(information, score.Length, dropped: constant)
@@ -36,8 +39,8 @@ internal sealed record NewtonFit(
         double decrement = PackedMatrix.Dot(step, score), wald = PackedMatrix.Form(information, Trial);
         var point = new NewtonPoint(Trial, logLikelihood, step, decrement, wald, errors, [.. system.IsDropped]);
 
-        // Near a maximum, the Newton decrement converges quadratically. On a monotone likelihood, each step shrinks it only by
-        // a factor of e.
+        // Near a maximum, the Newton decrement converges quadratically. If the likelihood is monotone (has no finite maximum),
+        // each step shrinks the decrement only by a factor of e.
         bool isOnPlateau = decrement < DecrementOnPlateau && decrement > 0.05 * Best?.Decrement;
         bool hasConverged = decrement < DecrementAtMaximum || isOnPlateau;
         return new NewtonFit(PackedMatrix.Add(Trial, 1, step), Null ?? point, point, Evaluations + 1, hasConverged);

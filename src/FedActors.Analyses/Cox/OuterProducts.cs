@@ -2,7 +2,7 @@ using FedActors.Analyses.Numerics;
 
 namespace FedActors.Analyses.Cox;
 
-/// <summary>A sum of weighted outer products, collected into blocks for speed.</summary>
+/// <summary>Accumulates a sum of weighted outer products. The vectors are processed in blocks for speed.</summary>
 internal sealed class OuterProducts(int size)
 {
     private readonly RowBlock _block = new(size) { Rows = RowBlock.RowsMax };

@@ -39,8 +39,8 @@ internal sealed class RiskBins(CoxQuery query)
     }
 
     /// <summary>
-    /// A model with only categorical terms has few distinct risks, and two risks may share a bin. One more round with finer
-    /// bins separates them.
+    /// A model with only categorical terms has few distinct risk scores, but two of them may fall into the same bin. One more
+    /// round with finer bins separates them.
     /// </summary>
     public CoxState Next(CoxState state, SumReader total)
     {

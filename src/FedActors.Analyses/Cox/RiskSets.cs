@@ -9,10 +9,10 @@ namespace FedActors.Analyses.Cox;
 /// <param name="Events">The number of events at each event time.</param>
 internal sealed record RiskSets(int[] Strata, long[] Events)
 {
-    // If the sum of the sites' weights is below this value, the sum has lost precision.
+    // A risk-set weight that is summed across sites has lost precision if it is below this value.
     private const double SharedWeightMin = 1e-40;
 
-    /// <summary>The part of the partial likelihood that depends only on sums by event time.</summary>
+    /// <summary>Computes the part of the partial likelihood that depends only on sums by event time.</summary>
     /// <param name="isShared">Whether the sums were added across sites.</param>
     public Hazards Sweep(RiskSums sums, int terms, bool isEfron, bool isShared)
     {
@@ -61,7 +61,7 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
 }
 
 /// <summary>For each event time, the sum of the weights exp(xb), followed by the weighted sum of each term.</summary>
-/// <param name="Leaving">The sums over the rows that belong to each event time.</param>
+/// <param name="Leaving">For each event time, the sums over the rows that leave the risk set after that time.</param>
 /// <param name="Failing">The sums over the rows that have their event at each time, if ties need a correction.</param>
 /// <param name="EventPredictor">The sum of xb over all events.</param>
 internal sealed record RiskSums(double[] Leaving, double[] Failing, double EventPredictor);

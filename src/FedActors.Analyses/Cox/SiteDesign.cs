@@ -3,7 +3,7 @@ using FedActors.Analyses.Formulas;
 
 namespace FedActors.Analyses.Cox;
 
-/// <summary>A site's terms, offsets and events.</summary>
+/// <summary>The values of the model's terms, offsets and event indicators for a site's rows.</summary>
 internal sealed class SiteDesign(Design design, ISiteData data)
 {
     private readonly double[] _matrix = design.Matrix(data);

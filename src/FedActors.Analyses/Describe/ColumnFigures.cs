@@ -31,8 +31,8 @@ internal sealed record ColumnFigures(long?[][] Counts, double?[][] Values)
         double?[][] values = [.. Values.Select((own, group) => sizes[group] is null ? new double?[ValueCount] : [.. own])];
         if (values.Length > 1)
         {
-            // Means and deviations can be recovered by subtraction, like counts. If the number of values is unknown, use the
-            // group size.
+            // Like counts, withheld means and standard deviations can be recovered by subtraction. If a group's number of
+            // non-missing values is unknown, use the group size instead.
             long?[] present = [.. values.Select((own, group) => Counts[0][group] == 0 ? 0
                 : own[Mean] is null ? null : Counts[0][group] ?? sizes[group])];
             present[^1] = present.Contains(null) && present[^1] is { } all ? Math.Max(all, present[..^1].Sum()!.Value + 1)

@@ -45,7 +45,7 @@ internal static class CountsRound
         }
     }
 
-    /// <param name="pooled">Receives the cells whose remaining statistics need further rounds.</param>
+    /// <param name="pooled">Receives the combinations of column and group whose remaining statistics need further rounds.</param>
     public static ColumnFigures Read(
         DescribePlan plan, DescribeState state, int column, SumReader total, List<DescribeCell> pooled)
     {

@@ -14,11 +14,13 @@ internal enum DescribeStep
     /// </summary>
     Squares,
 
-    /// <summary>Counts the values at successively finer cut points until the quartiles are known.</summary>
+    /// <summary>Counts the values below successively finer cut points until the quartiles are known.</summary>
     Search,
 }
 
-/// <summary>The totals so far. The seed node applies the disclosure threshold when it publishes them.</summary>
+/// <summary>
+/// The totals collected so far for a descriptive table. The seed node applies the disclosure threshold when it publishes them.
+/// </summary>
 /// <param name="Levels">The number of levels of each column, as in <see cref="ColumnFigures.Counts"/>.</param>
 /// <param name="Sites">The number of sites that have rows in each group.</param>
 internal sealed record DescribeState(DescribeStep Step, int[] Levels, long[] Sites, long?[] Sizes, ColumnFigures[] Figures)

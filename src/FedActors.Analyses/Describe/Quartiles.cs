@@ -6,13 +6,14 @@ internal static class Quartiles
     /// <summary>The cut points of 100 intervals, plus a margin for rounding at the ends.</summary>
     public const int CutCount = 103;
 
-    // Seventeen decimal digits distinguish all float64 values. The step limit ends the search for a value near zero.
+    // Seventeen decimal digits distinguish all float64 values. For a value near zero, the search ends at the step limit
+    // instead.
     private const long DigitsEnough = 10_000_000_000_000_000;
     private const int StepsMax = 12;
 
     /// <summary>
-    /// Returns the zero-based ranks that enclose a quartile, or no ranks if either is closer to an extreme than the disclosure
-    /// threshold allows.
+    /// Returns the zero-based ranks on either side of a quartile. Returns an empty array if either rank is closer to the
+    /// minimum or maximum than the disclosure threshold allows.
     /// </summary>
     /// <param name="quartile">The quartile's number: 1, 2 or 3.</param>
     public static long[] Ranks(long count, int quartile, int cellMin)
@@ -55,8 +56,8 @@ internal static class Quartiles
 }
 
 /// <summary>
-/// Cut points at consecutive multiples of a power of ten. Recorded values have few digits, so the search soon hits them
-/// exactly.
+/// Cut points at consecutive multiples of a power of ten. Real data usually has few decimal digits, so a cut point soon equals
+/// the target value exactly.
 /// </summary>
 internal sealed record DecimalCuts(int Column, int Group, long First, int Exponent)
 {

@@ -52,7 +52,8 @@ internal sealed class SiteFigures
     public bool IsOwn(int group) => _plan.Study.Sites.Count == 1 || (group != _plan.All && _sizes[group] == _data.Rows);
 
     /// <summary>
-    /// Whether the site may disclose counts below arbitrary values. Such counts reveal single rows unless they are masked.
+    /// Whether the site may take part in the quartile search, which counts the values below arbitrary cut points. Without
+    /// secure aggregation, such counts reveal individual rows.
     /// </summary>
     public bool AllowsSearch(int group) => !HasRows(group) || (!IsChecked(group) && !IsRefused(group));
 
@@ -93,7 +94,8 @@ internal sealed class SiteFigures
                 (_, group) => IsRefused(group) ? new double?[ColumnFigures.ValueCount] : For(group).Values[group])]);
     });
 
-    // The seed node sees this site's statistics if they are unmasked, or if no other site may have rows in the group.
+    // Whether the site must apply the disclosure threshold itself. The seed node can see this site's statistics if they are
+    // unmasked, or if this may be the only site with rows in the group.
     private bool IsChecked(int group) => _data.CellMin > 1 && (!_data.IsMasked || IsOwn(group));
 
     private bool IsRefused(int group) =>

@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Formulas;
 
 /// <summary>
-/// The first round of a model fit, which counts rows and levels, finds unusable values and applies the disclosure rules.
+/// The first round of a model fit. This round counts rows and levels, finds unusable values and applies the disclosure rules.
 /// </summary>
 internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
 {

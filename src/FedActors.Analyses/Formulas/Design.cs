@@ -44,7 +44,8 @@ internal sealed class Design(ModelFrame frame, Coding coding)
             IEnumerable<DesignColumn> product = [new("", "", [])];
             foreach (int variable in term)
             {
-                // R omits the reference level if an earlier term contains the other variables of this term.
+                // As in R, a category's reference level is omitted from a term if an earlier term contains all of this term's
+                // other variables.
                 bool hasContrasts = term.Length == 1
                     || frame.Terms.Take(index).Any(earlier => term.All(each => each == variable || earlier.Contains(each)));
                 if (lacksConstant && frame.Variables[variable].Levels is not null)
@@ -70,7 +71,7 @@ internal sealed class Design(ModelFrame frame, Coding coding)
         return columns;
     }
 
-    /// <summary>The centred matrix, row by row.</summary>
+    /// <summary>Returns the centred design matrix in row-major order.</summary>
     public double[] Matrix(ISiteData data) => data.Cached((typeof(Design), frame.Formula.Text, KeyOf(coding)), () =>
     {
         double[] matrix = new double[checked(data.Rows * Columns.Count)], values = new double[data.Rows];
@@ -87,8 +88,8 @@ internal sealed class Design(ModelFrame frame, Coding coding)
     });
 
     /// <summary>
-    /// Returns the offset plus the centred columns times the coefficients, or NaN for a row whose level did not occur in the
-    /// fit.
+    /// Returns each row's linear predictor: the offset plus the centred columns times the coefficients. The value is NaN if the
+    /// row has a level that did not occur in the fit.
     /// </summary>
     public double[] LinearPredictor(ISiteData data, IReadOnlyList<double> coefficients)
     {

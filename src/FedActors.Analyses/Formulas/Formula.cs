@@ -32,7 +32,7 @@ internal sealed class Formula
 
     public string Text { get; }
 
-    /// <summary>The outcome; in a survival model, the event.</summary>
+    /// <summary>The outcome, or the event indicator in a survival model.</summary>
     public FormulaNode Outcome { get; }
 
     /// <summary>The value that the outcome is compared with in the formula, or null if there is no comparison.</summary>

@@ -57,7 +57,7 @@ internal sealed record FormulaNode(NodeKind Kind, string Text, int Position, par
     private static bool IsPlainName(string name) => name.Length > 0 && name.All(FormulaParser.IsNamePart)
         && (char.IsLetter(name[0]) || (name is ['.', var second, ..] && !char.IsDigit(second)));
 
-    // R uses scientific notation if it is shorter.
+    // Formats a number as R does, using scientific notation if that is shorter.
     private static string Print(double number)
     {
         string plain = number.ToString("0.####################", null);

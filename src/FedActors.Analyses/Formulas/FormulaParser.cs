@@ -8,7 +8,7 @@ internal sealed class FormulaParser
     public const int LengthMax = 4000;
     private const int NestingMax = 30, NodesMax = 1000, UnaryPrecedence = 7;
 
-    // Longer operators come before their prefixes.
+    // An operator is listed before any shorter operator that is a prefix of it, so that the longest match is found first.
     private static readonly (string Text, int Precedence)[] Operators =
     [
         ("~", 1), ("||", 2), ("|", 2), ("&&", 2), ("&", 2), ("==", 3), ("!=", 3), ("<=", 3), (">=", 3), ("<", 3), (">", 3),

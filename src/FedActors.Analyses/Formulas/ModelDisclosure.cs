@@ -1,13 +1,14 @@
 namespace FedActors.Analyses.Formulas;
 
 /// <summary>
-/// The disclosure rules of a model. No term or outcome may single out a few rows, because the sums would describe those rows.
-/// The rules apply to a site's own rows if its contribution to the sums is identifiable, and otherwise to the masked totals.
+/// The disclosure rules for fitting a model. No term or outcome may single out a few rows, because the sums would then disclose
+/// the values of those rows. The rules apply to a site's own rows if the site's contribution to the sums is identifiable, and
+/// otherwise to the totals of all sites.
 /// </summary>
 internal static class ModelDisclosure
 {
     /// <summary>
-    /// The same limit as in DataSHIELD. A model with fewer rows per coefficient comes close to reproducing the rows.
+    /// DataSHIELD uses the same limit. A model with fewer rows per coefficient almost reproduces the individual rows.
     /// </summary>
     private const int RowsPerCoefficientMin = 3;
 

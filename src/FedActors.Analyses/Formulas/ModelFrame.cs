@@ -51,7 +51,9 @@ internal sealed class ModelFrame
 
     public string OutcomeLabel => Response.Label;
 
-    /// <summary>Whether a value is small enough for sums of its products to fit in an answer.</summary>
+    /// <summary>
+    /// Whether a value is small enough that sums of products of such values cannot overflow a field of the answer.
+    /// </summary>
     public static bool IsUsable(double value) => Math.Abs(value) < 1e30;
 
     public static string Undefined(Variable variable) => $"{variable.Name} cannot be computed for every row: "

@@ -2,7 +2,7 @@ namespace FedActors.Analyses.Formulas;
 
 internal enum OutcomeKind { Binary, Count, Number }
 
-/// <summary>A model's outcome as a number. An event is 1 and its absence 0.</summary>
+/// <summary>A model's outcome, encoded as a number: for a binary outcome, 1 if the event occurred and 0 otherwise.</summary>
 internal sealed class Response
 {
     // The number or level index that represents the event, or null if the outcome values are used unchanged.

@@ -26,7 +26,8 @@ internal sealed class TermCells
     /// <summary>Returns the contingency tables of the outcome and of each term.</summary>
     public static List<TermCells> Of(ModelFrame frame) =>
     [
-        // A small number of censored rows discloses nothing, because a survival model has no sum over only those rows.
+        // In a survival model, the censored rows (outcome 0) are exempt from the threshold, because no sum is taken over those
+        // rows alone.
         new($"the outcome {frame.OutcomeLabel}",
             new Axis(data => frame.Outcome(data), null, IgnoresZero: frame.Time is not null)),
         .. frame.Terms.Select(term => Array.ConvertAll(term, index => frame.Variables[index])).Select(variables => new TermCells(
@@ -91,7 +92,8 @@ internal sealed class TermCells
             return false;
         }
 
-        // A value shared by all but a few rows must occur among the first rows, so only those are candidates.
+        // If all but a few rows share a value, that value must occur among the first few rows, so only their values need to be
+        // tested.
         ReadOnlySpan<double> values = axis.Read(data);
         foreach (double candidate in values[..Math.Min(values.Length, data.CellMin)])
         {

@@ -85,7 +85,7 @@ internal sealed class TermList
 
     private static List<BigInteger> Power(FormulaNode node, List<BigInteger> terms)
     {
-        // R interprets x^2 as x, which users never intend.
+        // In an R formula, x^2 means just x, not the square of x that users expect.
         if (node.Parts is not [{ Kind: NodeKind.Parentheses or NodeKind.Dot },
             { Kind: NodeKind.Number, Number: 2 or 3 or 4 or 5 }]
             || (terms.Count == 1 && !node.Descendants.Any(part => part.Kind == NodeKind.Dot)))

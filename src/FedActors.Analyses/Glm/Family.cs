@@ -11,7 +11,7 @@ internal readonly record struct RowFit(double Residual, double Weight, double De
 /// <summary>A distribution of the outcome, with its canonical link.</summary>
 internal abstract record Family(string Name, string Title, string LinkName, string? RatioName, OutcomeKind Outcome)
 {
-    // Keeps the information matrix invertible when fitted means reach their bounds.
+    // The minimum row weight. It keeps the information matrix invertible when fitted means reach their bounds.
     private const double WeightMin = 1e-20;
 
     public static Family Binomial { get; } = new Logistic();
@@ -31,10 +31,15 @@ internal abstract record Family(string Name, string Title, string LinkName, stri
     /// <summary>The mean that the iterations start from, as in R.</summary>
     public abstract double StartingMean(double outcome);
 
-    /// <summary>Converts a Newton step of an intercept-only model into a step that converges from any starting point.</summary>
+    /// <summary>
+    /// Adjusts a Newton step for an intercept-only model, so that the iteration converges from any starting point.
+    /// </summary>
     public abstract double InterceptStep(double newton);
 
-    /// <summary>A row's log-likelihood if its mean equals its outcome. The gaussian family does not use it.</summary>
+    /// <summary>
+    /// Returns a row's log-likelihood in the saturated model, where the fitted mean equals the outcome. Not used by the
+    /// Gaussian family.
+    /// </summary>
     public virtual double SaturatedLogLikelihood(double outcome) => 0;
 
     private sealed record Logistic() : Family("binomial", "Logistic regression", "logit", "odds ratio", OutcomeKind.Binary)
@@ -49,7 +54,7 @@ internal abstract record Family(string Name, string Title, string LinkName, stri
 
         public override RowFit Fit(double outcome, double predictor)
         {
-            // Compute from the smaller probability, which has full precision.
+            // Work with the smaller of p and 1 - p, because it is represented with full precision.
             double odds = Math.Exp(-Math.Abs(predictor)), larger = 1 / (1 + odds), smaller = odds * larger;
             bool isLikely = (predictor > 0) == (outcome == 1);
             return new(((2 * outcome) - 1) * (isLikely ? smaller : larger), Math.Max(smaller * larger, WeightMin),

@@ -6,7 +6,8 @@ namespace FedActors.Analyses.Glm;
 /// <summary>Summarises a finished fit as coefficients in the columns' original units, statistics and warnings.</summary>
 internal sealed class GlmSummary
 {
-    // Threshold for detecting separation, under which a coefficient's variance grows about 1e10-fold during the iterations.
+    // The threshold for detecting separation. If the data is separated, a coefficient's variance grows about 1e10-fold during
+    // the iterations.
     private const double VarianceGrowthMax = 1e5;
 
     private readonly GlmOptions _options;
@@ -59,7 +60,8 @@ internal sealed class GlmSummary
 
     private List<TermEstimate> Terms()
     {
-        // Each estimate is a linear function of the coefficients in the basis.
+        // Each reported estimate is a linear function of the coefficients in the fitting basis. Transform the unit vectors to
+        // find these functions.
         double[][] images = [.. Enumerable.Range(0, Size).Select(column =>
             InOwnUnits([.. Enumerable.Range(0, Size).Select(at => at == column ? 1.0 : 0)]))];
         double[] estimates = InOwnUnits(_state.Coefficients!);
@@ -76,7 +78,7 @@ internal sealed class GlmSummary
         })];
     }
 
-    // An estimate is not finite if it is still changing, or if the separated rows held nearly all of its information.
+    // Whether an estimate diverges: it is still changing, or nearly all of its Fisher information came from the separated rows.
     private bool Diverges(double[] function, double variance, SymmetricSystem start) => Fit.Divergence is { } direction
         && PackedMatrix.Dot(function, start.Solve(function)) is var startVariance
         && (variance > VarianceGrowthMax * startVariance

@@ -89,7 +89,7 @@ internal sealed class NewtonRound
         var point = new GlmPoint(at, _objective, PackedMatrix.Dot(step, _score));
         bool isRegular = system.IsDropped.SequenceEqual(_state.Dropped!);
 
-        // Near the optimum the objective changes by less than its rounding error.
+        // Skip step halving near the optimum, where the change in the objective is smaller than its rounding error.
         if (!IsLinear && !(isRegular && point.Decrement < 1e-3) && Retreat() is { } retreat)
         {
             return retreat;
@@ -100,7 +100,8 @@ internal sealed class NewtonRound
             return InBetterBasis(system);
         }
 
-        // Under separation the predictors of some rows keep moving, although the deviance no longer falls.
+        // If the data is separated, the linear predictors of some rows keep changing even though the deviance no longer
+        // decreases.
         double movement = PackedMatrix.Form(_state.StartInformation!, step);
         bool diverges = !IsLinear && point.Decrement < 1e-10 && movement > 1e-3;
         if ((diverges || HasConverged(point, movement)) && _state.Null!.HasConverged)
@@ -113,7 +114,7 @@ internal sealed class NewtonRound
             };
         }
 
-        // If weights are near 0, a Newton step can be extremely long.
+        // Limit the step length, because a Newton step can be extremely long if the weights are near 0.
         double movementMax = (100.0 * _state.Census!.Rows) + (4 * PackedMatrix.Form(_state.StartInformation!, at));
         double share = IsLinear || movement <= movementMax ? 1 : Math.Sqrt(movementMax / movement);
         return _state with { Coefficients = PackedMatrix.Add(at, share, step), Previous = point };

@@ -10,12 +10,12 @@ namespace FedActors.Analyses.Histograms;
 internal readonly record struct BinSlot(int Feature, int FirstBin, int Bins);
 
 /// <summary>
-/// A subset of a site's rows with each feature value replaced by its bin. The bins are stored by column for splitting, and by
-/// group of slots for building histograms.
+/// A subset of a site's rows with each feature value replaced by its bin. The bins are stored twice: by column for partitioning
+/// rows, and in groups of slots (ranges of up to 256 bins) for building histograms.
 /// </summary>
 internal sealed class BinnedRows
 {
-    /// <summary>The number of slots whose histograms fit in the L1 cache together.</summary>
+    /// <summary>The number of slots (ranges of up to 256 bins) whose histograms fit in the L1 cache together.</summary>
     public const int GroupSlots = 7;
 
     private const int SlotBins = byte.MaxValue;
@@ -49,18 +49,22 @@ internal sealed class BinnedRows
 
     public IReadOnlyList<BinSlot> Slots => _slots;
 
-    /// <summary>For each feature, the rows' one-byte bin codes, or null if the feature needs several slots.</summary>
+    /// <summary>
+    /// For each feature, the one-byte bin code of each row, or null if the feature's bin codes do not fit in one byte.
+    /// </summary>
     public byte[]?[] Narrow { get; }
 
     /// <summary>
-    /// For each feature, the rows' bin indices, or null if the feature has a single slot. A missing value is encoded as the
-    /// number of bins.
+    /// For each feature, the bin index of each row, or null if the feature's bin codes fit in one byte. A missing value is
+    /// encoded as the number of bins.
     /// </summary>
     public ushort[]?[] Wide { get; }
 
     public int Groups => (_slots.Count + GroupSlots - 1) / GroupSlots;
 
-    /// <summary>For each row, one word per group of slots. The first slot of a group is the lowest byte.</summary>
+    /// <summary>
+    /// For each row, one 64-bit word of bin codes per group of slots. The group's first slot is in the lowest byte.
+    /// </summary>
     public ulong[] Words => field ??= Interleave();
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Histograms;
 /// <summary>The values that are fixed before the first tree. Sites receive them once, and again after a restart.</summary>
 /// <param name="Edges">For each feature, the lower bounds of all bins but the first; empty for a category.</param>
 /// <param name="ClassWeights">One weight per class; empty for regression.</param>
-/// <param name="GradientBound">A power of two that no weighted gradient exceeds in magnitude.</param>
+/// <param name="GradientBound">A power of two that is an upper bound on the magnitude of every weighted gradient.</param>
 /// <param name="CountsRows">Whether histograms have a row count in each bin.</param>
 internal sealed record BoostSetup(float[][] Edges, float[] BaseMargins, float[] ClassWeights, double GradientBound, bool CountsRows)
 {

@@ -14,7 +14,9 @@ internal static class Gradients
 
     /// <param name="labels">Each row's label: a numeric value or a class index.</param>
     /// <param name="weights">Each row's weight divided by the gradient unit.</param>
-    /// <param name="pairs">For each output and row, receives the Hessian in the high half and the gradient in the low half.</param>
+    /// <param name="pairs">
+    /// Receives one 64-bit word per output and row, with the Hessian in the high 32 bits and the gradient in the low 32 bits.
+    /// </param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Compute(TreeObjective objective, float[][] margins, float[] labels, float[] weights, ulong[][] pairs)
     {
@@ -78,7 +80,8 @@ internal static class Gradients
         return sum;
     }
 
-    // The clamps enforce the bounds that rule out overflow. A Hessian is at least 1, so a bin is empty only if its sum is 0.
+    // Clamping keeps the values within the bounds that prevent overflow. Each fixed-point Hessian is at least 1, so a bin's
+    // Hessian sum is 0 only if the bin is empty.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Store(Vector<float> gradient, Vector<float> hessian, ulong[] pairs, int row)
     {

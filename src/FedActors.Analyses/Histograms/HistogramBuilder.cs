@@ -14,8 +14,8 @@ internal sealed unsafe class HistogramBuilder
     // The stride is 257 instead of 256, so that equal bin codes of different slots fall into different cache sets.
     private const int SlotStride = 257, GroupStride = SlotStride * BinnedRows.GroupSlots;
 
-    // The row count shares a word with the Hessian sum. The cells are flushed before the Hessian sum can overflow into the
-    // count's bits.
+    // The row count is stored in the high bits of the 64-bit word that holds the Hessian sum. The accumulators are flushed
+    // before the Hessian sum can overflow into the count.
     private const int BatchBits = 16, CountShift = BoostSetup.HessianBits + BatchBits + 1;
 
     private readonly BinnedRows _rows;
@@ -42,7 +42,7 @@ internal sealed unsafe class HistogramBuilder
     /// <summary>Adds the gradient sums of the given rows to a histogram.</summary>
     /// <param name="rows">Indices into the binned rows.</param>
     /// <param name="pairs">
-    /// For every row, the Hessian in the high half and the gradient in the low half, or 0 to skip the row.
+    /// One 64-bit word per row, with the Hessian in the high 32 bits and the gradient in the low 32 bits, or 0 to skip the row.
     /// </param>
     public void Add(ReadOnlySpan<int> rows, ulong[] pairs, HistogramLayout layout, Span<long> histogram)
     {
@@ -111,7 +111,9 @@ internal sealed unsafe class HistogramBuilder
         }
     }
 
-    /// <summary>Copies the leading rows into the chunk buffer, and returns the number of those rows that are sampled.</summary>
+    /// <summary>
+    /// Copies the next chunk of rows into the chunk buffer, and returns the number of sampled rows in the chunk.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private int Gather(ReadOnlySpan<int> rows, int length, ulong[] allPairs)
     {

@@ -33,7 +33,8 @@ internal sealed class RowPartition(BinnedRows binned, BoostSetup setup, TreeProb
         fixed (T* bin = bins)
         fixed (byte* side = goesRight)
         {
-            // Each index is written to both sides and only one position advances, so there is no branch to mispredict.
+            // Each row index is written to both the left and the right output, but only one output pointer advances. This
+            // avoids a branch that would often be mispredicted.
             int* left = first;
             for (int* next = first, end = first + rows.Length; next < end; next++, left++)
             {
@@ -116,7 +117,10 @@ internal sealed class RowPartition(BinnedRows binned, BoostSetup setup, TreeProb
         }
     }
 
-    /// <summary>Returns 1 for each code that goes right and 0 for the others. Codes above the last bin are missing values.</summary>
+    /// <summary>
+    /// Returns a lookup table with 1 for each bin code that goes to the right child and 0 for the others. Codes above the last
+    /// bin are missing values.
+    /// </summary>
     private byte[] SidesOf(TreeNode node)
     {
         int bins = setup.BinsOf(problem, node.Feature);

@@ -54,7 +54,8 @@ internal sealed class CurveResult
 
     public AnalysisResult Result()
     {
-        // Publish the requested times first, because each published value restricts the later ones.
+        // Publish the estimates at the requested times first, because each published value limits which other values may be
+        // published.
         ResultTable[] atTimes = _plan.Times.Length == 0 ? [] : [AtTimes()];
         var curves = _groups.Where(group => group.Estimate is not null)
             .Select(group => (Group: group, Points: group.Estimate!.Curve())).ToList();

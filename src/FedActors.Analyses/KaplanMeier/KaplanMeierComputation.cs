@@ -12,8 +12,8 @@ namespace FedActors.Analyses.KaplanMeier;
 internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<CurveState, CurveQuery>
 {
     /// <summary>
-    /// On a grid with more intervals than this, most intervals hold a single row, so the sites' permission is required even
-    /// with secure aggregation.
+    /// The largest time grid that needs no permission from the sites. On a finer grid, most intervals hold a single row, so
+    /// permission is required even with secure aggregation.
     /// </summary>
     public const int IntervalsWithoutPermission = 500;
 
@@ -118,7 +118,7 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
 internal sealed record CurveQuery(TimeGrid? Grid, int Intervals);
 
 /// <param name="Tables">The life table of each group, or null until the counts have been received.</param>
-/// <param name="Stratified">The sites' sums of the stratified test, if the formula has strata.</param>
+/// <param name="Stratified">The sums for the stratified log-rank test, added across sites, if the formula has strata.</param>
 internal sealed record CurveState(CurveQuery Query, LifeTable[]? Tables, LogRank? Stratified, string? StrataWarning = null);
 
 [JsonSerializable(typeof(CurveState))]

@@ -5,9 +5,9 @@ using FedActors.Analyses.Survival;
 namespace FedActors.Analyses.KaplanMeier;
 
 /// <summary>
-/// One group's Kaplan-Meier estimate and its publishable part. A step of the curve discloses its number of events, so the
-/// number of events between any two published values must reach the disclosure threshold. Values that are requested first have
-/// priority.
+/// One group's Kaplan-Meier estimate, and the part of it that may be published. Each step of the curve discloses a number of
+/// events, so the number of events between any two published values must reach the disclosure threshold. If two values are too
+/// close, the one that is requested first is published.
 /// </summary>
 internal sealed class ProductLimit
 {
