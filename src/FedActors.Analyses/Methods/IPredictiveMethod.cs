@@ -18,7 +18,7 @@ internal interface IPredictiveMethod : IAnalysisMethod
 
 internal enum PredictionKind
 {
-    /// <summary>The probability of an outcome of 1 rather than 0.</summary>
+    /// <summary>The probability that a binary outcome is 1.</summary>
     Probability,
 
     /// <summary>The expected value of a numeric or count outcome.</summary>

@@ -59,7 +59,9 @@ internal sealed class FittedModel
         : Family == Family.Binomial ? $"the probability of {Frame.OutcomeLabel}{(Frame.Response.Event is null ? " = 1" : "")}"
         : $"the mean of {Frame.OutcomeLabel}";
 
-    /// <summary>The typical scale of the linear predictor, used to decide whether a change is significant.</summary>
+    /// <summary>
+    /// The typical scale of the linear predictor, against which a change in a prediction is judged to be large or small.
+    /// </summary>
     public double Scale =>
         Family == Family.Gaussian ? Math.Sqrt(Result.Statistics!["nullDeviance"] / Result.Statistics["rows"]) : 1;
 
@@ -69,7 +71,7 @@ internal sealed class FittedModel
         return analysis.Kind == "glm" ? GlmOptions.Read(settings).FrameIn(study) : CoxMethod.FrameOf(settings, study);
     }
 
-    /// <summary>Returns the schema column that parses the cells of a study column.</summary>
+    /// <summary>Returns the schema column that describes how to parse a study column's cells.</summary>
     public static SchemaColumn ReadingOf(StudyColumn column, IReadOnlyList<string>? levels) => levels is null
         ? new(column.Name, column.IsDate ? ColumnKind.Date : ColumnKind.Number) { Unit = column.Unit }
         : new(column.Name, Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category) { Categories = levels };

@@ -85,7 +85,8 @@ internal static class FittedModelFile
             .. frame.Variables.Select(variable => variable.Column),
             .. frame.Formula.LeftColumns.Concat(frame.Formula.Right.Columns).Select(column => study.Column(column.Text))];
 
-        // If only another analysis treats a numeric column as a category, this model must accept any number in that column.
+        // A numeric column may have levels only because another analysis treats it as a category. Omit such levels, so that
+        // this model accepts any number in the column.
         bool NeedsLevels(StudyColumn column) => (column == frame.Response.Variable.Column && frame.Response.Event is not null)
             || frame.Strata.Contains(column)
             || frame.Variables.Any(variable => variable.Column == column && variable.Levels is not null);

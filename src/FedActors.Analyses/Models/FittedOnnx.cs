@@ -59,7 +59,7 @@ internal sealed class FittedOnnx
         Dictionary<string, string> inputs = _model.Schema.Columns.ToDictionary(column => column.Name, Input);
         string[] values = [.. _model.Frame.Variables.Select(variable => ValuesOf(variable, inputs[variable.Column.Name]))];
 
-        // Every input enters the sum, so that one NaN makes the prediction NaN.
+        // Add every input, multiplied by 0, to the sum, so that a NaN in any input makes the prediction NaN.
         List<string> parts =
         [
             .. inputs.Values.Select(input => Node("Mul", input, Number(0))),
@@ -76,7 +76,8 @@ internal sealed class FittedOnnx
         return parts.Aggregate((sum, part) => Node("Add", sum, part));
     }
 
-    // Adds an input that yields the number or the study's level index, or NaN if the value is missing or unknown.
+    // Adds a graph input for a column. The returned value is the number or the study's level index, or NaN if the cell is
+    // missing or unknown.
     private string Input(SchemaColumn column)
     {
         if (column.HasCategories)

@@ -106,7 +106,8 @@ internal sealed class FittedPredictor : IPredictor
             + ColumnAdvice.HowToMap(encoder.Column.Name, words, encoder.Column.Categories)];
     }
 
-    // Suspect a different unit if the column's mean has a different magnitude and also shifts the predictions substantially.
+    // The column may be in a different unit than in training if its mean differs greatly from the training mean, and the
+    // difference shifts the predictions substantially.
     private string? OtherUnit(DesignColumn column, int index)
     {
         double fitted = _model.Design.Coding.Centres[index];
@@ -141,7 +142,8 @@ internal sealed class FittedPredictor : IPredictor
         };
     }
 
-    // The study may have levels that did not occur in the fit.
+    // Map the category to the study's level index. The two can differ, because the study may have levels that did not occur in
+    // the fit.
     private int LevelOf(SchemaColumn column, int category) =>
         _model.Frame.Study.Column(column.Name).Levels!.TakeWhile(level => level != column.Categories[category]).Count();
 

@@ -73,7 +73,7 @@ internal sealed class RowBlock(int columns)
         }
     }
 
-    // Twelve sums and four operands fill the sixteen vector registers of AVX2.
+    // The tile size is chosen so that twelve accumulators and four operands fill the sixteen AVX2 vector registers.
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static void Multiply(ref double left, ref double right, nuint length, Span<double> tile)
     {
@@ -108,7 +108,7 @@ internal sealed class RowBlock(int columns)
         return halves[0] + halves[1];
     }
 
-    // Zero padding cancels the stale values that an earlier block left after the last row.
+    // Pads the vector with zeros, so that stale values left after the last row by an earlier block do not affect the products.
     private ReadOnlySpan<double> Pad(ReadOnlySpan<double> vector)
     {
         vector[..Rows].CopyTo(_padded);

@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Primitive;
 
-/// <summary>The rows that one site has for a study, as float64 columns, and the site's rules for what it discloses.</summary>
+/// <summary>One site's rows for a study, stored as float64 columns, together with the site's disclosure rules.</summary>
 public interface ISiteData
 {
     /// <summary>The number of rows, which may be 0.</summary>
@@ -53,21 +53,23 @@ public enum SitePermissions
     /// <summary>No additional permission.</summary>
     None = 0,
 
-    /// <summary>Sums for each event time, which often differ by a single person.</summary>
+    /// <summary>Sums for each event time. Consecutive sums often differ by a single person's values.</summary>
     EventTimes = 1,
 
     /// <summary>Sums over all sites but one, which reveal the omitted site's contribution despite secure aggregation.</summary>
     LeaveOneSiteOut = 2,
 
-    /// <summary>Publishing the site's counts and scores under its name. No analysis requires this permission.</summary>
+    /// <summary>
+    /// Publishing the site's counts and scores under the site's name. Analyses can run without this permission.
+    /// </summary>
     FiguresBySite = 4,
 
-    /// <summary>Scores of predictions for the site's rows. No analysis requires this permission.</summary>
+    /// <summary>Scores of the predictions for the site's rows. Analyses can run without this permission.</summary>
     TestScores = 8,
 
     /// <summary>
-    /// Repeating a study under secure aggregation with one or two sites added or removed. The node checks this permission; no
-    /// analysis requires it.
+    /// Repeating a study under secure aggregation with one or two sites added or removed. This permission is checked by the
+    /// node, not requested by an analysis.
     /// </summary>
     ChangedSites = 16,
 

@@ -1,8 +1,9 @@
 namespace FedActors.Analyses.Primitive;
 
 /// <summary>
-/// Immutable pages of bytes at the seed node, addressed by their digest. A computation keeps large, growing data here and only
-/// the keys in its state, so that a round does not serialise that data again. Checkpoints include all pages. Thread-safe.
+/// A content-addressed store of immutable byte arrays (pages) at the seed node. A computation stores large, growing data here
+/// and keeps only the keys in its state, so that the data is not serialised again in every round. Checkpoints include all
+/// pages. Thread-safe.
 /// </summary>
 internal sealed class PageStore
 {

@@ -11,15 +11,15 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     public const string SiteColumn = "site";
 
     /// <summary>
-    /// The name of the column that holds each row's group number according to <c>data.csv.group</c>. Without groups, the column
-    /// holds row numbers.
+    /// The name of the column that holds each row's group number, as defined by <c>data.csv.group</c>. If no groups are
+    /// configured, the column holds row numbers.
     /// </summary>
     internal const string GroupColumn = "(group)";
 
-    /// <summary>The highest disclosure threshold of the sites, which applies to totals.</summary>
+    /// <summary>The disclosure threshold for totals, which is the highest threshold of any site.</summary>
     public int CellMin { get; init; } = 1;
 
-    /// <summary>Whether answers are masked.</summary>
+    /// <summary>Whether the sites' answers are masked by secure aggregation.</summary>
     public bool IsMasked { get; init; }
 
     /// <summary>
@@ -80,7 +80,8 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     public bool IsDate { get; init; }
 
     /// <summary>
-    /// Whether the column only organises the rows, as fold and group columns do. The "." in a formula excludes it.
+    /// Whether the column is used only to organise rows, such as a fold or group column. A "." in a formula does not include
+    /// such a column.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAuxiliary { get; init; }
@@ -92,8 +93,8 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     public bool HoldsNumbers { get; init; }
 
     /// <summary>
-    /// Returns this column if it can define groups. A column with many distinct numbers is probably a measurement and is
-    /// rejected.
+    /// Returns this column after checking that it is suitable for grouping rows. A column with many distinct numbers is
+    /// probably a measurement and is rejected.
     /// </summary>
     /// <exception cref="AnalysisException">The column has too many distinct numbers.</exception>
     internal StudyColumn AsGroups(string setting) =>

@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Primitive;
 /// <summary>One site's answer to a query. All fields start at zero.</summary>
 public sealed class SumWriter
 {
-    // The limit on a single value, which leaves room in a WideSum for the contributions of 2^31 sites.
+    // The maximum magnitude of a single value. At this limit, a WideSum can still hold the contributions of 2^31 sites.
     private static readonly double ValueMax = Math.ScaleB(1, 256);
 
     private readonly SumLayout _layout;

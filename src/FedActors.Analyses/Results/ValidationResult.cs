@@ -4,7 +4,7 @@ namespace FedActors.Analyses.Results;
 /// <param name="Scheme">The validation scheme, such as "5-fold cross-validation".</param>
 internal sealed record ValidationResult(string Scheme, HeldOutScores All)
 {
-    /// <summary>The scores of each site, as far as its policy allows.</summary>
+    /// <summary>The scores of the individual sites whose policies allow them to be published.</summary>
     public IReadOnlyList<HeldOutScores>? Sites { get; init; }
 
     public IReadOnlyList<RocPoint>? Roc { get; init; }

@@ -55,7 +55,7 @@ internal sealed record CalibrationFit(bool HasSlope, double[]? Next)
             return next with { Result = ScoreIntervals.Normal(at[wanted] + step[wanted], information.Inverse()[wanted][wanted]) };
         }
 
-        // The first steps can diverge for an overconfident model. Restarting from slope 0 avoids that.
+        // The first Newton steps can diverge if the model is overconfident. In that case, the fit restarts from a slope of 0.
         bool isWorse = Best is not null && sums[0] > Deviance * (1 + 1e-10);
         double scale = Math.Min(1, StepMax / step.Max(Math.Abs));
         return next.Rounds == RoundsMax ? next

@@ -21,14 +21,14 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
 
     public int Rows => Outcomes.Length;
 
-    /// <summary>Whether all values are finite and small enough for their fourth powers to fit in a sum.</summary>
+    /// <summary>Whether all values are finite and small enough that a sum of their fourth powers cannot overflow.</summary>
     public bool IsUsable => Values.Concat(Outcomes).All(value => Math.Abs(value) < 1e16);
 
     /// <summary>Whether rows are left out because they have no prediction.</summary>
     public bool HasGaps { get; private init; }
 
     /// <summary>
-    /// The minimum number of rows in a cell of an answer, or 1 if secure aggregation hides the site's contribution.
+    /// The minimum number of rows behind any count in an answer, or 1 if secure aggregation hides the site's contribution.
     /// </summary>
     public int CellMin { get; init; } = 1;
 

@@ -128,7 +128,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     }
 
     /// <summary>
-    /// Computes the site's scores. The bins stay at the site, so the disclosure threshold applies only to the final scores.
+    /// Computes the site's own scores. The intermediate histograms never leave the site, so the disclosure threshold applies
+    /// only to the final scores.
     /// </summary>
     private HeldOutScores OwnScores(HeldOut rows, int cellMin)
     {

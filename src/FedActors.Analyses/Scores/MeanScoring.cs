@@ -14,7 +14,7 @@ internal sealed record MeanScoringState(MeanScoringQuery Next, ValidationResult?
 internal sealed class MeanScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
     : IComputation<MeanScoringState, MeanScoringQuery>
 {
-    // The number of prediction bands, each 0.1 standard deviations wide.
+    // The number of bins into which predictions are grouped. Each bin is 0.1 standard deviations wide.
     private const int Bands = 60;
 
     // Sums over the rows. P and Y are the centred prediction and outcome, and E is the error.
@@ -82,7 +82,7 @@ internal sealed class MeanScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
         double slope = mean(Sum.PY) / mean(Sum.PP);
         Interval squared = ScoreIntervals.Mean(error * rows, mean(Sum.EEEE) * rows, rows, min: 0);
 
-        // The delta method for the ratio of two means.
+        // Estimate the variance of the ratio of two means with the delta method.
         double ofRatio = (mean(Sum.EEEE) - (2 * ratio * mean(Sum.EEYY)) + (ratio * ratio * mean(Sum.YYYY))) / (spread * spread);
         bool Varies(double variance, double centre) => variance > 1e-24 * centre * centre;
         return new HeldOutScores(null, rows)

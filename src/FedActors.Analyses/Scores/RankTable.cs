@@ -19,10 +19,10 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
     private const int KeyBits = 32, FirstBits = 14;
     private const double ErrorWanted = 1e-6;
 
-    // Half of all bins cover the logits whose magnitude is below this value.
+    // The scale of the mapping from logits to bins. Half of all bins cover the logits whose magnitude is below this value.
     private const double LogitScale = 4;
 
-    /// <param name="tables">The number of tables that share an answer.</param>
+    /// <param name="tables">The number of rank tables whose counts are sent in the same answer.</param>
     public static RankTable Start(int tables) =>
         new([], [], [], [], new RankQuery([0], KeyBits, Math.Max(8, FirstBits - int.Log2(tables))));
 

@@ -18,7 +18,7 @@ internal readonly record struct ScoreBand(long Rows, long Cases, double Predicte
 }
 
 /// <summary>
-/// ROC and calibration curves in which every step has at least as many cases and non-cases as the disclosure threshold.
+/// Builds ROC and calibration curves in which the numbers of cases and non-cases in every step meet the disclosure threshold.
 /// </summary>
 internal static class ScoreCurves
 {
@@ -26,8 +26,8 @@ internal static class ScoreCurves
     private const int RocPointsMax = 200;
 
     /// <summary>
-    /// Builds the ROC and calibration curves from the same bands, so that comparing the curves reveals no smaller group of
-    /// rows.
+    /// Builds the ROC and calibration curves from the same groups of rows, so that comparing the two curves cannot isolate a
+    /// smaller group.
     /// </summary>
     public static (RocPoint[] Roc, CalibrationPoint[] Calibration) Of(RankTable table, int cellMin)
     {

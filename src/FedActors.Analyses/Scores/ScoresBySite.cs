@@ -3,14 +3,15 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 namespace FedActors.Analyses.Scores;
 
 /// <summary>
-/// Transports per-site scores in a sum: each site writes the bits of its scores into a slot that all other sites leave at zero.
+/// Sends per-site scores through the summed answer: each site writes the bit patterns of its scores into its own slot, which
+/// all other sites leave at zero.
 /// </summary>
 internal static class ScoresBySite
 {
     /// <summary>A site's slot holds a note code, the row count, the event count, and three values for each score.</summary>
     public const int SlotLength = 3 + (9 * 3);
 
-    // The first note applies to a site that leaves its slot at zero.
+    // The notes, indexed by note code. Code 0 results when a site leaves its slot empty.
     private static readonly string?[] Notes =
     [
         "The site does not release its own scores.", null, HeldOutScoring.TooFew.Note, ClassScoring.FewOfAClass,

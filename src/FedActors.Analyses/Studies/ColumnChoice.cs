@@ -52,7 +52,7 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
 
     /// <summary>
     /// Creates the error for an unavailable column. The message for the operator does not reveal whether the column is absent
-    /// or excluded.
+    /// from the table or excluded by the site.
     /// </summary>
     private DataRequestException NotOffered(string name, string[] offered)
     {
@@ -72,8 +72,8 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
 }
 
 /// <summary>
-/// The column by which a single process divides a table among sites. An analysis reads this column only by naming it
-/// explicitly.
+/// The column that is used to partition one table among sites in a single-process run. An analysis reads this column only if it
+/// names the column explicitly.
 /// </summary>
 /// <param name="NamesSites">Whether each distinct value is a separate site.</param>
 internal sealed record DividingColumn(string Name, bool NamesSites);

@@ -6,8 +6,8 @@ namespace FedActors.Analyses.Studies;
 /// </summary>
 internal static class ParticipantCount
 {
-    // The value that a site adds to its slot for a withheld count. The sum stays negative regardless of what other sites in the
-    // same region add.
+    // The value that a site sends in place of a withheld count. It is so negative that the sum stays negative whatever the
+    // other sites in the same region add.
     private const long Withheld = -(1L << 40);
 
     public static SumLayout Layout(Study study) => new SumLayout()
@@ -72,9 +72,9 @@ internal static class ParticipantCount
     }
 
     /// <summary>
-    /// Returns the counts that may be published alongside their total. The total minus the published counts is the sum of the
-    /// withheld counts, or a lower bound if rows are counted twice. As long as that difference is below the disclosure
-    /// threshold, the smallest remaining count is withheld too.
+    /// Returns the counts that may be published alongside their total. Subtracting the published counts from the total gives
+    /// the sum of the withheld counts (or a lower bound, if rows are counted twice). While this difference is below the
+    /// disclosure threshold, the smallest remaining count is withheld too.
     /// </summary>
     internal static long?[] ShownBeside(IEnumerable<long?> counts, long? total, int cellMin)
     {

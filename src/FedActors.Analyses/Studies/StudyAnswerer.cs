@@ -1,7 +1,8 @@
 namespace FedActors.Analyses.Studies;
 
 /// <summary>
-/// The site's side of a study. It runs only the computations in the site's copy of the plan, under the site's disclosure rules.
+/// The site's side of a study. The site runs only the computations in its own copy of the plan, and applies its own disclosure
+/// rules.
 /// </summary>
 internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, StudyTable table, StudySite site) : IQueryAnswerer
 {

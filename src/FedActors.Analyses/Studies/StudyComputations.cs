@@ -9,12 +9,12 @@ internal static class StudyComputations
     /// <exception cref="AnalysisException">The settings do not match the study's columns.</exception>
     public static Computation Create(AnalysisSpec analysis, StudyPlan plan, MethodCatalogue methods, Study study)
     {
-        // A run may let the sites' settings determine the label, so take the label from the study.
+        // The label may come from the sites' settings instead of the run file, so take it from the study.
         analysis = study.Label is not { } label ? analysis
             : analysis.With("label", label).With("regression", study.Column(label).Levels is null ? "true" : "false");
 
-        // Each site has added its own test share to its copy of the plan. The seed node only needs a setting that indicates
-        // that test rows exist.
+        // Each site has added its own test share to its copy of the plan. The seed node only needs to know that test rows
+        // exist, so it uses the default share.
         analysis = study.Label is null || analysis.Settings.ContainsKey("test-share") ? analysis
             : analysis.With("test-share", $"{CsvOptions.TestShareDefault}");
         return Validated.Wrap(StudyNeeds.MethodOf(analysis, methods), analysis, study, plan.Validation);

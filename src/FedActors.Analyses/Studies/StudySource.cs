@@ -42,7 +42,8 @@ internal sealed class StudySource : IQuerySource
             ? new(1, ParticipantCount.Read(_study, sums), Each(i => _computations[i].Start()))
             : step.State with { Rounds = step.State.Rounds + 1, Analyses = Advance(step, sums) };
 
-        // Only Update can fail a run, so call Ask and Finish now to raise any exception that they would throw later.
+        // An exception fails the run only if it is thrown from Update, so call Ask and Finish here to detect their errors
+        // early.
         byte[] written = Write(next);
         _ = Ask(written) is null ? Finish(written) : null;
         return written;
@@ -140,7 +141,7 @@ internal sealed class StudySource : IQuerySource
     {
         var sums = new SumReader(layout, total);
 
-        // A region answers for several sites.
+        // The count may exceed the number of entries in the study's site list, because a region answers for several sites.
         long sites = sums.Integers(StudyComputations.SitesField)[0];
         return sites >= _study.Sites.Count && sites <= int.MaxValue ? sums : throw new MalformedInputException(
             "study", $"the total does not match the study's {_study.Sites.Count} sites: an answer is damaged. Start the run "

@@ -41,7 +41,7 @@ internal sealed class StudyTable
     /// <summary>Whether <see cref="Only"/> has excluded any rows.</summary>
     public bool HoldsBack { get; private set; }
 
-    /// <summary>The table's own settings.</summary>
+    /// <summary>The site's settings for reading the table.</summary>
     public required TableOptions Options { get; init; }
 
     /// <inheritdoc cref="ColumnChoice.Skipped"/>

@@ -4,7 +4,8 @@ namespace FedActors.Analyses.StudyResults;
 internal sealed record StudyResult(Study Study, Participants Participants, IReadOnlyList<AnalysisResult> Analyses)
 {
     /// <summary>
-    /// Whether this is the cross-validation of a trained model. If so, the participants are only the held-out rows.
+    /// Whether this result is the cross-validation of a trained model. If so, the participant counts include only the held-out
+    /// rows.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfTraining { get; init; }
@@ -40,7 +41,8 @@ internal sealed record Participants(long Analysed, long? Incomplete)
 internal sealed record SiteParticipants(string Site, long? Analysed, long? Incomplete)
 {
     /// <summary>
-    /// Whether the site excludes some complete rows, so that this study and an earlier one do not differ by only a few rows.
+    /// Whether the site excludes some complete rows, to prevent this study from differing from an earlier one by only a few
+    /// rows.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HoldsBack { get; init; }

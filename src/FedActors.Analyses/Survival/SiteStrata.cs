@@ -3,8 +3,8 @@ using FedActors.Analyses.Formulas;
 namespace FedActors.Analyses.Survival;
 
 /// <summary>
-/// The strata of a model whose event times never leave a site. Each stratum is split by site, so the number of sites with rows
-/// in each stratum is counted, and the result warns about strata that were split.
+/// The strata of a model whose event times never leave a site. Each stratum is subdivided by site. This class counts the sites
+/// with rows in each stratum, so that the result can warn about strata that span several sites.
 /// </summary>
 internal sealed class SiteStrata(ModelFrame frame)
 {

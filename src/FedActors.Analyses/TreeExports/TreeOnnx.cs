@@ -10,7 +10,7 @@ namespace FedActors.Analyses.TreeExports;
 /// </summary>
 internal sealed class TreeOnnx
 {
-    // Protocol Buffers limit a file to 2 GB.
+    // The maximum number of values in the model, chosen to stay within the 2 GB file size limit of Protocol Buffers.
     private const long ValuesMax = 400_000_000;
     private const int ValuesPerNode = 20;
 
@@ -55,7 +55,7 @@ internal sealed class TreeOnnx
             }
         }
 
-        // Prepend one extra feature, so that the ensemble's input is not empty if no category has a split.
+        // Prepend a dummy feature, so that the ensemble has at least one input even if the trees have no splits.
         string margins = Ensemble(Join([_present[0], .. _features]));
         string hasValue = Node("Greater", Node("ReduceMax", Join(_present), Axis()), Number(0));
         string scores = Model.Objective == TreeObjective.SquaredError ? margins : _graph.Node(

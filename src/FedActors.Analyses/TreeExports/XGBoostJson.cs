@@ -47,8 +47,8 @@ internal static class XGBoostJson
     }
 
     /// <summary>
-    /// XGBoost stores a logistic base margin as a float32 probability, which is imprecise near 1. The residual is the part of
-    /// the margin lost in that conversion, and is added to the leaves of the first tree.
+    /// XGBoost stores a logistic base margin as a float32 probability, which is imprecise near 1. The returned residual is the
+    /// part of the margin that this conversion loses; it is added to the leaves of the first tree.
     /// </summary>
     private static (float[] Scores, float Residual) BaseScores(TreeModel model)
     {

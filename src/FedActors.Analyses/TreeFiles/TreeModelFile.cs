@@ -7,7 +7,7 @@ namespace FedActors.Analyses.TreeFiles;
 /// Boosted trees as a safetensors file: <see cref="TreeTensors"/>, with the column schema in the metadata. The file contains no
 /// run or site names, so identical models have identical files.
 /// </summary>
-/// <param name="MissingWords">The tables' markers for missing values, besides the usual ones.</param>
+/// <param name="MissingWords">The strings that represent a missing value in the tables, in addition to the built-in ones.</param>
 internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> MissingWords)
 {
     /// <summary>The metadata key that identifies a file as boosted trees. The entry's value is the format version.</summary>

@@ -2,10 +2,11 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.TreeInference;
 
-/// <summary>Explains a row's prediction by SHAP values, and lists the columns that contribute most to each outcome.</summary>
+/// <summary>Explains a row's prediction with SHAP values, and lists the columns that contribute most to each outcome.</summary>
 internal sealed class TreeExplainer(TreeModel model)
 {
-    // Adverse-action notices in consumer credit usually state up to four reasons.
+    // The maximum number of reasons listed for a prediction. Notices that explain a refusal of consumer credit usually give up
+    // to four.
     private const int ReasonsMax = 4;
 
     private readonly TreeShap _shap = new(model);

@@ -57,7 +57,7 @@ internal sealed class TreeShap
             return;
         }
 
-        // A feature appears once in a path, so a repeated split replaces the earlier step.
+        // Each feature may appear only once in a path, so a second split on the same feature replaces the earlier step.
         var earlier = new PathStep(node.Feature, 1, 1, 0);
         for (int i = 1; i < path.Length; i++)
         {

@@ -17,7 +17,7 @@ internal sealed class BatchPredictor
         _trees = [.. trees.Select(tree => new FlatTree(tree, _keys))];
     }
 
-    /// <summary>Returns the margins of all rows, by output.</summary>
+    /// <summary>Returns the margins of all rows, with one array per model output.</summary>
     public float[][] Margins(ISiteData data, float[] baseMargins)
     {
         float[][] margins = [.. baseMargins.Select(margin => Enumerable.Repeat(margin, data.Rows).ToArray())];
@@ -110,7 +110,8 @@ internal sealed class BatchPredictor
         {
             int key = Unsafe.Add(ref Unsafe.Add(ref keys, node.Keys), lane);
 
-            // A node that does not split on a category reads bit 0, which is always clear.
+            // For a numeric split, the index is forced to 0. That bit is always clear, so only the threshold decides the
+            // branch.
             uint bit = (uint)((node.FirstBit + key) & (-node.FirstBit >> 31));
             uint listed = (Unsafe.Add(ref MemoryMarshal.GetArrayDataReference(levelBits), bit >> 5) >> (int)bit) & 1;
             return node.Left + listed + (key >= node.Threshold ? 1u : 0u);

@@ -10,7 +10,7 @@ internal sealed class FeatureKeys(IReadOnlyList<StudyColumn> features)
     /// <summary>With this many rows per block, the keys of a few dozen features fit in the L1 cache.</summary>
     public const int BlockRows = 64;
 
-    /// <summary>A threshold above every key.</summary>
+    /// <summary>A threshold that is greater than every key, so that no row reaches it.</summary>
     public const int Unreached = int.MaxValue;
 
     private const int MissingLeft = int.MinValue, MissingRight = Unreached - 1, MissingLevel = 0;

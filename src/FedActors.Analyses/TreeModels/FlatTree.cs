@@ -6,11 +6,16 @@ namespace FedActors.Analyses.TreeModels;
 /// </summary>
 /// <param name="Keys">The offset of the feature's keys in a block.</param>
 /// <param name="Left">The left child. A leaf is its own left child.</param>
-/// <param name="FirstBit">The position of key 0 in <see cref="FlatTree.LevelBits"/>, or 0 unless the split is on a category.</param>
+/// <param name="FirstBit">
+/// The position in <see cref="FlatTree.LevelBits"/> of this node's first bit, or 0 if the node is not a categorical split.
+/// </param>
 [StructLayout(LayoutKind.Sequential)]
 internal readonly record struct FlatNode(uint Keys, int Threshold, uint Left, int FirstBit);
 
-/// <summary>A tree in the form that <see cref="BatchPredictor"/> evaluates. Every row takes <see cref="Depth"/> steps.</summary>
+/// <summary>
+/// A tree in the form that <see cref="BatchPredictor"/> evaluates. Evaluation takes exactly <see cref="Depth"/> steps for every
+/// row, even if the row reaches a leaf earlier.
+/// </summary>
 internal sealed class FlatTree
 {
     public FlatTree(Tree tree, FeatureKeys keys)

@@ -6,7 +6,10 @@ internal static class TreeCodec
     [Flags]
     private enum Form : byte { Leaf = 0, Split = 1, MissingLeft = 2, Levels = 4, Statistics = 8 }
 
-    /// <summary>Encodes only splits and leaves. Covers and gains would disclose information about other sites' rows.</summary>
+    /// <summary>
+    /// Encodes the trees without node statistics, because Hessian sums and gains would disclose information about other sites'
+    /// rows.
+    /// </summary>
     public static byte[] ForSites(IEnumerable<Tree> trees) => Encode(trees, Form.Leaf);
 
     public static byte[] WithStatistics(IEnumerable<Tree> trees) => Encode(trees, Form.Statistics);
