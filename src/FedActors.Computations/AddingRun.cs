@@ -1,8 +1,9 @@
 namespace FedActors.Computations;
 
 /// <summary>
-/// A short auxiliary run whose "model" is the sum of the vectors that the sites report. It uses the same rounds, masks,
-/// receipts and records as training, so the reported values are as well protected as updates and the result can be verified.
+/// A short auxiliary run that sums vectors from the sites and stores the sum in place of a model. It uses the same rounds,
+/// masking, receipts and journal records as training, so the sites' values have the same protection as updates and the result
+/// can be verified.
 /// </summary>
 /// <param name="Length">The length of each site's vector.</param>
 /// <param name="Sites">The number of participating sites.</param>
@@ -11,8 +12,8 @@ namespace FedActors.Computations;
 /// </param>
 internal sealed record AddingRun(string Name, string Description, string TrainerKind, int Length, int Rounds, int Sites, double NormMax)
 {
-    // Sums are quick to compute, so the deadline is shorter than for training. A disconnected site still gets time to
-    // reconnect, because missing its sums would affect the scaling of every model.
+    // Sums are quick to compute, so the deadline is shorter than for training. A disconnected site is still given time to
+    // reconnect, because leaving out its sums would change the feature scaling of every model.
     private static readonly TimeSpan DeadlineMax = TimeSpan.FromSeconds(30), ReconnectGrace = TimeSpan.FromSeconds(10);
 
     /// <summary>Creates the configuration of the auxiliary run.</summary>

@@ -1,15 +1,15 @@
 namespace FedActors.Computations;
 
 /// <summary>
-/// Answers the rounds of an <see cref="AddingRun"/>. It sends column statistics and test scores as float32 updates, which nodes
-/// of every release support. To add a new kind of sum over sites, implement <see cref="IComputation{TState, TQuery}"/> instead
-/// of using this class.
+/// Answers the rounds of an <see cref="AddingRun"/>. Column statistics and test scores are sent as float32 updates, because
+/// nodes of every release support that format. To add a new kind of sum over sites, implement
+/// <see cref="IComputation{TState, TQuery}"/> instead of using this class.
 /// </summary>
 /// <param name="length">The length of an answer.</param>
 internal sealed class AddingTrainer(int length, int rounds, long examples, AddingTrainer.Answer answer) : ITrainer
 {
     /// <summary>Writes the site's contribution to a round. Rounds are numbered from 1.</summary>
-    /// <param name="totals">The sum of all earlier rounds.</param>
+    /// <param name="totals">The total of the sites' contributions in all earlier rounds.</param>
     public delegate void Answer(int round, ReadOnlySpan<float> totals, Span<float> part);
 
     public long Examples => examples;

@@ -55,7 +55,8 @@ internal sealed class TreeOnnx
             }
         }
 
-        // Prepend a dummy feature, so that the ensemble has at least one input even if the trees have no splits.
+        // Prepend a dummy feature, because the ensemble would have no input if all columns were categorical and none had a
+        // split.
         string margins = Ensemble(Join([_present[0], .. _features]));
         string hasValue = Node("Greater", Node("ReduceMax", Join(_present), Axis()), Number(0));
         string scores = Model.Objective == TreeObjective.SquaredError ? margins : _graph.Node(

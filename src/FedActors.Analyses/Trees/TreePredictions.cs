@@ -6,7 +6,10 @@ namespace FedActors.Analyses.Trees;
 /// <summary>Predicts a site's held-out rows with a model from the seed node.</summary>
 internal static class TreePredictions
 {
-    /// <summary>Returns the model without covers and gains, which describe the other sites' rows.</summary>
+    /// <summary>
+    /// Returns the model without node statistics (Hessian sums and gains), because they would disclose information about other
+    /// sites' rows.
+    /// </summary>
     public static JsonElement ForSites(TreeModel model) =>
         (model with { Trees = TreeCodec.Decode(TreeCodec.ForSites(model.Trees)) }).ToJson();
 

@@ -27,7 +27,9 @@ internal sealed class TreesMethod : IPredictiveMethod
     public Computation Create(AnalysisSettings settings, Study study) =>
         Computation.Of(new TreeTraining(new TreeProblem(TreeOptions.Read(settings), study)), TreeTrainingJson.Default);
 
-    /// <summary>A fold's model is sent to the sites, so it has only splits and leaves.</summary>
+    /// <summary>
+    /// A fold's model is sent to the sites, so it contains only splits and leaf values, without node statistics.
+    /// </summary>
     public Computation CreateForFold(AnalysisSettings settings, Study study) => Computation.Of(
         new BoostComputation(
             new TreeProblem(TreeOptions.Read(settings), study),

@@ -3,8 +3,8 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 namespace FedActors.Analyses.Validation;
 
 /// <summary>
-/// The round before any fold is fitted. Subtracting a training fold's sums from the overall sums gives the sums of the held-out
-/// rows, so those rows must satisfy the disclosure threshold.
+/// The disclosure check that runs before any fold is fitted. Subtracting a training fold's sums from the overall sums gives the
+/// sums of the held-out rows, so those rows must satisfy the disclosure threshold.
 /// </summary>
 /// <param name="Obstacle">Why the model cannot be validated; null if it can.</param>
 /// <param name="SplitsGroups">Whether user-supplied folds split the rows of a group.</param>
@@ -45,7 +45,8 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
         {
             sum.Integers("rows")[fold] = rows;
 
-            // A site that permits leave-one-site-out may be alone in a fold, so it counts as two sites.
+            // A site that permits leave-one-site-out validation may be the only site in a fold. Count it as two sites, so that
+            // the fold passes the check for a single contributor.
             sum.Integers("sites")[fold] = data.Permits(SitePermissions.LeaveOneSiteOut) ? 2 : 1;
         }
     }

@@ -19,8 +19,9 @@ internal sealed record FoldModels(byte[] First, IReadOnlyList<FoldModel?> Folds,
 internal sealed record FoldModel(byte[] Weights, int Rounds);
 
 /// <summary>
-/// The settings with which a site trains its own model for comparison. They are the run's local training and schedule, applied
-/// as federated averaging with one site and without clipping or compression.
+/// The settings with which a site trains a model on its own data, for comparison with the federated model. The site uses the
+/// run's local training settings and learning-rate schedule, as in federated averaging with a single site and without clipping
+/// or compression.
 /// </summary>
 internal sealed record TrainingAlone(ulong Seed, LocalTraining Local, LearningRateSchedule Schedule)
 {

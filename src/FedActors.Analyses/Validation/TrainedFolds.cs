@@ -15,7 +15,7 @@ internal sealed class TrainedFolds
     /// <param name="groups">The group of each example, or null if the examples are not grouped.</param>
     /// <param name="heldOutMin">
     /// The minimum number of rows in a fold. If a fold would be smaller, the site holds out no rows, because comparing its
-    /// updates with and without those rows would disclose them.
+    /// updates with and without the held-out rows would disclose those rows.
     /// </param>
     public TrainedFolds(ModelSpec spec, ExampleSet examples, int[]? groups, FoldTerms terms, int heldOutMin = 1)
     {
@@ -46,8 +46,8 @@ internal sealed class TrainedFolds
     public ExampleSet Without(int fold) => _examples.Subset(RowsOf(fold, isHeldOut: false));
 
     /// <summary>
-    /// Predicts each fold's rows with that fold's model, and privately compares the predictions with those of models that the
-    /// site trains alone.
+    /// Predicts each fold's rows with that fold's model, and compares the predictions with those of models trained only on this
+    /// site's data. The comparison stays at the site.
     /// </summary>
     public HeldOut Predict(FoldModels models, ISiteData site, CancellationToken cancellation)
     {

@@ -5,7 +5,10 @@ namespace FedActors.Analyses.Validation;
 /// The site's disclosure threshold, masking and permissions, and the destination of its private result. This object has no
 /// rows.
 /// </param>
-/// <param name="isApproved">Whether the run's description covers the training that the comparison needs.</param>
+/// <param name="isApproved">
+/// Returns whether the run description that the site approved covers the local training needed for the comparison with the
+/// site's own model.
+/// </param>
 internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, SiteData rules, Func<FoldModels, bool> isApproved)
     : IQueryAnswerer
 {

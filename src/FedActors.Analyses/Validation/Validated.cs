@@ -2,7 +2,7 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 
 namespace FedActors.Analyses.Validation;
 
-/// <summary>Adds the run's <c>validation</c> to an analysis.</summary>
+/// <summary>Applies the run's <c>validation</c> settings to an analysis.</summary>
 internal static class Validated
 {
     /// <summary>
@@ -35,8 +35,8 @@ internal static class Validated
     }
 
     /// <summary>
-    /// Withholds counts and curves if subtracting them from the fit's counts would disclose information about a few unscored
-    /// rows.
+    /// Withholds validation counts and curves if subtracting them from the full fit's counts would disclose information about a
+    /// few unscored rows.
     /// </summary>
     private static ValidationResult Protected(ValidationResult scheme, AnalysisResult fit, int cellMin)
     {

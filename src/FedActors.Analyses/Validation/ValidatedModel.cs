@@ -17,17 +17,17 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
     public Computation FitForFold() => method.CreateForFold(_settings, study);
 
     /// <summary>
-    /// Returns the training rows of a fold. The fit to all rows has already passed the site's disclosure checks. With secure
-    /// aggregation, the checks are skipped here, because they would reject a level whose rows are all in one fold although
-    /// nothing more is disclosed.
+    /// Returns the training rows of a fold. With secure aggregation, the site's disclosure checks are skipped for these rows,
+    /// because the fit to all rows has already passed them. Repeating the checks would needlessly reject a level whose rows all
+    /// fall into one fold.
     /// </summary>
     public ISiteData Training(FoldScheme scheme, int fold, ISiteData data) => data.Cached((scheme.Assign, fold), () =>
         (FoldCheck.HasOwnSums(study, Needs, data) ? data : new UncheckedRows(data, staysAtSite: false))
         .Subset(scheme.RowsOf(data, fold, isHeldOut: false)));
 
     /// <summary>
-    /// Predicts each fold's rows with that fold's model, and privately compares the predictions with those of the site's own
-    /// models.
+    /// Predicts each fold's rows with that fold's model, and compares the predictions with those of models fitted only to this
+    /// site's data. The comparison stays at the site.
     /// </summary>
     /// <param name="models">The model of each fold. The rows of a fold whose model is null are excluded.</param>
     public HeldOut Predict(FoldScheme scheme, JsonElement?[] models, ISiteData data)

@@ -8,7 +8,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
 {
     private const int LevelsMax = 1000;
 
-    /// <summary>Returns the requirements with the label that the sites have resolved.</summary>
+    /// <summary>Returns the analysis requirements, extended with the label column that the sites have selected.</summary>
     /// <exception cref="AgreementException">
     /// The sites use different label columns, or disagree on whether the task is classification or regression.
     /// </exception>

@@ -1,8 +1,9 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
-/// Distinguishes generic class names, such as "none" and "ill", which have many synonyms, from the name of a specific disease
-/// or fault. For example, specialised sites may share the class "none" while each has a class for a different disease.
+/// Distinguishes generic class names, such as "none" and "ill", which have many synonyms, from the names of specific diseases
+/// or faults. Different specific names need not be synonyms: specialised sites may share the class "none" and each have a class
+/// for a different disease.
 /// </summary>
 internal static class GenericClassNames
 {

@@ -2,11 +2,11 @@ namespace FedActors.Computations.Agreement;
 
 /// <summary>The common schema of the sites' tables, before the column statistics are known.</summary>
 /// <param name="Schema">
-/// The columns, kinds, levels and classes. To keep sums precise, each numeric column is divided by a power of two that is at
-/// least every site's root mean square.
+/// The columns, kinds, levels and classes. To keep sums precise, each numeric column is divided by a power of two that is no
+/// smaller than the column's root mean square at any site.
 /// </param>
 /// <param name="RowsUnit">
-/// The unit of row counts in the sums: a power of two that is at least every site's number of rows.
+/// The unit of row counts in the sums: a power of two that is no smaller than the largest site's number of rows.
 /// </param>
 internal sealed record SchemaDraft(Schema Schema, long RowsUnit)
 {

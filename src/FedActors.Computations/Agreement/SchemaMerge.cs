@@ -181,8 +181,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         {
             ((string usual, CategoryClusters most), (string other, CategoryClusters few)) = (twins.Usual, twins.Other);
 
-            // Numeric codes are mapped only within the label column, because the same numbers have other meanings in other
-            // columns.
+            // Suggest a mapping for the label column only if the classes are numeric codes, because the same numbers have other
+            // meanings in other columns.
             string howToMap = usual.Concat(other).Any(char.IsLetter) ? $"set at {Names(few.Sites)}: {_spellings} = {{ {Quoted(other)} = {Quoted(usual)} }}"
                 : HowToMap([most, few], sites.First(each => each.Site == few.Sites[0]).Table.Label);
             throw new AgreementException(
@@ -236,8 +236,9 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     }
 
     /// <summary>
-    /// Rejects column names that differ by only a few letters, because they probably refer to the same column, which would
-    /// otherwise be dropped silently. All such pairs are reported together, each with the spelling that more sites use.
+    /// Rejects column names that differ between sites by only a few letters. Such names probably refer to the same column,
+    /// which would otherwise be dropped silently. All such pairs are reported in one error, each with the spelling that more
+    /// sites use.
     /// </summary>
     private void RefuseMisspelled(Group[] groups)
     {
@@ -283,7 +284,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             return $"at {Names(against.Select(found => found.Site))} {against[0].Column.PassedOver}";
         }
 
-        // Postal codes start with 0 in only some regions, so other sites may read the same column as numbers.
+        // Find the sites where the column holds codes with a leading 0. Postal codes start with 0 only in some areas, so other
+        // sites may read the same column as numbers.
         (string Site, SiteColumn Column)[] codes = [.. group.Filled.Where(found => found.Column.Words is { } words && words.All(word => word.All(char.IsAsciiDigit)) && words.Any(word => word is ['0', _, ..]))];
         return group.Filled.Length == 0 ? CellMin > 1 ? $"no site has the {CellMin} values in it that are required for "
             + "disclosure (node.policy.cell-min)" : "no site has a value in it"
@@ -299,7 +301,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         ColumnKind[] kinds = [.. filled.Select(found => found.Column.Kind).Distinct()];
         if (kinds is [ColumnKind.Number] or [ColumnKind.Date])
         {
-            // Read 3.5 % as 0.035 if other sites write fractions, and as 3.5 if their numbers are about a hundred times larger.
+            // Read "3.5 %" as 0.035 if the other sites write fractions, or as 3.5 if they write percentages without the sign.
+            // The magnitude of their numbers shows which case applies.
             (string Site, SiteColumn Column)[] percent = [.. filled.Where(found => found.Column.IsPercent)];
             (string Site, SiteColumn Column)[] plain = [.. filled.Where(found => percent.Length > 0 && !found.Column.IsPercent && found.Column.Magnitude - percent.Max(each => each.Column.Magnitude) > PercentMagnitude / 2)];
             if (plain.Length > 0)
@@ -327,7 +330,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
                 + "exclude it with data.csv.ignored at all sites.");
         }
 
-        // A numeric column is compatible with a text column only if its values are 0 and 1 and the text means no and yes.
+        // A numeric column is compatible with a text column only if the numbers are 0 and 1 and the text values mean "no" and
+        // "yes".
         (string Site, SiteColumn Column)[] numbers = [.. filled.Where(found => found.Column.Words is null)], words = [.. filled.Where(found => found.Column.Words is not null)];
         IReadOnlyList<string> categories = CategoriesOf(group, [.. words.SelectMany(found => found.Column.Words!)], out bool isYesNo, out string? other);
         if (numbers.Length > 0 && !(isYesNo && numbers.All(found => found.Column.IsBinary)))
@@ -382,8 +386,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     }
 
     /// <summary>
-    /// Returns the distinct levels in ordinal order, each in its most common spelling. If every level means no or yes, returns
-    /// one level for no and one for yes.
+    /// Returns the distinct levels in ordinal order, each in its most common spelling. If every level means "no" or "yes",
+    /// returns one level for "no" and one for "yes".
     /// </summary>
     internal static IReadOnlyList<string> United(IEnumerable<string> words, out bool isYesNo)
     {

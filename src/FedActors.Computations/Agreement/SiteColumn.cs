@@ -13,7 +13,10 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     /// <summary>Whether the column also has levels that are too rare at this site to disclose.</summary>
     public bool HasOther { get; init; }
 
-    /// <summary>For numbers, the base-2 logarithm of the root mean square, rounded up. It is used to keep sums precise.</summary>
+    /// <summary>
+    /// For a numeric column, the base-2 logarithm of the root mean square, rounded up. It is used to scale the values so that
+    /// sums stay precise.
+    /// </summary>
     public int Magnitude { get; init; }
 
     /// <summary>The unit written after each number, such as °C; null for none.</summary>
@@ -24,10 +27,10 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     /// </summary>
     public bool IsPercent { get; init; }
 
-    /// <summary>Whether all numbers are 0 or 1, which another site may write as no and yes.</summary>
+    /// <summary>Whether all numbers are 0 or 1, which another site may write as "no" and "yes".</summary>
     public bool IsBinary { get; init; }
 
-    /// <summary>Whether an empty cell means no, as in a column of tick marks.</summary>
+    /// <summary>Whether an empty cell means "no", as in a column of tick marks.</summary>
     public bool IsTicked { get; init; }
 
     /// <summary>
@@ -42,7 +45,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
 
     /// <summary>Describes a column, subject to the site's disclosure threshold.</summary>
     /// <param name="declared">
-    /// The levels declared in the site's settings. They are not derived from rows, so they are disclosed however rare they are.
+    /// The levels declared in the site's settings. They are not derived from rows, so they are disclosed even if they are rare.
     /// </param>
     public static SiteColumn Of(ColumnProfile column, int cellMin, IReadOnlyList<string>? declared = null)
     {
@@ -51,7 +54,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
             return new SiteColumn(column.Name, ColumnKind.Category) { Words = declared ?? [] };
         }
 
-        // A column that is constant at one site may still vary between sites.
+        // Do not skip a column only because it is constant at this site: it may still vary between sites.
         string? reason = column.IsConstant && !Identifiers.TellWhose(column.Name, column.Categories) ? null : column.PassedOver;
         if (column.Kind is ColumnKind.Number or ColumnKind.Date)
         {

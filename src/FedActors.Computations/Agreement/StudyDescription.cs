@@ -16,7 +16,8 @@ internal static class StudyDescription
             column => new SiteColumn(column.Name, ColumnKind.Category) { Words = [], PassedOver = column.Reason }),
     ])
     {
-        // An empty list only marks the task as classification. The classes are sent as the levels of the label column.
+        // The empty class list only signals that the task is classification. The actual classes are sent as the levels of the
+        // label column.
         Classes = table.Options is { Label: not null, IsRegression: false } ? [] : null,
         CellMin = cellMin,
         GivesSums = false,

@@ -3,10 +3,11 @@ namespace FedActors.Computations.Agreement;
 /// <summary>Determines the levels of a categorical study column and their order, as R's <c>factor</c> does.</summary>
 internal static class StudyLevels
 {
-    // The search for similar levels compares every pair, which would take minutes for a column of identifiers.
+    // The maximum number of levels to search for similar names. The search compares every pair, which would take minutes for a
+    // column of identifiers.
     private const int ComparedMax = 50;
 
-    /// <param name="merged">The column as merged for training.</param>
+    /// <param name="merged">The column as merged by the rules for training runs.</param>
     /// <param name="found">Each site's description of the column.</param>
     /// <exception cref="AgreementException">The configured reference is not one of the levels.</exception>
     public static IReadOnlyList<string> Of(

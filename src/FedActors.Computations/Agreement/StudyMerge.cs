@@ -9,8 +9,8 @@ internal sealed class StudyMerge
     private readonly StudyPlan _plan;
     private readonly AnalysisNeeds _needs;
 
-    // _members are the participants that the seed node queries. _sites are the sites with tables, with each region replaced by
-    // its sites.
+    // _members are the participants that the seed node queries, including regions. _sites is the same list with each region
+    // replaced by its sites.
     private readonly (string Site, SiteTable Table)[] _members, _sites;
     private readonly List<string> _notes = [];
     private readonly FeatureMerge? _features;
@@ -38,14 +38,14 @@ internal sealed class StudyMerge
         var merge = new SchemaMerge([.. _sites.Select(each => (each.Site, each.Table with { Columns = [.. each.Table.Columns.Select(ForMerge)] }))]);
         var notes = new List<string>();
 
-        // If a formula contains ".", keep the table's column order. Otherwise use the order of the formulas, which readers
-        // expect.
+        // If a formula contains ".", keep the table's column order. Otherwise list the columns in the order in which the
+        // formulas name them.
         List<string> order = _needs.UsesAllColumns ? [] : [.. Named];
         List<StudyColumn> columns = [.. merge.Columns(notes).Where(IsUsable).Select(ColumnOf).OrderBy(column => (uint)order.IndexOf(column.Name))];
         columns = _features is null ? columns : [.. _features.Arrange(columns, _needs.Outcome!)];
 
-        // Drop notes about differing levels if differences are expected: in the site column, numeric levels and declared
-        // levels.
+        // Drop the notes about levels that differ between sites if such differences are expected: for the site column, for
+        // numeric levels and for declared levels.
         _notes.AddRange(notes.Where(note => !columns.Any(column =>
             (StudyNeeds.IsSite(column.Name) || StudyLevels.AreNumbers(column.Levels) || StudyNeeds.For(_plan.Levels, column.Name) is not null)
             && note.StartsWith($"column \"{column.Name}\":", StringComparison.Ordinal))));
@@ -132,7 +132,7 @@ internal sealed class StudyMerge
 
     private StudyColumn ColumnOf(SchemaColumn merged)
     {
-        // Terms use the formula's spelling of the column name.
+        // Use the formula's spelling of the column name, so that term names match the formula.
         string name = Named.FirstOrDefault(named => DataRequest.Names([merged.Name], named)) ?? merged.Name;
         (string Site, SiteColumn Column)[] found = Found(name);
         bool isStated = StudyNeeds.For(_plan.Levels, name) is not null || StudyNeeds.For(_plan.References, name) is not null || StudyNeeds.IsSite(name);

@@ -9,8 +9,8 @@ internal static class Dominance
     private const double ShareMin = 0.8, DeviationsMin = 10;
 
     /// <summary>
-    /// Returns the column's statistics without the influence of dominant values. The result has no sample, so the method is
-    /// idempotent.
+    /// Returns the column's statistics without the influence of dominant values. The returned profile has no sample of values,
+    /// so calling this method again changes nothing.
     /// </summary>
     public static ColumnProfile Remove(ColumnProfile column, int cellMin)
     {
@@ -41,8 +41,8 @@ internal static class Dominance
     /// </summary>
     private static ReadOnlySpan<double> WithoutFew(ReadOnlySpan<double> sorted, double mean, double squares, long present, int cellMin)
     {
-        // The sample of a long column may miss some extreme values, but no value is farther from the mean than the minimum or
-        // maximum.
+        // For a column with many rows, the sample may miss some extreme values, but no value is farther from the mean than the
+        // minimum or maximum.
         double farthest = Math.Max(mean - sorted[0], sorted[^1] - mean), few = cellMin * farthest * farthest;
         double median = sorted[sorted.Length / 2];
         for (int removed = 1; removed < cellMin && sorted.Length > cellMin && few >= ShareMin * squares; removed++)

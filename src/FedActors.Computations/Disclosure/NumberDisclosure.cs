@@ -29,7 +29,8 @@ internal static class NumberDisclosure
             present = rows - cellMin >= cellMin ? rows - cellMin : rows;
         }
 
-        // The minimum and maximum each disclose one row's value, so in a long column replace them with the nearest percentiles.
+        // The minimum and maximum each disclose one row's value. If the column has more values than quantiles, replace them
+        // with the 1st and 99th percentiles.
         IReadOnlyList<double> quantiles = cellMin > 1 && column.Present > column.Quantiles.Count && column.Quantiles is [_, var low, .., var high, _]
             ? [.. column.Quantiles.Select(each => Math.Clamp(each, low, high))] : column.Quantiles;
         return column with { Present = present, Squares = present == column.Present ? column.Squares : column.Squares * present / column.Present, Quantiles = quantiles };
@@ -53,8 +54,9 @@ internal static class NumberDisclosure
 
         if (column.Present > quantiles.Count)
         {
-            // Take the larger of two lower bounds on the number of rows with another value. One bound uses that each inner
-            // quantile represents 1 % of the rows; the other uses the sum of squares and the column's extremes.
+            // Take the larger of two lower bounds on the number of rows that have a different value. The first bound counts 1 %
+            // of the rows for each inner quantile that differs; the second is derived from the sum of squares and the column's
+            // extremes.
             double farthest = Math.Max(value - quantiles[0], quantiles[^1] - value);
             double squares = column.Squares + (column.Present * Math.Pow(column.Mean - value, 2));
             others = Math.Max((others - 2) * column.Present / (quantiles.Count - 1), squares / (farthest * farthest));

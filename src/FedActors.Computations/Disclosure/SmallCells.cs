@@ -35,7 +35,7 @@ internal static class SmallCells
     /// <param name="bins">The number of rows in each bin; estimates may be fractional.</param>
     public static void Merge(Span<double> bins, int cellMin)
     {
-        // Sums arrive as float32, so five rows may read as 4.9999.
+        // Allow for rounding error: sums are sent as float32, so a count of 5 may arrive as 4.9999.
         double least = cellMin - 0.01, total = 0;
         foreach (ref double bin in bins)
         {

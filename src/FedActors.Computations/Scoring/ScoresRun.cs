@@ -12,7 +12,7 @@ internal static class ScoresRun
     private const string Infix = ".scores-";
 
     /// <summary>Creates a site's contribution to the round.</summary>
-    /// <param name="tellsStep">Whether the site also reports its own accuracy, anonymously and in steps of 0.05.</param>
+    /// <param name="tellsStep">Whether the site also reports its own accuracy, anonymously and rounded to a step of 0.05.</param>
     public static AddingTrainer PartOf(SiteScores scores, bool tellsStep) =>
         new(LengthFor(scores.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0), rounds: 1, examples: 1, (_, _, part) =>
         {
@@ -33,7 +33,8 @@ internal static class ScoresRun
         && main is { DrawsUpdates: false, Run: { Encryption: not null, Privacy: null, Local.ExamplePrivacy: null } };
 
     /// <summary>
-    /// Parses the name of a scoring run into the scored run and the round of its model. Returns null for any other run.
+    /// Parses the name of a scoring run into the name of the scored run and the round that produced the scored model. Returns
+    /// null for any other run.
     /// </summary>
     public static (string Run, int Round)? Of(string name) => name.LastIndexOf(Infix, StringComparison.Ordinal) is > 0 and var place
         && name[(place + Infix.Length)..].Split('-') is [var round, var epoch] && epoch.All(char.IsAsciiDigit)
@@ -55,8 +56,8 @@ internal static class ScoresRun
     }
 
     /// <summary>
-    /// Returns the length of a site's vector. Named metrics are sent separately, as in any masked round, so the vector is a
-    /// single zero if there are no predictions.
+    /// Returns the length of a site's vector. If there are no predictions to count, the vector is a single zero; named metrics
+    /// are not part of the vector, but are sent separately as in any masked round.
     /// </summary>
     public static int LengthFor(int classes, int outputs) => classes + outputs == 0 ? 1 : ScoreDigits.LengthFor(classes, outputs);
 }

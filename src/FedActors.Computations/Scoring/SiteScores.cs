@@ -1,6 +1,6 @@
 namespace FedActors.Computations.Scoring;
 
-/// <summary>A site's contribution to the masked scores of a run's exported model.</summary>
+/// <summary>A site's contribution to the test scores of a run's exported model, which are summed by secure aggregation.</summary>
 /// <param name="Counts">
 /// The counts of the model's predictions on the test rows; null if there are none or the policy withholds them.
 /// </param>

@@ -28,7 +28,7 @@ internal static partial class ValidationRuns
         string tag = $"{Sha256Digest.Of(Encoding.UTF8.GetBytes($"{main.Configuration} {main.Run.RoundsMax} {schema}"))}"[..8];
         string name = $"{main.Name}.{step}-{tag}";
 
-        // Clear StartedBy, because a run started by an operator would be queued.
+        // Clear StartedBy, because otherwise the sub-run would be queued like a run that an operator started.
         return main with { Name = name, Validation = null, Run = main.Run with { RunId = name, StartedBy = null } };
     }
 

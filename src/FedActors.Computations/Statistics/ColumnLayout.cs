@@ -1,9 +1,9 @@
 namespace FedActors.Computations.Statistics;
 
 /// <summary>
-/// The layout of the column statistics in the flat vector that the sites sum. The vector is sent like an update, and is masked
-/// if the run uses secure aggregation. The first round finds each column's approximate mean and scale. The second round
-/// measures values relative to those, so that float32 is precise enough.
+/// The layout of the column statistics in the flat vector that is summed across sites. The vector is sent like an update, and
+/// is masked if the run uses secure aggregation. The first round finds each column's approximate mean and scale. The second
+/// round standardises the values with that mean and scale, so that float32 is precise enough.
 /// </summary>
 internal sealed class ColumnLayout
 {
@@ -68,7 +68,7 @@ internal sealed class ColumnLayout
 
     internal int HistogramOf(int field) => _offsets[field] + (Rounds * Moments);
 
-    /// <summary>Returns the centre and unit by which a round standardises a numeric column.</summary>
+    /// <summary>Returns the centre and scale with which a numeric column is standardised in the given round.</summary>
     /// <param name="sums">The summed vector after the previous round.</param>
     /// <param name="round">The round number, 1 or 2.</param>
     internal (double Centre, double Unit) FrameOf(ReadOnlySpan<float> sums, int field, int round)
@@ -91,7 +91,7 @@ internal sealed class ColumnLayout
 
     /// <summary>A column of the layout.</summary>
     /// <param name="Words">The column's levels or classes; null for numbers.</param>
-    /// <param name="Unit">An upper bound on every site's root mean square.</param>
+    /// <param name="Unit">An upper bound on the column's root mean square at every site.</param>
     /// <param name="Other">The level that counts all unlisted values; null for none.</param>
     internal sealed record Field(string Name, IReadOnlyList<string>? Words, double Unit, string? Other = null);
 }

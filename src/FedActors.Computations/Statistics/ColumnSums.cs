@@ -11,8 +11,8 @@ namespace FedActors.Computations.Statistics;
 internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int cellMin, bool isMasked)
 {
     /// <summary>
-    /// The reported row count. If only a few rows lack a usable label, those rows are excluded, because the difference from the
-    /// reported number of training rows would reveal their number.
+    /// The row count that the site reports. If only a few rows lack a usable label, they are not counted, because subtracting
+    /// the reported number of training rows would reveal how many there are.
     /// </summary>
     public long Rows { get; } = profile.Rows - (Unusable(layout.Fields[^1], profile) is var few && SmallCells.IsSmall(few, cellMin) ? few : 0);
 
@@ -81,7 +81,8 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
 
     private long[] Limit(long[] counts)
     {
-        // The levels of the excluded rows are not known here, so subtract those rows from the largest count.
+        // Some rows are excluded from the reported row count, but their levels are not known here, so subtract them from the
+        // largest count.
         int largest = Array.IndexOf(counts, counts.Max());
         counts[largest] = Math.Max(0, counts[largest] - Math.Max(0, counts.Sum() - Rows));
         SmallCells.Suppress(counts, Rows, isMasked ? 1 : cellMin);

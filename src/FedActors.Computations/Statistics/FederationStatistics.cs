@@ -69,8 +69,8 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
     }
 
     /// <summary>
-    /// Finds a count that differs from an earlier run's count by less than the disclosure threshold. If there is none, but the
-    /// numbers of rows in the remaining levels differ that little, returns the smallest count.
+    /// Finds a level whose count differs from an earlier run's count by less than the disclosure threshold. If there is none,
+    /// but the total of the remaining rows changed by less than the threshold, returns the level with the smallest count.
     /// </summary>
     private CategoryCount? Revealing(List<CategoryCount> shown, long rowsBefore, IReadOnlyList<CategoryCount> before)
     {
@@ -91,7 +91,7 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
         SmallCells.Suppress(counts, rows, cellMin);
         long rest = Math.Max(0, rows - counts.Sum());
 
-        // A count of 0 is certain only if every row is accounted for.
+        // A count of 0 may be a suppressed small count, unless the level counts add up to the number of rows.
         bool mayHide = rest > 0 && cellMin > 1;
         ILookup<bool, CategoryCount> hidden = words.Zip(counts, (word, count) => new CategoryCount(word, count)).ToLookup(each => mayHide && each.Count == 0);
         return new ColumnStatistics(layout.Fields[field].Name, rest)

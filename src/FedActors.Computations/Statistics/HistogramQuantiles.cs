@@ -9,7 +9,7 @@ internal static class HistogramQuantiles
     private static readonly double[] Shares = [0.05, 0.25, 0.5, 0.75, 0.95];
 
     /// <param name="bins">The number of rows in each bin. Sparse bins are merged in place.</param>
-    /// <param name="frame">The centre and unit of <see cref="ColumnLayout.Edges"/>.</param>
+    /// <param name="frame">The centre and scale that convert <see cref="ColumnLayout.Edges"/> to the column's units.</param>
     public static double[] Of(Span<double> bins, (double Centre, double Unit) frame, double mean, int cellMin)
     {
         SmallCells.Merge(bins, cellMin);
@@ -35,8 +35,7 @@ internal static class HistogramQuantiles
                 left -= bins[bin];
             }
 
-            // The range of the data within the outermost bins is unknown, so use those bins' inner edges, which are always
-            // within the data's range.
+            // The outermost bins are unbounded, so use their inner edges, which always lie within the range of the data.
             double[] edges = ColumnLayout.Edges;
             double place = bin == first ? edges[first] : bin == last ? edges[last - 1]
                 : edges[bin - 1] + (left / bins[bin] * (edges[bin] - edges[bin - 1]));
@@ -69,7 +68,8 @@ internal static class HistogramQuantiles
             outside += Math.Abs(bin - BinOf(0)) <= 1 || Math.Abs(bin - BinOf(1)) <= 1 ? 0 : bins[bin];
         }
 
-        // Allow a margin, because each site's interpolation places about one row between 0 and 1.
+        // Allow some rows outside the bins of 0 and 1, because each site's interpolation places about one row between those
+        // values.
         return outside <= 0.25 * total;
     }
 }

@@ -20,7 +20,8 @@ internal static class SumsRun
 
     /// <summary>Returns the name of the statistics run for a main run in a given epoch.</summary>
     /// <param name="restarts">
-    /// The number of restarts in the epoch. Nodes of all releases expect only digits after the infix in the run name.
+    /// The number of restarts in the epoch. It is encoded as digits, because nodes of all releases expect only digits after the
+    /// infix in the run name.
     /// </param>
     public static string NameFor(string run, Epoch epoch, int restarts = 0) => $"{run}{Infix}{(restarts == 0 ? "" : $"0{restarts:D6}")}{epoch.Value}";
 

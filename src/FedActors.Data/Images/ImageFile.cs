@@ -26,7 +26,8 @@ internal static class ImageFile
     }
 
     /// <summary>
-    /// Returns the height and width as displayed. For a rotated photograph, they are the stored height and width swapped.
+    /// Returns the height and width of the image as displayed. For a rotated photograph, the stored height and width are
+    /// swapped.
     /// </summary>
     public static (int Height, int Width) SizeOf(ReadOnlySpan<byte> file)
     {
@@ -102,7 +103,7 @@ internal static class ImageFile
     {
         if (!TDecoder.TryDecodeInto(file, colours, 0, PixelFormat.Rgba32, Upright, CancellationToken.None))
         {
-            // Decode throws an exception with the reason for the failure.
+            // Call Decode only for the exception that it throws, which gives the reason for the failure.
             using IDecodedImage _ = TDecoder.Decode(file, Upright, CancellationToken.None);
             throw new InvalidDataException("it does not have 8 bits per colour channel");
         }

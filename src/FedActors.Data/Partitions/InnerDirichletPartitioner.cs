@@ -38,8 +38,8 @@ internal sealed class InnerDirichletPartitioner(double alpha) : IPartitioner
     }
 
     /// <summary>
-    /// Draws a class that still has examples, according to the site's class mixture. If all such classes have zero weight,
-    /// draws in proportion to their numbers of remaining examples.
+    /// Draws a class that still has examples, according to the site's class mixture. If all such classes have zero weight, a
+    /// class is drawn in proportion to its number of remaining examples.
     /// </summary>
     private static int NextClass(double[] mixture, Stack<int>[] decks, SeededRandom random)
     {

@@ -1,12 +1,12 @@
 namespace FedActors.Data.Partitions;
 
 /// <summary>
-/// Keeps the examples of each natural key together, with one key per site or several keys packed into one site.
+/// Keeps all examples with the same natural key, such as a hospital or user, at one site. Each site gets one or more keys.
 /// </summary>
 /// <remarks>
-/// With as many sites as keys, site i holds the i-th key in ordinal order. With fewer sites, the remaining key with the most
-/// examples goes to the site with the fewest (R. Graham, "Bounds on multiprocessing timing anomalies", SIAM J. Appl. Math.
-/// 1969). The random seed is not used.
+/// With as many sites as keys, site i holds the i-th key in ordinal order. With fewer sites, the keys are assigned from largest
+/// to smallest, each to the site that has the fewest examples so far (R. Graham, "Bounds on multiprocessing timing anomalies",
+/// SIAM J. Appl. Math. 1969). The random seed is not used.
 /// </remarks>
 internal sealed class NaturalKeyPartitioner : IPartitioner
 {
