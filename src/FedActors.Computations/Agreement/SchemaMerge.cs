@@ -181,8 +181,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         {
             ((string usual, CategoryClusters most), (string other, CategoryClusters few)) = (twins.Usual, twins.Other);
 
-            // Suggest a mapping for the label column only if the classes are numeric codes, because the same numbers have other
-            // meanings in other columns.
+            // If the classes are numeric codes, restrict the suggested mapping to the label column, because the same numbers
+            // have other meanings in other columns.
             string howToMap = usual.Concat(other).Any(char.IsLetter) ? $"set at {Names(few.Sites)}: {_spellings} = {{ {Quoted(other)} = {Quoted(usual)} }}"
                 : HowToMap([most, few], sites.First(each => each.Site == few.Sites[0]).Table.Label);
             throw new AgreementException(

@@ -58,7 +58,7 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
         foreach (int orphan in Enumerable.Range(0, classes).Where(c => times[c] == 0).ToArray())
         {
             // RequireClasses guarantees that some class is assigned to two sites, and that at least one of those assignments
-            // was random and can be replaced.
+            // was random. Replace such an assignment with the unassigned class.
             (int Centre, int Place)[] doubles = [.. Enumerable.Range(0, centres)
                 .SelectMany(centre => Enumerable.Range(fixedCount, classesPerCentre - fixedCount).Select(place => (centre, place)))
                 .Where(at => times[held[at.centre][at.place]] > 1)];

@@ -12,8 +12,8 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
     /// </summary>
     public const int TriesMax = 5;
 
-    // An attempt that receives this many bytes resets the attempt count, so that a download completes on an unreliable
-    // connection.
+    // An attempt that receives at least this many bytes resets the attempt count, so that a download can complete even on an
+    // unreliable connection.
     private const int ProgressBytesMin = 1 << 16;
 
     /// <summary>Downloads every file that is missing or invalid.</summary>

@@ -15,7 +15,7 @@ internal sealed class IdxReader
 
     private const int DimensionsMax = 8;
 
-    // The maximum compression ratio of Deflate, which encodes at most 258 bytes in 2 bits. A declared size that implies a
+    // The maximum compression ratio of Deflate, which needs at least 2 bits to encode 258 bytes. A declared size that implies a
     // higher ratio is rejected before memory is allocated.
     private const long InflationMax = 1032;
     private const string Fix =

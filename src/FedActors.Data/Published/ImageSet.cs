@@ -100,7 +100,7 @@ internal sealed class ImageSet
             return;
         }
 
-        // Treat the data as one column, unless each pixel is standardised separately.
+        // Compute one mean and standard deviation over all pixels, unless each pixel position is standardised separately.
         int columns = scale == PixelScale.StandardisedPerPixel ? pixels : 1;
         var statistics = new FeatureStatistics(columns);
         for (int start = 0; start < train.Length; start += columns) { statistics.Add(train.AsSpan(start, columns)); }

@@ -26,12 +26,14 @@ internal sealed record DataRequest
     /// <summary>The text of a <see cref="RowFilter"/>; null for all rows.</summary>
     public string? Where { get; init; }
 
-    /// <summary>True for <see cref="SplitKind.Shuffled"/>; null leaves the split to the table's settings.</summary>
+    /// <summary>
+    /// True to request a <see cref="SplitKind.Shuffled"/> test split; null to use the split in the table's settings.
+    /// </summary>
     public bool? Shuffled { get; init; }
 
     /// <summary>
-    /// Whether the request sets no option that nodes of earlier releases would ignore. Shuffling does not count, because those
-    /// nodes always shuffle.
+    /// Whether the request sets no options, so that nodes of earlier releases, which ignore requests, can still take part. The
+    /// shuffle option does not count, because those nodes always shuffle.
     /// </summary>
     [JsonIgnore]
     public bool IsEmpty => Equals(None with { Shuffled = Shuffled });

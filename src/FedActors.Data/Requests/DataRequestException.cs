@@ -8,14 +8,14 @@ namespace FedActors.Data.Requests;
 internal sealed class DataRequestException(string source, string message, string forOperator) : MalformedInputException(source, message)
 {
     /// <summary>
-    /// The text in <see cref="ForOperator"/> for an unknown column. Seed nodes search the sites' decisions for it, so it must
-    /// not change.
+    /// The text in <see cref="ForOperator"/> for an unknown column. Seed nodes look for this exact text in the sites'
+    /// responses, so it must not change.
     /// </summary>
     public const string NoSuchColumn = "the site offers no such column";
 
     /// <summary>
-    /// A message that may be sent to the operator if the site discloses its column names. It contains no value, count or path.
-    /// At most, it reveals one offered column as a suggestion for a misspelled name.
+    /// A message that may be sent to the operator if the site discloses its column names. It contains no values, counts or
+    /// paths. It may name one available column, as a suggested correction of a misspelled name.
     /// </summary>
     public string ForOperator { get; } = forOperator;
 

@@ -60,7 +60,8 @@ internal sealed class FilterColumn
         {
             ColumnEncoder.Missing => null,
 
-            // The column profile does not list the levels of a column with too many distinct values.
+            // A level can be unknown because the column profile omits the levels of a column with too many distinct values. In
+            // that case, match the cell's text directly.
             ColumnEncoder.Unknown => Note(byKey[KeyOf(row[_place].ToString())], matched),
             var rank => Note(byRank[rank], matched),
         };
@@ -90,7 +91,7 @@ internal sealed class FilterColumn
 
     private (ColumnKind Kind, double Number) Ordered(string value)
     {
-        // Accept yes and no for a column of ones and zeros, because sites write Boolean values in different ways.
+        // Accept "yes" and "no" for a column of ones and zeros, because sites write Boolean values in different ways.
         bool isFlag = _profile.Kind == ColumnKind.Number && _profile.Quantiles.All(number => number is 0 or 1);
         (ColumnKind Kind, double)? read = isFlag && FilterValue.YesOrNo(value) is { } yes ? (ColumnKind.Number, yes ? 1 : 0) : FilterValue.Ordered(value);
         return read is { } found && (HasWords || found.Kind == _profile.Kind) ? found : throw Misfit(_profile.Kind == ColumnKind.Date
@@ -99,8 +100,8 @@ internal sealed class FilterColumn
     }
 
     /// <summary>
-    /// Returns a function that reads a row's cell as a number. A category's levels may be numbers, so comparing a category
-    /// fails only when a cell is not numeric.
+    /// Returns a function that reads a row's cell as a number. A categorical column may have numeric levels, so a numeric
+    /// comparison on such a column fails only when it reaches a non-numeric cell.
     /// </summary>
     private Func<CellRows, double?> Numbers(ColumnKind kind)
     {

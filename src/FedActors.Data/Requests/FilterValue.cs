@@ -25,7 +25,9 @@ internal static partial class FilterValue
     /// </summary>
     public static double Instant(double days) => Math.Round(days * MillisecondsPerDay);
 
-    /// <summary>Parses only unambiguous words for yes and no. For example, "f" is excluded because it may mean female.</summary>
+    /// <summary>
+    /// Parses only unambiguous words for "yes" and "no". For example, "f" is excluded because it may mean "female".
+    /// </summary>
     public static bool? YesOrNo(string text) => Wording.Key(text) switch { "yes" or "true" => true, "no" or "false" => false, _ => null };
 
     [GeneratedRegex(@"\A[+-]?([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?%?\z")]

@@ -32,7 +32,8 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
             }
         }
 
-        // The site's own label is an outcome. Using it as a feature for a different label could leak the answer.
+        // If the run predicts a different column, exclude the site's own label: it is an outcome, so using it as a feature
+        // could cause label leakage.
         bool IsUnused(string name) => used.Length > 0 ? !used.Contains(name)
             : DataRequest.Names(request.Ignored, name) || (!isOwnLabel && DataRequest.Names([_own.Label!], name));
         string[] unused = [.. table.Profile.Columns.Select(column => column.Name)

@@ -1,6 +1,9 @@
 namespace FedActors.Data.Requests;
 
-/// <summary>Finds the rows of a table for which a filter is true, by SQL's three-valued logic: null is unknown, and selects no row.</summary>
+/// <summary>
+/// Finds the rows of a table for which a filter is true. As in SQL's three-valued logic, a null result means unknown, and the
+/// row is not selected.
+/// </summary>
 internal sealed class RowSelector
 {
     private readonly Table _table;

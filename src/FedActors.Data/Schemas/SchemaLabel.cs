@@ -7,7 +7,7 @@ internal sealed record SchemaLabel(string Name)
     /// <summary>The class names, by class index; empty for regression.</summary>
     public IReadOnlyList<string> Classes { get; init; } = [];
 
-    /// <summary>Whether the classes mean no and yes, in any spelling.</summary>
+    /// <summary>Whether the classes mean "no" and "yes", in any spelling.</summary>
     public bool IsYesNo { get; init; }
 
     /// <summary>The finite value that is subtracted from a regression target before training.</summary>
@@ -25,7 +25,9 @@ internal sealed record SchemaLabel(string Name)
     /// <summary>Whether the label is a class instead of a number.</summary>
     public bool IsClass => Classes.Count > 0;
 
-    /// <summary>Returns the label as a column, for parsing its cells. Classes named no and yes also match 0 and 1.</summary>
+    /// <summary>
+    /// Returns the label as a schema column, for parsing its cells. Classes named "no" and "yes" also match 0 and 1.
+    /// </summary>
     internal SchemaColumn AsColumn() => new(Name, !IsClass ? ColumnKind.Number : IsYesNo || Wording.AreYesNo(Classes) ? ColumnKind.YesNo : ColumnKind.Category)
     {
         Categories = Classes, Mean = Mean, Deviation = Deviation,

@@ -33,12 +33,14 @@ internal sealed record DataOptions
     /// <summary>The <c>data.csv</c> settings that a seed node's run file explicitly sets to their default values.</summary>
     public IReadOnlyList<string> SentDefaults { get; init; } = [];
 
-    /// <summary>The rows that were already selected; null to read the source. This is not a setting.</summary>
+    /// <summary>
+    /// The rows that were already selected, or null to read them from the source. This property is not a configuration setting.
+    /// </summary>
     public SiteRows? Rows { get; init; }
 
     /// <summary>
-    /// Whether the label may be omitted so that each run can choose it, as is allowed for a site's data set. This is not a
-    /// setting.
+    /// Whether the label may be omitted so that each run can choose one. This is allowed for a site's data set. The property is
+    /// not a configuration setting.
     /// </summary>
     public bool RunMayNameLabel { get; init; }
 
@@ -109,7 +111,7 @@ internal sealed record DeclaredOptions
     public int Classes { get; init; } = 2;
 }
 
-/// <summary>Options for the example counts that are reported by sites that have no data.</summary>
+/// <summary>Options for the example counts that sites report if they have no real data.</summary>
 internal sealed record ExampleCountOptions
 {
     /// <summary>
@@ -118,8 +120,8 @@ internal sealed record ExampleCountOptions
     public long Examples { get; init; } = 100;
 
     /// <summary>
-    /// The spread s, in [0, 2]. A site has Examples x U^-s examples, with U uniform in (0, 1]; this is a power law with
-    /// exponent 1/s. 0 makes all sites equal.
+    /// The spread s of the site sizes, in [0, 2]. A site has Examples * U^-s examples, where U is uniform in (0, 1]; this is a
+    /// power law with exponent 1/s. With 0, all sites have the same size.
     /// </summary>
     public double Spread { get; init; }
 }

@@ -9,8 +9,8 @@ internal static class RowFingerprints
 
     /// <summary>Returns one fingerprint per row. Identical rows are distinguished by their occurrence number.</summary>
     /// <remarks>
-    /// Index columns, ignored columns and empty cells are excluded from the hash. No result depends on them, and exporting the
-    /// table again may change them in every row.
+    /// Index columns, ignored columns and empty cells are excluded from the hash, because they affect no result and may change
+    /// in every row when the table is exported again.
     /// </remarks>
     public static ulong[] Of(Table table) =>
         Of(table.Layout.Names.Index().Where(name => table.Profile.Find(name.Item) is not null), table.Options, table.EachRow());

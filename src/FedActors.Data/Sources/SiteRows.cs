@@ -115,7 +115,8 @@ internal sealed class SiteRows : IDisposable
     }
 
     /// <summary>
-    /// Whether the request selects the whole table, in which case caching the values of the first scan saves a pass.
+    /// Whether the request selects the whole table. If so, caching the values from the first scan avoids a second pass over the
+    /// file.
     /// </summary>
     private static bool TakesAll(DataRequest request) => request is { Where: null, Columns: [], Ignored: [] };
 
@@ -128,8 +129,8 @@ internal sealed class SiteRows : IDisposable
     }
 
     /// <summary>
-    /// Adds a study's columns to the request and removes the label. The table need not have a column named <c>site</c>, so that
-    /// column is used only if the request already lists it.
+    /// Adds a study's columns to the request and removes the label. The implicit <c>site</c> column is not added, because the
+    /// table need not contain it; a real column of that name is used only if the request already lists it.
     /// </summary>
     private static DataRequest ForStudy(DataRequest request, IReadOnlyList<string> columns) =>
         request.With(columns.Where(column => Wording.Key(column) != "site")) with { Label = null, Regression = null };

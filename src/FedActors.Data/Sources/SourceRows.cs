@@ -12,13 +12,13 @@ internal sealed class SourceRows : IDisposable
         bool isSql = source.Source == DataSource.Sql;
         string path = isSql ? SqlSource.Name : source.Csv.PathIn(directory);
 
-        // A file added to a folder may sort anywhere, so only a single file has a stable row order.
+        // Only a single file has a stable row order. In a folder, a new file may sort anywhere among the existing ones.
         _hasLastingOrder = !isSql && !Directory.Exists(path);
         _snapshot = isSql ? new(_ => SqlSource.Read(source.Sql)) : isCopied ? new(SnapshotFile.CopyOf) : null;
         try
         {
-            // Query results always need fingerprints and have a known format, so compute the fingerprints on another thread
-            // during the scan.
+            // SQL query results always need row fingerprints, and their format is known in advance, so compute the fingerprints
+            // on another thread during the scan.
             options = (isSql ? SqlSource.AsWritten(options) : options) with { OpenFile = _snapshot is null ? null : _snapshot.Open };
 #pragma warning disable RS0030 // Fingerprints depend on the rows alone, not on the thread or on timing.
             Table = Table.Open(path, options, isReadNext, (layout, rows) => _early = isSql && layout.Unnamed.Count == 0
@@ -74,7 +74,9 @@ internal sealed class SourceRows : IDisposable
         _snapshot?.Dispose();
     }
 
-    /// <summary>The label is also needed to find the worksheet and the header line.</summary>
+    /// <summary>
+    /// Adds the requested label to the table options, because the label is also used to find the worksheet and the header line.
+    /// </summary>
     private static TableOptions OptionsOf(DataOptions source) =>
         source.Csv.Table.Label is null ? source.Csv.Table with { Label = source.Label, IsRegression = source.IsRegression } : source.Csv.Table;
 
@@ -82,7 +84,9 @@ internal sealed class SourceRows : IDisposable
         : throw new MalformedInputException(Table.Profile.Source,
             "the file changed while it was being read. Try again when the file is completely written.");
 
-    /// <summary>Splits the rows by position. The position of a group is that of its first row.</summary>
+    /// <summary>
+    /// Splits the rows into training and test rows by position. A group of rows takes the position of its first row.
+    /// </summary>
     private bool[] ByPosition(double share, ulong seed)
     {
         if (GroupOfRows() is not { } groups)

@@ -31,8 +31,8 @@ internal static class TestSplit
         double StartOf(int stratum) => Math.Ceiling((stratum / share) - Rounding);
         for (int stratum = 0; share > 0 && StartOf(stratum) < count; stratum++)
         {
-            // In the first block, the last position is the test example, so that a site with very few rows trains on all of
-            // them.
+            // In the first block of positions, always pick the last one as the test example, so that a site with very few rows
+            // trains on all of them.
             double start = StartOf(stratum), end = Math.Max(2, StartOf(stratum + 1));
             double drawn = stratum == 0 ? end - 1 : start + Math.Floor(SeededRandom.FirstDouble(seed, Stream, stratum, RandomPurpose.Partition) * (end - start));
             if (drawn < count)
@@ -51,7 +51,10 @@ internal static class TestSplit
     public static bool ByContent(ulong fingerprint, double share, ulong seed) =>
         SeededRandom.FirstDouble(RowFingerprints.Mix(seed) ^ fingerprint, Stream, 0, RandomPurpose.Partition) < share;
 
-    /// <summary>Splits images by their content, because a new file may sort anywhere among the existing ones.</summary>
+    /// <summary>
+    /// Splits images into training and test sets by content instead of position, because a new file may sort anywhere among the
+    /// existing ones.
+    /// </summary>
     public static bool[] ByContent(ExampleSet examples, double share, ulong seed) =>
         share == 0 ? new bool[examples.Count] : [.. RowFingerprints.Of(examples).Select(fingerprint => ByContent(fingerprint, share, seed))];
 

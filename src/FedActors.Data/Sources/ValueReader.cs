@@ -119,7 +119,10 @@ internal sealed class ValueReader
         return new ColumnEncoder(place, schema, _table.Readings[place], _cells, _table.Options) { Profile = column };
     }
 
-    /// <summary>The scan treats a column that contains only "none" as empty, but other sites may use "none" as a level.</summary>
+    /// <summary>
+    /// Returns the levels of a column that the scan reported as empty. The scan treats a column that contains only "none" as
+    /// empty, but other sites may use "none" as a level.
+    /// </summary>
     private string[] WordsOfEmpty(int place)
     {
         NumberSigns signs = NumberSigns.None;

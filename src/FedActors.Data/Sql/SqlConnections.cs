@@ -75,7 +75,7 @@ internal static class SqlConnections
         NpgsqlConnectionStringBuilder builder = isAddress ? OfAddress(new Uri(text)) : new(text);
         if (!text.Contains("gss", StringComparison.OrdinalIgnoreCase))
         {
-            // Attempting GSS encryption prints an error on machines without Kerberos.
+            // Disable GSS encryption, because attempting it prints an error on machines without Kerberos.
             builder.GssEncryptionMode = GssEncryptionMode.Disable;
         }
 

@@ -34,7 +34,7 @@ internal sealed record SqlOptions
 
     /// <summary>
     /// Resolves a data source that the host application registered, by <see cref="Service"/>; null if there is no host
-    /// application. This is not a setting.
+    /// application. This property is not a configuration setting.
     /// </summary>
     public Func<string?, DbDataSource?>? Hosted { get; init; }
 

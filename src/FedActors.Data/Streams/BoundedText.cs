@@ -74,8 +74,8 @@ internal sealed class BoundedText(TextReader text, string source, char? delimite
     }
 
     /// <summary>
-    /// Reads a block and enforces the limits on line length and field count. A block is shorter than both limits, so only a
-    /// line that continues past the block can exceed them.
+    /// Reads a block of text and enforces the limits on line length and field count. A block is shorter than both limits, so
+    /// only a line that spans several blocks can exceed them.
     /// </summary>
     private int ReadChecked(Span<char> block)
     {

@@ -57,8 +57,8 @@ internal sealed class SnapshotFile : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // If there is no space for a copy, keep the original file open instead. The open handle still gives the same rows
-            // if the file is appended to or replaced.
+            // If there is no space for a copy, keep the original file open instead. The open handle still reads the same rows
+            // if the file is later appended to or replaced.
             return new SnapshotFile(source);
         }
     }

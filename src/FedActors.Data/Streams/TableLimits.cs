@@ -5,7 +5,9 @@ namespace FedActors.Data.Streams;
 /// </summary>
 internal static class TableLimits
 {
-    /// <summary>The maximum line length, in characters. The Sep parser's buffer is only slightly larger.</summary>
+    /// <summary>
+    /// The maximum line length, in characters. The buffer of the CSV parser (the Sep library) is only slightly larger.
+    /// </summary>
     public const int LineCharactersMax = 16_000_000;
 
     public const int ColumnsMax = 1_000_000;

@@ -1,8 +1,8 @@
 namespace FedActors.Data.Tables;
 
 /// <summary>
-/// Encodes rows from the values that the scan cached. It stops at any unusual value, so that the file is read again and the
-/// error message can identify the cell.
+/// Encodes rows from the values that the table scan cached. Encoding stops at any value that needs special handling, so that
+/// the file is read again and an error message can identify the cell.
 /// </summary>
 /// <param name="kept">The cached values, which are freed as they are read.</param>
 /// <param name="columns">The scanned columns in the order of the file.</param>

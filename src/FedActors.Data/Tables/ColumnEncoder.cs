@@ -3,7 +3,7 @@ namespace FedActors.Data.Tables;
 /// <summary>Converts the cells of one column to features, classes or targets, according to the schema.</summary>
 /// <param name="place">The column's index in the file.</param>
 /// <param name="reading">The format of the column in this file.</param>
-/// <param name="cells">Recognises missing values.</param>
+/// <param name="cells">The rules for recognising cells with missing values.</param>
 /// <param name="options">The user's settings for the file.</param>
 internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReading reading, Cells cells, TableOptions options)
 {
@@ -17,7 +17,7 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
     private readonly double _mean = column.Mean, _deviation = column.Deviation, _limit = column.Limit ?? double.PositiveInfinity;
     private readonly char _openDecimal = reading.OpenDecimal;
 
-    // Prefer the unit in the run's schema, because a file with few rows may be too small to detect the unit. A value with a
+    // Prefer the unit in the run's schema, because unit detection is unreliable in a file with few rows. A value with a
     // different unit is not read as a number.
     private readonly string? _unit = column.Unit ?? reading.Unit;
 

@@ -8,13 +8,13 @@ namespace FedActors.Data.Tables.Columns;
 internal sealed unsafe class CachedRows(int columns) : IDisposable
 {
     /// <summary>
-    /// The cached value for a level that the column scan no longer tracks. A reader that needs the level must read the file
-    /// again.
+    /// The placeholder that is cached for a level that the column scan no longer tracks. To get the actual level, a reader must
+    /// read the file again.
     /// </summary>
     public const float Lost = float.NegativeInfinity;
 
-    // The block size is above 32 MiB, because the C library returns such blocks to the system as soon as they are freed.
-    // Untouched pages use no memory.
+    // The block size is above 32 MiB, because the C allocator returns blocks of that size to the operating system as soon as
+    // they are freed. Untouched pages use no memory.
     private const int BlockBytes = 33 << 20, Steps = 8;
 
     private readonly int _stride = columns + 1, _rowsOfStep = Math.Max(1, BlockBytes / Steps / sizeof(float) / (columns + 1));

@@ -3,10 +3,11 @@ namespace FedActors.Data.Tables.Columns;
 /// <summary>Builds the profile of a column from the results of a scan.</summary>
 internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judge, ColumnScan column)
 {
-    // A column with at most CodesMax frequent values holds codes, not measurements, so a text value in it is just another code.
+    // A column with at most CodesMax distinct, frequently repeated values is assumed to hold codes instead of measurements, so
+    // a text value in it is treated as another code.
     private const int CodesMax = 20, QuantileCount = 101, DifferentMin = 4, WordsShown = 10;
 
-    // Above this value, distinct integers may be equal in the float32 sample.
+    // Above this value, float32 cannot represent every integer, so distinct integers may appear equal in the sample.
     private const int ExactMax = 1 << 24;
 
     public ColumnProfile Profile()
@@ -154,7 +155,8 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
     }
 
     /// <summary>
-    /// Whether a column has too many distinct values to hold codes, and at least one row in twenty repeats a value.
+    /// Whether a column has too many distinct values to be a set of codes, and at least 5 % of its rows repeat an earlier
+    /// value.
     /// </summary>
     private static bool Repeat(long values, long rows) => values > CodesMax && (rows - values) * 20 >= rows;
 

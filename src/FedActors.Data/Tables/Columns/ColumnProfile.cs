@@ -54,8 +54,8 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     public bool RepeatsPersons { get; init; }
 
     /// <summary>
-    /// A description of the ambiguity that prevents reading the column, with the affected cell and the setting that resolves it
-    /// ("line 3: ..."); null if there is none. It becomes the error message if the column is used.
+    /// A description of the ambiguity that prevents reading the column, or null if there is none. It names the affected cell
+    /// and the setting that resolves the ambiguity ("line 3: ..."), and becomes the error message if the column is used.
     /// </summary>
     public string? Doubt { get; init; }
 

@@ -44,8 +44,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
     public IReadOnlyDictionary<string, SpellingCount>? Words => _words;
 
     /// <summary>
-    /// For each kind of cell, the number of cells that were not tracked individually because the column has too many distinct
-    /// strings.
+    /// For each kind of cell, the number of cells whose text was not recorded because the column has too many distinct strings.
     /// </summary>
     public long[] Uncounted { get; } = new long[5];
 
@@ -73,7 +72,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
     /// <summary>Whether each value is the previous value plus one.</summary>
     public bool CountsUp => _countsUp && _numbers.Count > 1;
 
-    /// <summary>The numbers of uniformly sampled rows, with NaN for cells that are not numbers.</summary>
+    /// <summary>The column's values in a uniform sample of rows, with NaN for cells that are not numbers.</summary>
     public List<float> Sample => _sample;
 
     /// <summary>Whether the column must be scanned again to count its distinct strings.</summary>
@@ -125,7 +124,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
                 return AddMissing();
             }
 
-            // Most numbers add no new evidence about the format.
+            // Most numbers add no new evidence about the column's format, so check whether the fast path applies.
             bool isPlain = _numberSigns == before && !isSampled && !_countsUp && (_isAboveOne || number <= 1);
             if (!isPlain || !_numbers.AddWithin(number))
             {

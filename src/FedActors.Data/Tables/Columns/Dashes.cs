@@ -7,7 +7,8 @@ namespace FedActors.Data.Tables.Columns;
 internal static class Dashes
 {
     /// <summary>
-    /// Returns the dash and dot values of a column in which all other values mean "yes" or "no", and at least one means "no".
+    /// Returns the dashes and dots in a yes/no column. The result is empty unless all other values mean "yes" or "no", and at
+    /// least one means "no".
     /// </summary>
     public static IReadOnlyList<SpellingCount> BesideYesNo(ColumnScan column, TableOptions options)
     {
@@ -25,8 +26,8 @@ internal static class Dashes
     }
 
     /// <summary>
-    /// Returns a warning about class names that often denote a missing value, or null if there are none or the user has
-    /// declared them as classes.
+    /// Returns a warning about class names that often denote a missing value, such as a dash. Returns null if there are no such
+    /// names, or if the user has declared them as classes.
     /// </summary>
     public static string? AmongClasses(ColumnScan label, TableOptions options)
     {

@@ -18,18 +18,19 @@ internal static partial class Identifiers
         || column.EndsWith("Id", StringComparison.Ordinal) || column.EndsWith("ID", StringComparison.Ordinal);
 
     /// <summary>
-    /// Whether the column's name suggests codes instead of measurements. Text among its numbers is then another code, not an
-    /// error.
+    /// Whether the column's name suggests that it holds codes instead of measurements. If so, a text value among the numbers is
+    /// treated as another code, not as an error.
     /// </summary>
     public static bool NamesCodes(string column) => WordsOf(column).Any(word => word is "id" or "ids" or "code" or "codes" or "zip" or "zipcode" or "postal" or "postcode" or "plz");
 
     /// <summary>
-    /// Whether the column's name suggests that it identifies a person, such as patient_id or Kundennummer. Names such as
-    /// patient_age or number_of_patients do not.
+    /// Whether the column's name suggests that it identifies a person, such as patient_id or the German Kundennummer (customer
+    /// number). Names such as patient_age or number_of_patients do not.
     /// </summary>
     public static bool NamesWhose(string column)
     {
-        // A numeric column named Kunden or Mitarbeiter is a count, not an identifier.
+        // A numeric column with a plural name, such as the German Kunden (customers) or Mitarbeiter (employees), is a count,
+        // not an identifier.
         string letters = LettersOf(column);
         return Personal().IsMatch(letters) || (Whose().IsMatch(letters) && letters is not ("mitarbeiter" or "kunder") && !letters.EndsWith("en", StringComparison.Ordinal));
     }
@@ -42,8 +43,8 @@ internal static partial class Identifiers
         string letters = LettersOf(column);
         if (Personal().Match(letters) is { Success: true } personal)
         {
-            // In a contact column, short values or just two levels usually record only whether contact details exist. In a name
-            // column, the values are names even if there are only two levels.
+            // In a contact column (such as phone or email), short values or just two levels usually indicate only whether
+            // contact details exist. In a name column, the values are personal names even if there are only two levels.
             return personal.Groups["contact"].Success
                 ? values.Any(value => value.Value.Length > WordMax) && (values.Count != 2 || values.Any(value => value.Value.Any(letter => letter == '@' || char.IsAsciiDigit(letter))))
                 : values.Any(value => Wording.YesOrNo(value.Value) is null);
@@ -54,8 +55,8 @@ internal static partial class Identifiers
     }
 
     /// <summary>
-    /// Whether values such as P00017 each occur in only a few rows, like the identifiers of returning patients. Diagnosis codes
-    /// look similar, but some of them are frequent.
+    /// Whether values such as P00017 each occur in only a few rows, as the IDs of returning patients do. Diagnosis codes look
+    /// similar, but some of them occur in many rows.
     /// </summary>
     public static bool AreNumbers(IReadOnlyCollection<CategoryCount> values, long rows) =>
         rows < values.Count * RowsOfEachMax && values.All(value => value.Count < RowsOfOneMax && value.Value.Any(char.IsAsciiDigit));

@@ -9,8 +9,8 @@ internal struct RunningMoments
 {
     private const int BlockLength = 1024;
 
-    // A block's sums are taken relative to the mean of the earlier blocks. This avoids both a division per number and the
-    // cancellation error of plain sums.
+    // The sums of each block of numbers are taken relative to the mean of the earlier blocks. This avoids both a division per
+    // number and the cancellation error of plain sums.
     private double _origin, _sum, _squares, _mean, _total;
     private long _counted;
     private int _open;
