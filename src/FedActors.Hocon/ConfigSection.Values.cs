@@ -142,8 +142,8 @@ internal sealed partial class ConfigSection
     }
 
     /// <summary>
-    /// Returns the items of a list. An object whose keys are all indices also counts as a list, as written in .properties
-    /// files.
+    /// Returns the items of a list. An object whose keys are all indices also counts as a list, because .properties files write
+    /// lists that way.
     /// </summary>
     private IReadOnlyList<HoconValue>? ListOf(string name, string wanted, string example)
     {
@@ -187,7 +187,7 @@ internal sealed partial class ConfigSection
     {
         if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value))
             return true;
-        // Comparing with the value parsed as a double rejects numbers, such as 1e-30, that decimal parsing rounds to an
+        // Also compare with the value parsed as a double, to reject numbers such as 1e-30 that decimal parsing rounds to an
         // integer.
         if (!decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
             || number != decimal.Truncate(number)
@@ -232,7 +232,7 @@ internal sealed partial class ConfigSection
 
     private static string NumberExample(double min, double max, double? usual = null)
     {
-        // Pick a candidate strictly inside the bounds. For a narrow range far from zero, only the midpoint qualifies.
+        // Pick an example value strictly inside the bounds. For a narrow range far from zero, only the midpoint qualifies.
         double[] small = [0.5, 1.5, min + 1, max - 1, min / 2 + max / 2];
         var value = usual ?? small.FirstOrDefault(n => n > min && n < max, min);
         return value.ToString("R", CultureInfo.InvariantCulture);

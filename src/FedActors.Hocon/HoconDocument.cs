@@ -49,8 +49,8 @@ internal static class HoconDocument
     }
 
     /// <summary>
-    /// Builds the override <c>path=value</c> for one item of a list of values. Valid HOCON such as <c>10</c> or <c>[1, 2]</c>
-    /// is used unchanged. Other text, for example text with a comma, is quoted.
+    /// Builds the override <c>path=value</c> from the text of a single value. Valid HOCON such as <c>10</c> or <c>[1, 2]</c> is
+    /// used unchanged. Other text, such as text with a comma, is quoted.
     /// </summary>
     public static string Assignment(string path, string text)
     {

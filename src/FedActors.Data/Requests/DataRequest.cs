@@ -32,8 +32,8 @@ internal sealed record DataRequest
     public bool? Shuffled { get; init; }
 
     /// <summary>
-    /// Whether the request sets no options, so that nodes of earlier releases, which ignore requests, can still take part. The
-    /// shuffle option does not count, because those nodes always shuffle.
+    /// Whether the request sets no options other than shuffling. Nodes of earlier releases would ignore any other option, but
+    /// they always shuffle.
     /// </summary>
     [JsonIgnore]
     public bool IsEmpty => Equals(None with { Shuffled = Shuffled });

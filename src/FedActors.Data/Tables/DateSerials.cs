@@ -38,8 +38,8 @@ internal sealed record DateSerials(double Offset, string Note)
             return number is >= 0 and < 1 ? new(0, $"the numbers in {column.Name} are read as Excel's times of day: 0.5 is 12:00") : null;
         }
 
-        // An unscaled schema has no mean to compare with, so accept only serial numbers from 1982 to 2064, which are
-        // unambiguous.
+        // If the schema has no mean to compare with, accept only serial numbers that fall between the years 1982 and 2064,
+        // because those are unambiguous.
         double date = number - SerialOfEpoch;
         bool fits = column is { Mean: 0, Deviation: 1 } ? number is > 30_000 and < 60_000
             : IsNear(date) && Distance(date) < Math.Min(Distance(number), Distance(number - DaysFrom1960));

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables;
 
-/// <summary>Scales a schema using one site's own rows, for runs in which no site discloses its column sums.</summary>
+/// <summary>Computes a schema's scaling from one site's own rows, for runs in which no site discloses its column sums.</summary>
 internal static class OwnScale
 {
     /// <summary>Returns the schema with the table's means, standard deviations and most frequent levels.</summary>
@@ -8,8 +8,8 @@ internal static class OwnScale
 
     private static SchemaColumn Of(SchemaColumn column, ColumnProfile? own)
     {
-        // The site must still be able to train if the column is empty at this site, or if the run's schema lacks the site's
-        // most frequent level.
+        // Fall back to a default fill value if the column is empty at this site, or if the run's schema lacks the site's most
+        // frequent level, so that the site can still train.
         if (column.HasCategories)
         {
             int usual = own?.UsualCategory is { } value ? new CategoryIndex(column.Categories).Of(value) : -1;

@@ -34,7 +34,8 @@ internal sealed class TableReader
     {
         int width = _schema.FeatureCount;
 
-        // A schema may have a class, such as a dash, that the profile counts as missing.
+        // Rows with a missing label are normally dropped, unless the schema has a class, such as a dash, that the table profile
+        // counted as missing.
         bool dropsMissing = _needsLabel && !_schema.Label.Classes.Any(name => Cells.Usual.IsMissingNumber(name));
         long rowsMax = _table.Profile.Rows - (dropsMissing ? _label!.Profile?.Missing ?? 0 : 0);
         if (rowsMax * width > Array.MaxLength)
@@ -224,8 +225,8 @@ internal sealed class TableReader
     }
 
     /// <summary>
-    /// Whether a value is probably a misspelled level. In short words and codes, such as W3 and W7, a one-letter difference is
-    /// assumed to be intentional.
+    /// Whether a value is probably a misspelled level. In short words and codes, such as W3 and W7, a one-character difference
+    /// is assumed to be intentional.
     /// </summary>
     private static bool IsMistyped(string text, IReadOnlyList<string> categories) =>
         text.Length >= 5 && !text.Any(char.IsDigit) && Wording.Nearest(text, categories) is not null;

@@ -147,8 +147,9 @@ internal enum TextOwner
 }
 
 /// <summary>
-/// Maps characters to codes, which are also their classes. The mapping does not depend on the data, so it is the same at all
-/// sites: 0 for unknown characters, then newline, the printable ASCII characters, and any that the run adds.
+/// Maps characters to codes, which also serve as class indices. The mapping does not depend on the data, so it is the same at
+/// all sites. Code 0 is for unknown characters, followed by newline, the printable ASCII characters, and any characters that
+/// the run adds.
 /// </summary>
 internal sealed class Alphabet
 {

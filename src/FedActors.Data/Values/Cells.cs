@@ -20,8 +20,8 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
         "s/o", "s/d", "s.d.", "inconnu", "manquant", "non disponible", "desconocido", "no disponible", "sin datos", "sconosciuto", "onbekend", "brak", "brak danych", "(null)", "(none)", "(blank)", "(leer)", "(vide)",
     ];
 
-    // The characters of two kinds of missing-value marker: runs of dashes or similar punctuation, and the all-zero date that
-    // SAP and MySQL write.
+    // The characters used in two kinds of missing-value marker: runs of dashes or similar punctuation, and the all-zero date
+    // that SAP and MySQL write.
     private static readonly SearchValues<char> Strokes = SearchValues.Create("?*.-_/ \u2013\u2014"), Zeros = SearchValues.Create("0.-/: ");
 
     // Listing the empty string disables the built-in markers.

@@ -58,7 +58,7 @@ internal static class DateText
             start--;
         }
 
-        // SAS writes a colon before the time as well.
+        // In SAS's format, as in 01FEB2024:13:45:00, the first colon follows the four-digit year instead of the hour.
         bool isYear = start > 0 && time - start == 4;
         ReadOnlySpan<char> day = isYear ? text[..time] : text[..start].TrimEnd();
         start = isYear ? time + 1 : start;
@@ -280,7 +280,7 @@ internal static class DateText
             return named < 2 && TryCount(year, numbers[named], numbers[1 - named], out days);
         }
 
-        // Reject forms such as 24-01-03, which could also start with the year.
+        // Reject forms such as 24-01-03, in which the year could be either the first or the last part.
         if (between is not ('/' or '.' or '-') || (between == '-' && lengths[2] == 2))
         {
             return false;

@@ -8,8 +8,8 @@ internal static class MonthNames
 {
     private const int LettersMin = 3, LettersMax = 9;
 
-    // If an abbreviation fits two months, the earlier month wins: "mar" is March, not the Finnish marraskuu. Inflected forms
-    // and abbreviations that are not prefixes are listed separately.
+    // If an abbreviation matches two months, the earlier month is chosen: "mar" is March, not the Finnish marraskuu (November).
+    // Inflected forms, and abbreviations that are not prefixes of the name, are listed separately.
     private static readonly string[] Names =
     [
         "january januar jänner jaenner janvier enero gennaio janeiro januari styczeń styczen stycznia leden ledna tammikuu tammikuuta január janúar ianuarie январь января",

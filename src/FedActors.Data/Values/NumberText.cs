@@ -68,8 +68,8 @@ internal static class NumberText
             return true;
         }
 
-        // The combined error of converting the digits and dividing is known to 50 bits, which is nearly always enough to choose
-        // between two neighbouring float64 values.
+        // Compute the rounding error of converting the digits and dividing. It is accurate to about 50 bits, which is nearly
+        // always enough to choose between two neighbouring float64 values.
         double rest = (Math.FusedMultiplyAdd(-quotient, power, size) + (long)(digits - (ulong)size)) / power, doubt = rest * 1e-15;
         double nearest = quotient + (rest - doubt);
         bool isSure = nearest == quotient + (rest + doubt);
@@ -111,7 +111,8 @@ internal static class NumberText
             text = text[..^1].Trim();
         }
 
-        // Accounting programs write a trailing minus, as in 1.250,00-. A short string such as the grade 2- is not a number.
+        // Accounting programs write a trailing minus sign, as in "1.250,00-". A short string such as the school grade "2-" is
+        // not a negative number.
         bool isMinusBehind = text.Length > 3 && text[^1] == '-' && char.IsAsciiDigit(text[^2]);
         text = isMinusBehind ? text[..^1] : text;
         Span<char> plain = stackalloc char[LengthMax];

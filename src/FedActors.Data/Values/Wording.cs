@@ -51,7 +51,7 @@ internal static class Wording
     /// <summary>Returns true if a value means "yes", false if it means "no", and null otherwise.</summary>
     public static bool? YesOrNo(string text) => Key(text) is var key && YesWords.Contains(key) ? true : NoWords.Contains(key) ? false : null;
 
-    /// <summary>Whether there are exactly two values, one meaning yes and the other no.</summary>
+    /// <summary>Whether there are exactly two values, one meaning "yes" and the other "no".</summary>
     public static bool AreYesNo(IReadOnlyList<string> values) => values.Count == 2 && values.Select(YesOrNo).OfType<bool>().Distinct().Count() == 2;
 
     internal static IEnumerable<string> WordsFor(bool yes) => yes ? YesWords : NoWords;

@@ -1,7 +1,7 @@
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>
-/// Reads columns in which a cross, a tick mark or the word "yes" means yes and an empty cell means no, as in forms and SAP
+/// Reads columns in which a cross, a tick mark or the word "yes" means "yes" and an empty cell means "no", as in forms and SAP
 /// exports.
 /// </summary>
 internal static class Ticks
@@ -13,8 +13,8 @@ internal static class Ticks
     /// <summary>Whether every cell of a column either means "yes" or is empty, and both cases occur.</summary>
     /// <param name="words">The column's distinct strings.</param>
     /// <param name="needsMarks">
-    /// Whether only tick marks are accepted, and not the word "yes". An empty cell among "yes" values may be an outcome that is
-    /// not known yet.
+    /// Whether to accept only tick marks and not the word "yes". In a column of "yes" values, an empty cell may mean that the
+    /// outcome is not known yet.
     /// </param>
     public static bool AreAll(IReadOnlyCollection<SpellingCount> words, bool needsMarks) => words.Count > 1 && words.Any(word => word.First.Text.Length == 0)
         && words.All(word => word.First.Text.Length == 0 || (word.Kind != WordKind.Missing && (needsMarks ? Is(word.First.Text) : Wording.YesOrNo(word.First.Text) == true)));

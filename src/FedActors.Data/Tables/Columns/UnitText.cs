@@ -19,8 +19,8 @@ internal static class UnitText
     /// <param name="openDecimal">As for <see cref="NumberText.TryRead"/>.</param>
     public static string? Of(IEnumerable<SpellingCount> words, char openDecimal)
     {
-        // Do not mistake the common suffix of dates for a unit: the days of one month all end in /02/2024, and whole hours end
-        // in :00.
+        // Do not mistake a suffix that dates share for a unit. For example, all dates in one month may end in /02/2024, and all
+        // whole hours end in :00.
         KeyValuePair<string, int>[] units = [.. words.Where(word => word.Kind is WordKind.Word or WordKind.Date)
             .CountBy(word => UnitOf(word.First.Text, openDecimal) is var found && word.Kind == WordKind.Date && found.Any(char.IsAsciiDigit) ? "" : found)];
         (string unit, int count) = units.Where(unit => unit.Key.Length > 0).OrderByDescending(unit => unit.Value).FirstOrDefault(KeyValuePair.Create("", 0));

@@ -3,7 +3,7 @@ namespace FedActors.Data.Tables.Formats;
 /// <summary>Reads a file one row at a time, as text cells.</summary>
 internal abstract class CellRows : IDisposable
 {
-    // One or two dashes are a missing value, not a separator line.
+    // The minimum number of dashes in a separator line. One or two dashes denote a missing value.
     private const int StrokesMin = 3;
 
     private static readonly SearchValues<char> Strokes = SearchValues.Create("-+|=:_*~\u2013\u2014");

@@ -5,7 +5,7 @@ namespace FedActors.Data.Tables.Formats;
 /// <summary>Reads delimited text (RFC 4180, with any line endings) using the Sep parser.</summary>
 internal sealed class DelimitedRows : CellRows
 {
-    // DOS marked the end of a file with Ctrl+Z.
+    // The characters that are ignored at the end of a file: zero padding, and the Ctrl+Z end-of-file marker of DOS.
     private const string Ends = "\0\u001A";
 
     private readonly SepReader _reader;
@@ -82,7 +82,7 @@ internal sealed class DelimitedRows : CellRows
         }
         catch (NotSupportedException)
         {
-            // Sep's buffer cannot hold a row of more than 16 million characters.
+            // The buffer of the CSV parser (the Sep library) cannot hold a row of more than 16 million characters.
             throw Refuse(
                 "no line ending was found in the next 16 million characters. Close the open quote, or correct "
                 + "data.csv.delimiter.");

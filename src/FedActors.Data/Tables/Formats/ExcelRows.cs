@@ -6,7 +6,7 @@ namespace FedActors.Data.Tables.Formats;
 /// <summary>The rows of a sheet, up to the given number of columns.</summary>
 internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : CellRows
 {
-    // ExcelDataReader returns a time of day as a time on day 0 of the workbook's date system.
+    // The day 0 of each of Excel's two date systems. ExcelDataReader returns a time without a date as a time on day 0.
     private static readonly DateTime DayZero = new(1899, 12, 31), MacDayZero = new(1904, 1, 1);
 
     // Excel stores the value of a vertically merged cell only in its first row, but the value applies to all of the merged
@@ -60,7 +60,8 @@ internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : Ce
 
     private string TextOf(int cell) => reader.GetValue(cell) switch
     {
-        // A cell displayed as 1.25 % is stored as 0.0125. Keep the percent sign, because other sites may write 1.25.
+        // A cell displayed as 1.25 % is stored as 0.0125. Return it as a percentage with its sign, because other sites may
+        // write the same value as 1.25.
         double and > -1e9 and < 1e9 and var share when reader.GetNumberFormatString(cell)?.Contains('%') == true => $"{TypedText.Of((decimal)share * 100)}%",
         DateTime { Year: <= 1904 } moment => TextOf(moment, Literals().Replace(reader.GetNumberFormatString(cell) ?? "", "")),
         var value => TypedText.Of(value),
@@ -71,7 +72,8 @@ internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : Ce
         (bool showsDay, bool showsTime) = (format.AsSpan().ContainsAny("dDyY"), format.AsSpan().ContainsAny("hHsS"));
         if (moment.Date <= DayZero)
         {
-            // A formula that refers to an empty cell gives 0, which a date format shows as 1900-01-00.
+            // Treat a date of 0 as an empty cell: a formula that refers to an empty cell gives 0, which a date format shows as
+            // 1900-01-00.
             return showsTime || moment.TimeOfDay != default ? TypedText.Of(moment.TimeOfDay) : "";
         }
 

@@ -72,9 +72,9 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
     }
 
     /// <summary>
-    /// Selects a visible sheet: the first that has the label column, otherwise the one with most of the other configured
-    /// columns, otherwise the first with a table. Reports often start with a cover sheet, and hidden sheets hold lookups and
-    /// old copies.
+    /// Selects a visible sheet. In order of preference, this is the first sheet with the label column, the sheet with the most
+    /// other configured columns, or the first sheet that contains a table. Reports often start with a cover sheet, and hidden
+    /// sheets usually hold lookup tables or old copies.
     /// </summary>
     private string Find(IExcelDataReader reader)
     {

@@ -39,8 +39,8 @@ internal static class ForeignFile
     }
 
     /// <summary>
-    /// Whether the bytes are binary data. A text file may be padded with zero bytes at the end, but they never come before
-    /// text.
+    /// Whether the bytes are binary data. A text file may be padded with zero bytes at the end, but a zero byte that is
+    /// followed by text indicates binary data.
     /// </summary>
     private static bool IsBinary(ReadOnlySpan<byte> start) =>
         start.IndexOf(new byte[ZerosMin]) is >= 0 and var zeros && (zeros == 0 || start[zeros..].ContainsAnyExcept((byte)0));

@@ -12,7 +12,9 @@ internal abstract class ParquetColumn : IDisposable
     public abstract void Dispose();
 }
 
-/// <param name="presentLevel">The definition level of a value that is not null, also within a struct.</param>
+/// <param name="presentLevel">
+/// The Parquet definition level that marks a value as non-null. It accounts for nesting within a struct.
+/// </param>
 internal sealed class ParquetColumn<T>(ColumnReader<T> reader, short presentLevel, Func<T, string> textOf) : ParquetColumn
     where T : unmanaged
 {

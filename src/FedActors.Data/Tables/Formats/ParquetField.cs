@@ -55,7 +55,10 @@ internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, Pa
         }
     }
 
-    /// <summary>Parquet has no duration type. Arrow stores plain integers and keeps their unit in its own schema.</summary>
+    /// <summary>
+    /// Finds the duration columns and their units. Parquet has no duration type, so Arrow stores durations as plain integers
+    /// and records the unit in the Arrow schema.
+    /// </summary>
     private static Dictionary<string, double> DurationsOf(IReadOnlyDictionary<string, string> notes)
     {
         var ticks = new Dictionary<string, double>(StringComparer.Ordinal);

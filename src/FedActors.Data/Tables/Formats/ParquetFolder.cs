@@ -23,7 +23,7 @@ internal static partial class ParquetFolder
 
     /// <summary>Lists the parts in natural order (part-2 before part-10), and the other files, which are skipped.</summary>
     /// <exception cref="MalformedInputException">
-    /// The folder has no part files, or the files alone do not define the table.
+    /// The folder has no part files, or the table cannot be read correctly from the part files alone.
     /// </exception>
     public static (IReadOnlyList<ParquetPart> Parts, IReadOnlyList<string> Others) List(string folder, TableOptions options)
     {

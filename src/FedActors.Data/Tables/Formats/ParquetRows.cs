@@ -81,7 +81,7 @@ internal sealed class ParquetRows(ParquetTable table) : CellRows
         _file = part.Open();
         ILookup<string, ParquetField> fields = ParquetField.AllOf(_file.FileMetaData).ToLookup(field => field.Name, StringComparer.Ordinal);
 
-        // Columns with the same name keep their order, so that the header check can compare them.
+        // Match columns with duplicate names by their order of occurrence, so that the header check can compare their values.
         var seen = new Dictionary<string, int>(StringComparer.Ordinal);
         _fields = [.. table.Names.Select(name => fields[name].ElementAtOrDefault(CollectionsMarshal.GetValueRefOrAddDefault(seen, name, out _)++))];
         _batch = [.. table.Names.Select(name => Enumerable.Repeat(part.Partition.GetValueOrDefault(name, ""), _batchRowsMax).ToArray())];

@@ -17,7 +17,8 @@ internal sealed class ParquetTable
         Unread = [.. first.Where(field => field.Open is null).Select(field => field.Name)];
         foreach (ParquetPart part in parts.Skip(1))
         {
-            // pandas stores an unnamed index only in the part files whose rows are not numbered consecutively.
+            // Ignore generated index columns when comparing parts: pandas stores an unnamed index only in the part files whose
+            // rows are not numbered consecutively.
             string[] names = NamesOf(part, FieldsOf(source, part));
             string[] lacks = [.. Names.Except(names).Where(name => !GeneratedIndex.IsName(name))];
             string[] adds = [.. names.Except(Names).Where(name => !GeneratedIndex.IsName(name))];

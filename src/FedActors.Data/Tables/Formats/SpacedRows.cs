@@ -70,13 +70,15 @@ internal sealed partial class SpacedRows(TextReader text) : CellRows
     }
 
     /// <summary>
-    /// Whether a quote after a backslash is escaped. R does not escape backslashes, so a field may end with one. In that case
-    /// this quote closes the field, and the next quote opens another.
+    /// Whether a quote that follows a backslash is escaped. R does not escape backslashes, so a field may end with a backslash,
+    /// in which case the quote closes the field and the next quote opens a new one.
     /// </summary>
     private static bool IsEscaped(string row, int quote) => row[quote + 1] != ' '
         || (row.IndexOf('"', quote + 1) is >= 0 and var next && (row[next - 1] != ' ' || next + 1 == row.Length || row[next + 1] == ' '));
 
-    /// <summary>Rejoins timestamps that were split at their space. R quotes column names, but not timestamps.</summary>
+    /// <summary>
+    /// Rejoins timestamps that were split at the space between date and time. R quotes column names, but not timestamps.
+    /// </summary>
     private void JoinTimestamps()
     {
         for (int cell = 0; cell + 1 < Count; cell++)

@@ -62,7 +62,8 @@ internal sealed class TableFile
     public static TableFile Open(string path, TableOptions options) => new(path, options);
 
     /// <summary>
-    /// Runs a read of the whole file, and repeats it with another encoding if the text turns out not to be UTF-8.
+    /// Runs a function that reads the whole file, and runs it again with another encoding if the text turns out not to be
+    /// UTF-8.
     /// </summary>
     public T ReadWhole<T>(Func<T> read)
     {

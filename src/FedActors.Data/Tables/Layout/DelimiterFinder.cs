@@ -36,7 +36,7 @@ internal static partial class DelimiterFinder
             }
         }
 
-        // Some tables are aligned with spaces but also contain a few tabs.
+        // Some tables are aligned with spaces but also contain a few tabs. In that case, the tab is not the delimiter.
         bool isSpaced = best is { Delimiter: '\t', Width: < 4 } && best.Rows.Count(row => row.Cells.Any(cell => cell.Trim().Contains("   ", StringComparison.Ordinal))) * 10L > best.Rows.Count * 9L;
         if (best.Width > 1 && !isSpaced)
         {
@@ -98,7 +98,7 @@ internal static partial class DelimiterFinder
             values += row.Cells.Count(IsValue);
         }
 
-        // R's header has no field for the row names, so it may be one field shorter.
+        // R writes no header field for the row names, so the header may be one field shorter than the rows.
         int fitting = rows.Count(row => row.Cells.Length == width) + (isSpaced && rows.Count > 2 && rows[0].Cells.Length == width - 1 ? 1 : 0);
         return ((double)values / cells * fitting / rows.Count, width);
     }

@@ -1,7 +1,8 @@
 namespace FedActors.Data.Tables.Layout;
 
 /// <summary>
-/// Derives the column names from the header line and its neighbours: column groups above it, and units below it.
+/// Derives the column names from the header line and the adjacent lines, which may hold column groups (above the header) or
+/// units (below it).
 /// </summary>
 internal sealed class HeaderNames(string source, TableOptions options, char delimiter, IReadOnlyList<SampledRow> rows)
 {
@@ -11,8 +12,8 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
     /// <param name="hasRowNames">Whether the rows start with a row name that has no header field.</param>
     public TableLayout Of(int place, bool hasRowNames)
     {
-        // In a two-line header, such as "Vitals" above "pulse" and "temperature", the second line has the names, and the first
-        // line supplies any that are empty.
+        // In a two-line header, such as "Vitals" above "pulse" and "temperature", the second line has the column names. An
+        // empty name is taken from the first line.
         bool isBelow = !hasRowNames && place + 1 < rows.Count && FillsGaps(rows[place], rows[place + 1]) && HoldsUnits(rows[place + 1]);
         SampledRow header = rows[isBelow ? place + 1 : place];
         SampledRow? above = isBelow ? rows[place] : place > 0 && rows[place - 1].Filled > 1 ? rows[place - 1] : null;

@@ -54,8 +54,8 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
     }
 
     /// <summary>
-    /// A title line has text in its first field and in few others. In a space-delimited file, any line with the wrong number of
-    /// fields is a title line.
+    /// Whether a row is a title line, which has text in its first field and leaves most other fields empty. In a
+    /// space-delimited file, any line with the wrong number of fields is a title line.
     /// </summary>
     private bool IsTitle(SampledRow row) =>
         row.Cells[0].Length > 0 && !(row.Cells.Length == _width - 1 && HaveRowNames())
@@ -85,14 +85,14 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
     }
 
     /// <summary>
-    /// Whether the second line has text above numbers, which means that it is the header and the first line is a title.
+    /// Whether the second line has text in columns that are numeric further down. If so, the second line is the header and the
+    /// first line is a title.
     /// </summary>
     private bool NamesColumnsBelow(SampledRow[] below) => below.Length > 1 && Enumerable.Range(0, _width).Any(cell =>
         Number(below[0].Cells[cell]) is null && !Cells.Usual.IsMissingNumber(below[0].Cells[cell]) && below.Skip(1).All(row => Number(row.Cells[cell]) is not null));
 
     /// <summary>
-    /// Whether a row is a header. The decision is a vote over all columns, each comparing the row's cell with the cells below
-    /// it.
+    /// Whether a row is a header. Each column casts a vote by comparing the row's cell with the cells below it.
     /// </summary>
     private bool NamesColumns(SampledRow row, IReadOnlyList<SampledRow> below)
     {

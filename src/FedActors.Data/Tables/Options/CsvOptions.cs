@@ -14,8 +14,8 @@ internal sealed record CsvOptions
     public string BaseDirectory { get; init; } = "";
 
     /// <summary>
-    /// Whether columns keep their file order instead of being sorted by name, as in runs of earlier releases. This is not a
-    /// setting.
+    /// Whether columns keep their file order, as they did in earlier releases, instead of being sorted by name. This property
+    /// is not a configuration setting.
     /// </summary>
     public bool KeepsOrder { get; init; }
 

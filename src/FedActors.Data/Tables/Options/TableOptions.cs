@@ -28,7 +28,7 @@ internal sealed record TableOptions
 
     /// <summary>
     /// The columns that a study uses. They identify the worksheet and the header line, and their values are read as numbers
-    /// even if they look like codes. This is not a setting.
+    /// even if they look like codes. This property is not a configuration setting.
     /// </summary>
     public IReadOnlyList<string> Analysed { get; init; } = [];
 
@@ -71,7 +71,10 @@ internal sealed record TableOptions
     /// <summary>Maps this table's column names and values to the run's spellings.</summary>
     public IReadOnlyList<Spelling> Spellings { get; init; } = [];
 
-    /// <summary>Opens a seekable snapshot of the file at a path; null to open the file itself. This is not a setting.</summary>
+    /// <summary>
+    /// Opens a seekable snapshot of the file at a path; null to open the file itself. This property is not a configuration
+    /// setting.
+    /// </summary>
     public Func<string, Stream>? OpenFile { get; init; }
 
     /// <summary>Returns the options with the schema's missing-value markers, unless the table has its own markers.</summary>
@@ -86,8 +89,8 @@ internal sealed record TableOptions
         Spelled(value, spelling => spelling.Column is null || Wording.Key(spelling.Column) == Wording.Key(column));
 
     /// <summary>
-    /// Returns the number that replaces a cell according to the configured spellings, such as 0 for a dash, or null if no
-    /// spelling applies.
+    /// Returns the number that the configured value mappings substitute for a cell, such as 0 for a dash, or null if no mapping
+    /// applies.
     /// </summary>
     public string? SpelledNumber(ReadOnlySpan<char> cell, string column)
     {

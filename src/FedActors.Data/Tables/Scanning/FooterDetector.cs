@@ -13,7 +13,7 @@ internal sealed class FooterDetector(IReadOnlyList<ColumnScan?> columns, Cells c
     /// <param name="texts">The fields of the line.</param>
     /// <param name="isApart">Whether an empty line or separator line precedes the line.</param>
     /// <param name="own">
-    /// How often the line itself was counted in the column statistics: 1 if it was scanned as a row, otherwise 0.
+    /// The number of times that this line is included in the column statistics: 1 if it was scanned as a row, otherwise 0.
     /// </param>
     public bool IsRemark(IReadOnlyList<string> texts, bool isApart, int own)
     {

@@ -4,7 +4,7 @@ namespace FedActors.Data.Tables.Scanning;
 /// Passes the cells of each row to their column scans. The plain numbers of a row are parsed first, in one batch.
 /// </summary>
 /// <param name="columns">The scan of each column in the file. Null entries and completed scans are skipped.</param>
-/// <param name="cells">Recognises missing values.</param>
+/// <param name="cells">The rules for recognising cells with missing values.</param>
 internal sealed class RowScan(ColumnScan?[] columns, Cells cells)
 {
     private readonly ColumnScan[] _columns = [.. columns.OfType<ColumnScan>().Where(column => !column.IsDone)];

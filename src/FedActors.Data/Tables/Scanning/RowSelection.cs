@@ -39,8 +39,8 @@ internal sealed class RowSelection
     }
 
     /// <summary>
-    /// Starts a column scan with the format detected from all rows, because the selected rows alone may contain no tick mark or
-    /// no code with a leading 0.
+    /// Starts a column scan with the format detected from all rows. The selected rows alone may lack the evidence for that
+    /// format, such as a tick mark or a code with a leading 0.
     /// </summary>
     public ColumnScan NewColumn(int place, bool isCategory, Cells cells, TableOptions options)
     {

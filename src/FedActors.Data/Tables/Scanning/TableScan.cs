@@ -235,7 +235,9 @@ internal sealed class TableScan
         }
     }
 
-    /// <summary>Returns the last row if it is a footer that happens to have as many fields as the table, or null.</summary>
+    /// <summary>
+    /// Returns the last row if it is a footer that happens to have as many fields as the table; otherwise null.
+    /// </summary>
     private TableEnd? Remark(ReadOnlySpan<float> last, bool isApart)
     {
         long line = BitConverter.SingleToInt32Bits(last[^1]);

@@ -25,7 +25,7 @@ internal sealed class TotalsFinder
 
     /// <summary>Returns the footer's first line and the start of each of its rows, or null if there is no footer.</summary>
     /// <param name="rows">The number of rows including the footer, but excluding those passed to <see cref="Takes"/>.</param>
-    /// <param name="judge">Distinguishes remarks from data; null if the columns need another pass first.</param>
+    /// <param name="judge">Distinguishes footer remarks from data rows; null if the columns must be scanned again first.</param>
     /// <exception cref="MalformedInputException">A data row has the wrong number of fields.</exception>
     public TableEnd? Find(long rows, FooterDetector? judge)
     {
@@ -141,7 +141,7 @@ internal sealed class TotalsFinder
             }
         }
 
-        // In a two-column table, a name without a value is a data row.
+        // In a two-column table, a row with only its first cell filled is a data row with a missing value, not a footer.
         return rows.Count != 2;
     }
 
