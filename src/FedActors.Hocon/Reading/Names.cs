@@ -6,7 +6,7 @@ internal static class Names
     /// <summary>Returns the allowed name that the user most likely meant, or null if none is close.</summary>
     public static string? Nearest(string found, IEnumerable<string> allowed)
     {
-        // A very long name is not a typing error, and its edit distance would need a large table.
+        // Skip very long names: they are not typing errors, and computing their edit distance would need a large table.
         if (found.Length > 64)
             return null;
         var limit = Math.Max(1, found.Length / 3);

@@ -85,7 +85,7 @@ internal sealed class View
     /// <summary>The view of a key that has no value.</summary>
     public static View Undefined { get; } = new(null, []);
 
-    /// <summary>The view of a key whose only values are still being computed, which indicates a cycle.</summary>
+    /// <summary>The view of a key whose values are all still being computed, which indicates a cycle.</summary>
     public static View Cycle { get; } = new(null, []);
 
     /// <summary>A resolved string, number, boolean, null or list.</summary>

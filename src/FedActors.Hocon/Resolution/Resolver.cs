@@ -10,7 +10,8 @@ namespace FedActors.Hocon.Resolution;
 /// </remarks>
 internal sealed class Resolver(ObjectNode root, Func<string, string?>? environment, bool keepsUndefined = false)
 {
-    // Each level uses a few hundred bytes of stack, so this limit leaves most of a 1 MiB stack free.
+    // The maximum depth of nested substitutions. Each level uses a few hundred bytes of stack, so this limit leaves most of a 1
+    // MiB stack free.
     private const int DepthMax = 400;
     private const int StepsMax = 4_000_000;
     private const int WeightMax = 4_000_000;
@@ -24,7 +25,7 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
 
     public HoconValue ResolveValue(Node node) => Finish(ViewOfLayers([node]), node.Origin);
 
-    /// <summary>Fully resolves a view, which must not be absent.</summary>
+    /// <summary>Resolves a view into its final value. The view must not be undefined.</summary>
     private HoconValue Finish(View view, HoconOrigin at)
     {
         if (view.Leaf is not null)

@@ -41,8 +41,8 @@ internal static partial class LikelyCause
             return null;
         var others = text.Skip(1).Count((isSingle ? SingleQuotes : DoubleQuotes).Contains);
         var isClosed = others == 1 && (isSingle ? SingleQuotes : DoubleQuotes).Contains(text[^1]);
-        // A string may legitimately start with an apostrophe that is never closed. An unclosed typographic quote means that a
-        // comma or comment cut the string short.
+        // A string may legitimately start with an apostrophe that is never closed. An unclosed typographic quote, however,
+        // indicates that a comma or comment ended the unquoted string early.
         if (!isClosed && (isSingle || others > 0))
             return null;
         var inner = isClosed ? text[1..^1].Trim() : "...";

@@ -108,7 +108,9 @@ internal sealed class Parser
         return key.Names;
     }
 
-    /// <summary>Suggests the fix for <c>rounds 10</c> by putting the missing equals sign at the space.</summary>
+    /// <summary>
+    /// Suggests the fix for a line such as <c>rounds 10</c> by inserting the missing equals sign at the first space.
+    /// </summary>
     private static string WithSign(KeyPath key) =>
         key.ToString().Split(' ', 2, StringSplitOptions.RemoveEmptyEntries) is [var name, var value] ? $"{name} = {value}" : "name = value";
 
@@ -161,7 +163,9 @@ internal sealed class Parser
         return new ConcatenationNode([new(before, ""), new(appended, "")], place, origin) { Appended = appended };
     }
 
-    /// <summary>A value may be on a later line than its '='. Do not mistake the next setting for that value.</summary>
+    /// <summary>
+    /// Parses a value that starts on a later line than its '='. The next setting must not be mistaken for that value.
+    /// </summary>
     private Node ParseValueBelow(HoconOrigin keyOrigin)
     {
         var first = _token;
@@ -318,7 +322,8 @@ internal sealed class Parser
     }
 
     /// <summary>
-    /// The usual cause is an unquoted address with a port. On a command line, the shell removes the outer quotes.
+    /// Explains that text containing ':' must be quoted. The usual cause is an unquoted address with a port. On a command line,
+    /// the shell also removes the outer quotes.
     /// </summary>
     private string QuotesWanted() => _source.HasLines
         ? "text that contains ':' must be in double quotes, such as \"0.0.0.0:7443\""

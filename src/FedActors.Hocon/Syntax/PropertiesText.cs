@@ -33,7 +33,8 @@ internal static class PropertiesText
             settings.Add((path, new ScalarNode(new HoconScalar(HoconKind.String, value, origin))));
         }
 
-        // An object takes precedence over a string of the same name, so apply shorter paths first.
+        // An object takes precedence over a string of the same name, so apply shorter paths first and let longer paths
+        // overwrite them.
         foreach (var (path, value) in settings.OrderBy(s => s.Path.Length))
             root.Put(path, value, value.Origin);
         return root;

@@ -192,7 +192,10 @@ internal static class FileText
         }
     }
 
-    /// <summary>A configuration begins with ASCII, which in UTF-16 has a zero in every other byte (RFC 4627, section 3).</summary>
+    /// <summary>
+    /// Detects the encoding of a file without a byte-order mark. A configuration begins with ASCII characters, which in UTF-16
+    /// have a zero in every other byte (RFC 4627, section 3).
+    /// </summary>
     private static Encoding WithoutMark(byte[] bytes) => bytes switch
     {
         [not 0, 0, not 0, 0, ..] => Marked[2],

@@ -211,7 +211,7 @@ internal sealed class Tokenizer(Source source)
     private Token ReadSubstitution(string spacing, HoconOrigin origin)
     {
         var start = _at;
-        // Reject nesting immediately, because many repetitions of ${ would otherwise overflow the stack.
+        // Reject a nested substitution immediately, because many repetitions of ${ would otherwise overflow the stack.
         if (_inSubstitution)
         {
             throw new HoconException(

@@ -17,8 +17,8 @@ internal abstract class HoconValue
     public HoconOrigin Origin { get; }
 
     /// <summary>
-    /// The size of the value when fully expanded. A value that is substituted in many places is stored once but counts each
-    /// time, so a small source can expand to an enormous tree.
+    /// The size of the value when fully expanded. A value that is substituted in many places is stored once but counted at each
+    /// place, because a small source can expand to an enormous tree.
     /// </summary>
     internal abstract double Weight { get; }
 

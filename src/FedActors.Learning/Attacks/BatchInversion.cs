@@ -11,13 +11,13 @@ namespace FedActors.Learning.Attacks;
 /// </remarks>
 internal static class BatchInversion
 {
-    // The number of random samples of units to try. A sample recovers an example if all sampled units are inactive for that
-    // example, which happens about once in a few thousand samples for a batch of eight.
+    // The number of random subsets of hidden units to try. A subset recovers an example if all of its units are inactive for
+    // that example. For a batch of eight, this happens about once in a few thousand subsets.
     private const int Samples = 50_000;
 
     /// <summary>
-    /// A unit's error counts as zero if the cosine between the unit's row and the candidate direction is below this value. This
-    /// allows for float32 rounding in the gradient.
+    /// A unit's backpropagated error is treated as zero if the cosine between the unit's row and the candidate direction is
+    /// below this value. This allows for float32 rounding in the gradient.
     /// </summary>
     private const double Silence = 1e-3;
 
@@ -44,7 +44,8 @@ internal static class BatchInversion
         double[][] rows = [.. Enumerable.Range(0, units).Select(unit => basis.Select(vector => vector[unit]).ToArray())];
         double[][] directions = Sparsest(rows, count);
 
-        // D = basis x directions, so the examples are inverse(directions) x transpose(basis) x the first layer's gradient.
+        // The error matrix D is basis * directions, so the examples are inverse(directions) * transpose(basis) * (the first
+        // layer's gradient).
         double[,] inverse = LeastSquares.PseudoInverse(directions);
         var found = new List<float[]>(count);
         for (int example = 0; example < count; example++)

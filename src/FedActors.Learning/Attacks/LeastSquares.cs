@@ -1,6 +1,6 @@
 namespace FedActors.Learning.Attacks;
 
-/// <summary>Solves the small dense least-squares problems of attacks on a few examples.</summary>
+/// <summary>Solves the small dense least-squares problems that arise in attacks on a small batch.</summary>
 internal static class LeastSquares
 {
     /// <summary>A small ridge term, which avoids division by zero if rows are nearly identical.</summary>

@@ -4,8 +4,8 @@ namespace FedActors.Learning.Attacks;
 /// <remarks>
 /// Implements the loss threshold of S. Yeom et al., "Privacy risk in machine learning", CSF 2018, and the calibrated likelihood
 /// ratio of L. Watson et al., "On the importance of difficulty calibration in membership inference attacks", ICLR 2022. The
-/// latter score is log p(label | attacked) - log p(label | reference). It uses one reference model that never saw the examples,
-/// instead of many shadow models.
+/// likelihood-ratio score is log p(label | attacked) - log p(label | reference). It uses one reference model that was not
+/// trained on the examples, instead of many shadow models.
 /// </remarks>
 internal static class MembershipAttack
 {

@@ -25,7 +25,10 @@ internal sealed class MembershipTrials
     /// <summary>The mean AUC: the probability that a member scores higher than a non-member. 0.5 is chance.</summary>
     public double Auc { get; }
 
-    /// <summary>The half-width of the 95 % confidence interval of <see cref="Auc"/>, from Student's t over the models.</summary>
+    /// <summary>
+    /// The half-width of the 95 % confidence interval of <see cref="Auc"/>, computed from the per-model results with Student's
+    /// t distribution.
+    /// </summary>
     public double Margin { get; }
 
     /// <summary>

@@ -4,7 +4,7 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// Applies activation functions and their derivatives in place, to rows that are padded to whole lanes of 16 elements.
+/// Applies activation functions and their derivatives in place, to rows that are padded to a multiple of 16 elements.
 /// </summary>
 internal static unsafe class ActivationKernel
 {
@@ -36,7 +36,7 @@ internal static unsafe class ActivationKernel
         {
             for (int i = 0; i < columns; i += Vector128<float>.Count)
             {
-                // Rows are padded to whole lanes of 16 elements, so the last vector may extend into the padding but never past
+                // Rows are padded to a multiple of 16 elements, so the last vector may extend into the padding but never past
                 // the row.
                 Vector128<float> value = Vector128.Load(values + i), slope = activation switch
                 {
@@ -54,7 +54,7 @@ internal static unsafe class ActivationKernel
     {
         for (int i = 0; i < columns; i += Vector128<float>.Count)
         {
-            // Testing for "less than zero" preserves NaN, so that a diverged model does not appear healthy.
+            // Test for "less than zero" so that NaN is preserved. Otherwise ReLU would hide the fact that a model has diverged.
             Vector128<float> x = Vector128.Load(values + i);
             Vector128.ConditionalSelect(Vector128.LessThan(x, Vector128<float>.Zero), Vector128<float>.Zero, x).Store(values + i);
         }

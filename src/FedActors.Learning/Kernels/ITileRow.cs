@@ -18,12 +18,13 @@ internal unsafe interface ITileRow<TSelf>
 
     static abstract TSelf Scale(TSelf row, float factor);
 
-    /// <summary>Returns sum + factor x row, rounded once per element.</summary>
+    /// <summary>Returns sum + factor * row, rounded once per element.</summary>
     static abstract TSelf MultiplyAdd(float factor, TSelf row, TSelf sum);
 }
 
 /// <summary>
-/// A tile row of exactly one lane (16 elements). It also supports element-wise products and adding its two halves.
+/// A tile row of exactly 16 elements (one lane). It also supports element-wise products, and adding its upper half to its lower
+/// half.
 /// </summary>
 internal interface ILane<TSelf> : ITileRow<TSelf>
     where TSelf : unmanaged, ILane<TSelf>

@@ -3,12 +3,15 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// Computes the gradient of a layer's inputs: dX[b, i] = sum over outputs o of D[b, o] x W[i, o]. Both operands are contiguous
-/// in o, so each result is a dot product. Results are computed in tiles of 2 x 8, which share their memory loads.
+/// Computes the gradient of a layer's inputs: dX[b, i] = sum over outputs o of D[b, o] * W[i, o]. Both operands are contiguous
+/// in o, so each result is a dot product. Results are computed in tiles of 2 x 8, so that the results in a tile share memory
+/// loads.
 /// </summary>
 internal static unsafe class InputGradient
 {
-    /// <param name="weights">The working copy of the layer's weights, float32[<see cref="PanelLayout.Length"/>].</param>
+    /// <param name="weights">
+    /// The layer's weights in the kernels' packed layout, float32[<see cref="PanelLayout.Length"/>].
+    /// </param>
     /// <param name="outputGradient">
     /// The gradient of the layer's outputs, float32[rows x PaddedOutputs], with zeros in the padding.
     /// </param>

@@ -5,8 +5,8 @@ namespace FedActors.Learning.Kernels;
 
 /// <summary>
 /// Computes horizontal sums of vectors that were already reduced to eight elements, always in the order ((0 + 1) + (2 + 3)) +
-/// ((4 + 5) + (6 + 7)). Eight sums are computed at once to share the shuffles, which would otherwise cost as much as the
-/// products of a 100-output layer.
+/// ((4 + 5) + (6 + 7)). Eight sums are computed at once so that they share shuffle instructions, which would otherwise cost as
+/// much as the multiplications in a layer with 100 outputs.
 /// </summary>
 internal static unsafe class LaneSum
 {

@@ -1,7 +1,8 @@
 namespace FedActors.Learning.Kernels;
 
 /// <summary>
-/// Computes the two matrix products of a dense layer on the working copy of its weights: Y = X W + bias, and W += X' D.
+/// Computes the two matrix products of a dense layer, Y = X W + bias and W += X' D, where D is the gradient of the outputs. The
+/// weights are a working copy in a packed layout.
 /// </summary>
 internal static unsafe class LayerKernel
 {
@@ -31,8 +32,8 @@ internal static unsafe class LayerKernel
     }
 
     /// <summary>
-    /// Computes W = scale x W + X' D and bias = scale x bias + the sum of D's rows. If D is scaled by minus the learning rate,
-    /// this is a complete SGD step, and the gradient is never stored.
+    /// Computes W = scale * W + X' D and bias = scale * bias + the sum of D's rows. If the output gradient D is scaled by the
+    /// negative learning rate, this is a complete SGD step, and the weight gradient is never stored.
     /// </summary>
     public static void AddWeightGradient(
         in PanelLayout layout, float* weights, float scale, float* x, nint xStride, int rows, float* d, nint dStride)

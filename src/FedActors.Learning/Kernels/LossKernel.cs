@@ -9,10 +9,12 @@ internal static unsafe class LossKernel
     /// The labels, or the target values for the squared error. Class weights affect the gradient but not the reported loss.
     /// </param>
     /// <param name="gradient">
-    /// Receives scale x the gradient of the summed loss with respect to the outputs; null to compute only the loss.
+    /// Receives the gradient of the summed loss with respect to the outputs, multiplied by the scale; null to compute only the
+    /// loss.
     /// </param>
     /// <param name="scale">
-    /// 1 / batch size, multiplied by minus the learning rate if the gradient is applied directly as a step.
+    /// The factor for the gradient: 1 / batch size, multiplied by the negative learning rate if the gradient is applied
+    /// directly as a step.
     /// </param>
     public static LossTally Run(
         Loss loss, float* outputs, nint stride, int rows, int count, OutputTargets targets, float* gradient, float scale)

@@ -2,17 +2,20 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Learning.Kernels;
 
-/// <summary>Splits a matrix product into register tiles, and into depth blocks whose part of B fits in the L1 cache.</summary>
+/// <summary>
+/// Splits a matrix product A * B into register tiles, and splits its inner dimension into blocks so that each block of B fits
+/// in the L1 cache.
+/// </summary>
 internal static unsafe class MatrixProduct
 {
     /// <summary>
-    /// The maximum number of terms per depth block. With 64 columns, 144 rows take 36 KiB of a 48 KiB L1 cache.
+    /// The maximum block length along the inner dimension. With 64 columns, 144 rows take 36 KiB of a 48 KiB L1 cache.
     /// </summary>
     private const int DepthMax = 144;
 
     /// <summary>
-    /// Computes the product for the given rows of C and at most <see cref="PanelLayout.PanelLanesMax"/> lanes of 16 columns
-    /// each.
+    /// Computes the given rows of the result matrix C, for at most <see cref="PanelLayout.PanelLanesMax"/> groups of 16
+    /// columns.
     /// </summary>
     public static void Run(in TileProduct product, int rows, int lanes)
     {

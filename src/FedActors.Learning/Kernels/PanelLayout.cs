@@ -59,12 +59,13 @@ internal readonly struct PanelLayout
 }
 
 /// <summary>
-/// The operands of C[r] = StartScale x Start[r] + sum over k of A[r, k] x B[k], for rows r of C and vectors B[k] as wide as a
-/// tile row. A may be read along rows or, for weight gradients, along columns. Strides count float32 elements and may be zero.
+/// The operands of C[r] = StartScale * Start[r] + sum over k of A[r, k] * B[k], where C[r] and B[k] are vectors as wide as a
+/// tile row. The matrix A may be read along rows or, for weight gradients, along columns. Strides are in float32 elements and
+/// may be zero.
 /// </summary>
 internal unsafe struct TileProduct
 {
-    /// <summary>The address of A[0, 0]. Element A[r, k] is at A + r x ARowStride + k x AStep.</summary>
+    /// <summary>The address of A[0, 0]. Element A[r, k] is at A + r * ARowStride + k * AStep.</summary>
     public float* A;
     public nint ARowStride;
     public nint AStep;
@@ -72,7 +73,7 @@ internal unsafe struct TileProduct
     public float* B;
     public nint BStride;
 
-    /// <summary>The number of terms in each sum. With zero terms, the result is StartScale x Start.</summary>
+    /// <summary>The number of terms in each sum. With zero terms, the result is StartScale * Start.</summary>
     public nint Depth;
 
     /// <summary>The initial values of the sums. This may be C itself, or one bias row with stride 0.</summary>

@@ -15,14 +15,18 @@ internal sealed class ModelRest(Func<IReadOnlyList<StoredTensor>> tensors, Tenso
     /// </summary>
     public IEnumerable<Sha256Digest> FrozenDigests { get; init; } = [];
 
-    /// <summary>The first digest of the frozen tensors; null if all floating-point tensors are exchanged.</summary>
+    /// <summary>
+    /// The first of the possible digests of the frozen tensors; null if all floating-point tensors are exchanged.
+    /// </summary>
     public Sha256Digest? FrozenDigest => FrozenDigests.Cast<Sha256Digest?>().FirstOrDefault();
 
     public Sha256Digest? KeptDigest => roles?.KeptDigest is { } digest ? Sha256Digest.Parse(digest) : null;
 
     public static ModelRest Of(WeightsFile first) => new(() => first.Stored.Tensors, first.Roles);
 
-    /// <summary>Loads the tensors immediately, while the trainer process that holds them is known to be running.</summary>
+    /// <summary>
+    /// Loads the tensors now instead of on first use, while the trainer process that holds them is known to be running.
+    /// </summary>
     public void Fetch() => _ = _tensors.Value;
 
     /// <summary>Assembles the complete model.</summary>

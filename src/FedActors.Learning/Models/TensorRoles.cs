@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// The metadata entry of a model file that lists the tensors which are not ordinary parameters. A seed node has no other way to
-/// identify these tensors.
+/// The metadata entry of a model file that lists the tensors with special roles, such as buffers and frozen tensors. A seed
+/// node has no other way to distinguish them from ordinary parameters.
 /// </summary>
 internal sealed record TensorRoles
 {

@@ -7,7 +7,7 @@ namespace FedActors.Learning.Onnx;
 /// </summary>
 internal static class OnnxExport
 {
-    // Protocol Buffers limit a message to 2 GiB.
+    // The maximum number of parameters, chosen to stay within the 2 GiB message size limit of Protocol Buffers.
     private const int ParametersMax = 500_000_000;
     private const float Epsilon = 1e-5f;
 

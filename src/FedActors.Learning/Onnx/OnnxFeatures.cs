@@ -26,7 +26,8 @@ internal static class OnnxFeatures
             parts.Add(columns[start].HasCategories ? Category(graph, columns[start], cells, present) : Numbers(graph, [.. columns.Skip(start).Take(end - start)], missing, present));
         }
 
-        // If all columns are tick-mark columns, an empty row is valid and means "no" in each column.
+        // A row without any value gets NaN, unless all columns are tick-mark columns. In that case an empty row is valid and
+        // means "no" in each column.
         string features = Joined(graph, parts);
         return columns.All(IsTick) ? features : graph.Node("Where", [Any(graph, Joined(graph, present)), features, graph.Constant([float.NaN], 1, 1)]);
     }
@@ -39,7 +40,9 @@ internal static class OnnxFeatures
 
     private static string Joined(OnnxGraph graph, IReadOnlyList<string> parts) => parts.Count == 1 ? parts[0] : graph.Node("Concat", parts, ("axis", 1L));
 
-    /// <summary>Scales the numbers in float64, as the table reader does. A date in float32 cannot resolve minutes.</summary>
+    /// <summary>
+    /// Scales the numbers in float64, as the table reader does, because float32 cannot represent a date to the minute.
+    /// </summary>
     private static string Numbers(OnnxGraph graph, SchemaColumn[] columns, double[] missing, List<string> present)
     {
         string ForEach(Func<SchemaColumn, double> value) => graph.Constant([.. columns.Select(value)], 1, columns.Length);
@@ -47,7 +50,7 @@ internal static class OnnxFeatures
         string values = graph.Node("Cast", [raw], ("to", (long)OnnxType.Double));
         foreach (double number in missing)
         {
-            // Dates have no numeric missing-value markers, so compare them with NaN, which never matches.
+            // Numeric missing-value markers do not apply to dates, so compare dates with NaN, which never matches.
             string isMissing = graph.Node("Equal", [values, ForEach(column => column.Kind == ColumnKind.Number ? (float)number : double.NaN)]);
             values = graph.Node("Where", [isMissing, ForEach(_ => double.NaN), values]);
         }

@@ -59,7 +59,7 @@ internal sealed class ProtoMessage : IDisposable
         _bytes.Dispose();
     }
 
-    /// <summary>Returns the raw bytes of the values, which are little-endian on all supported platforms.</summary>
+    /// <summary>Returns the raw bytes of the values. The byte order is little-endian on all supported platforms.</summary>
     public static byte[] BytesOf<T>(ReadOnlySpan<T> values)
         where T : unmanaged => MemoryMarshal.AsBytes(values).ToArray();
 }

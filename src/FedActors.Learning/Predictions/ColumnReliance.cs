@@ -6,7 +6,7 @@ namespace FedActors.Learning.Predictions;
 /// </summary>
 /// <param name="Columns">Each column's share of the total dependence, in descending order. The shares add up to 1.</param>
 /// <param name="OtherAnswers">
-/// The fraction of generated rows that are not predicted as the most frequent class; 1 for a regression.
+/// The fraction of generated rows whose predicted class differs from the most frequently predicted class; 1 for a regression.
 /// </param>
 /// <param name="Variance">The variance of a regression's predictions for the generated rows, in the label's units.</param>
 /// <remarks>
@@ -15,7 +15,7 @@ namespace FedActors.Learning.Predictions;
 /// </remarks>
 internal sealed record ColumnReliance(IReadOnlyList<(string Name, double Share)> Columns, double OtherAnswers, double Variance)
 {
-    // The limit on rows x columns x parameters, which corresponds to about one second of computation.
+    // The maximum product of rows, columns and parameters, which corresponds to about one second of computation.
     private const double WorkMax = 1e10;
     private const int RowsMax = 512, RowsMin = 32;
 

@@ -5,7 +5,8 @@ namespace FedActors.Data.Tables.Formats;
 /// <summary>Reads delimited text (RFC 4180, with any line endings) using the Sep parser.</summary>
 internal sealed class DelimitedRows : CellRows
 {
-    // The characters that are ignored at the end of a file: zero padding, and the Ctrl+Z end-of-file marker of DOS.
+    // The characters that are trimmed from a cell because they may end a file: zero padding, and the Ctrl+Z end-of-file marker
+    // of DOS.
     private const string Ends = "\0\u001A";
 
     private readonly SepReader _reader;
