@@ -9,8 +9,8 @@ internal sealed class RowEncoder
     // The maximum number of distinct unknown values that are counted, and the maximum number that are listed in notes.
     private const int WordsMax = 10_000, NamedMax = 5;
 
-    // A warning is given if the mean of at least FarRowsMin rows is more than FarDeviations standard deviations from the
-    // training mean. This is rare unless the values are in a different unit.
+    // A warning is given if a column has at least FarRowsMin rows and its mean is more than FarDeviations standard deviations
+    // from the training mean. This is rare unless the values are in a different unit.
     private const int FarRowsMin = 5, FarDeviations = 5;
 
     private readonly Table _table;
@@ -167,7 +167,8 @@ internal sealed class RowEncoder
     }
 
     /// <summary>
-    /// An empty cell in a tick-mark column means "no", but does not count as a value if the row's other columns are also empty.
+    /// Whether the row has a value in any column. An empty cell in a tick-mark column means "no", but does not count as a value
+    /// if the row's other columns are also empty.
     /// </summary>
     private bool HasValue(CellRows rows) => _gapsOfRow.Count == 0
         || _gapsOfRow.Count + (_areAllTicked ? 0 : _columns.Count(encoder => encoder.IsTicked && rows[encoder.Place].IsEmpty)) < _columns.Length;

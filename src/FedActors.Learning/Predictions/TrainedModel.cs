@@ -52,8 +52,8 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
     public void Write(Stream destination) => SafetensorsWriter.Write(destination, Parameters, (Card with { Architecture = ModelArchitecture.Of(Spec) }).ToNotes());
 
     /// <summary>
-    /// Files from other programs and earlier versions have no metadata. The architecture can be inferred only if there are no
-    /// hidden layers.
+    /// Infers the architecture of a file that has no metadata, such as one from another program or an earlier release. This is
+    /// possible only if the model has no hidden layers.
     /// </summary>
     private static ModelArchitecture Guess(int[] sizes, Schema? schema, string source) => sizes.Length > 2
         ? throw new MalformedInputException(source,

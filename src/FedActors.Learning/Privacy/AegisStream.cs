@@ -117,8 +117,8 @@ internal static class AesRound
     }
 
     /// <summary>
-    /// Builds the S-box, sixteen bytes per row: the inverse in GF(2^8) followed by an affine map. The powers of 3 and of its
-    /// inverse enumerate the field.
+    /// Builds the AES S-box, sixteen bytes per row. Each entry is the inverse in GF(2^8) followed by an affine map. The field
+    /// is enumerated by the powers of the generator 3, paired with the powers of its inverse.
     /// </summary>
     private static Vector128<byte>[] MakeSubstitutes()
     {

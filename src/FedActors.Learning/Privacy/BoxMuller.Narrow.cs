@@ -10,8 +10,8 @@ namespace FedActors.Learning.Privacy;
 /// </content>
 internal sealed unsafe partial class BoxMuller
 {
-    // The bit patterns of the doubles 2^52 and 2^84. ORing a 32-bit integer into the low mantissa bits adds that many units in
-    // the last place.
+    // The bit patterns of the doubles 2^52 and 2^84, for converting integers to doubles. ORing a 32-bit integer n into the low
+    // mantissa bits increases the value by n units in the last place.
     private const long Bits52 = 0x4330000000000000, Bits84 = 0x4530000000000000, MantissaMask = (1L << 52) - 1, One = 1023L << 52;
     private const double TwoTo52 = 1L << 52, TwoTo84 = TwoTo52 * (1L << 32);
 
@@ -28,7 +28,8 @@ internal sealed unsafe partial class BoxMuller
             Vector256<double> uniform = ((word >>> 32) | Vector256.Create(Bits84)).AsDouble() - Vector256.Create(TwoTo84 + TwoTo52) + low;
             uniform.Store(radii);
 
-            // The low four bits of a double's upper 16-bit word are the leading four bits of its mantissa.
+            // Index the table by the leading four mantissa bits of each double, which are the low four bits of its upper 16-bit
+            // word.
             ushort* upper = (ushort*)radii + 3;
             (Vector256<double> factor, Vector256<double> log) = Pairs(factors, upper[0], upper[4], upper[8], upper[12]);
             Vector256<long> bits = uniform.AsInt64();

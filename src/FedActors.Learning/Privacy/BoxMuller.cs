@@ -24,14 +24,14 @@ internal sealed unsafe partial class BoxMuller
 
     private const int Half = 8, TableLength = 16;
 
-    // A uniform variate is an integer made of 59 random bits followed by binary 1000. The low four bits of the random word are
-    // used to select a direction, and the sign bit is unused.
+    // Each uniform variate is an integer made of 59 random bits followed by the fixed bits 1000. The low four bits of the
+    // random word select the sector of the angle instead, and its sign bit is unused.
     private const long UniformMask = long.MaxValue & ~15L, UniformEnd = 8;
 
     // The coefficients of the polynomial approximation of log(1 + x) / x, valid for |x| up to 1/32.
     private const double Log0 = 1, Log1 = -0.4999999502839524, Log2 = 0.3333332907181328, Log3 = -0.2502035996416661, Log4 = 0.20017451871477326;
 
-    // The polynomials for sine and cosine of angles up to pi/16, with the angle in units of 2^-31 of that range.
+    // The polynomial coefficients for the sine and cosine of angles up to pi/16. The argument is in units of (pi/16) / 2^31.
     private const double Turn = Math.PI / 16 / (1L << 31), Turn2 = Turn * Turn;
     private const double Sine1 = 0.9999999996449823 * Turn, Sine3 = -0.16666650090822718 * Turn2 * Turn, Sine5 = 0.008321866093350273 * Turn2 * Turn2 * Turn;
     private const double Cosine0 = 0.9999999999995723, Cosine2 = -0.4999999996449966 * Turn2, Cosine4 = 0.04166662062254633 * Turn2 * Turn2;
@@ -50,8 +50,8 @@ internal sealed unsafe partial class BoxMuller
 
     /// <param name="deviation">The standard deviation of each Gaussian.</param>
     /// <param name="rounder">
-    /// A constant equal to 2^52 times the grid step. Adding it to a value leaves the value's number of grid steps in the low
-    /// mantissa bits, of which 32 are read.
+    /// A constant equal to 2^52 times the step of the rounding grid. Adding it to a value rounds the value to the grid and
+    /// leaves the number of grid steps in the low mantissa bits, of which the lowest 32 are used.
     /// </param>
     public BoxMuller(double deviation, double rounder)
     {
@@ -70,10 +70,12 @@ internal sealed unsafe partial class BoxMuller
         (_sines0, _sines1) = Column(_directions, 1);
     }
 
-    /// <summary>Selects how each noisy value is written to the result.</summary>
+    /// <summary>Selects how each noisy value is written to the output buffer.</summary>
     internal interface IResult
     {
-        /// <summary>Whether the value is added to the result as a descent step, instead of replacing it.</summary>
+        /// <summary>
+        /// Whether the value is added to the output as a gradient-descent step, instead of overwriting the output.
+        /// </summary>
         static abstract bool IsStep { get; }
 
         /// <summary>Whether the result is the noise alone, in float64 and not rounded to the grid.</summary>
@@ -81,10 +83,10 @@ internal sealed unsafe partial class BoxMuller
     }
 
     /// <summary>
-    /// Rounds values + noise to a whole number of grid steps, multiplies that number by the scale, and stores the product in
-    /// the results or adds it to them. If the result type requests only the noise, stores the unrounded noise instead.
+    /// Rounds values + noise to a whole number of grid steps and multiplies that number by the scale. Depending on the type
+    /// argument, the product overwrites the results or is added to them, or only the unrounded noise is stored.
     /// </summary>
-    /// <param name="places">The offset of each half group of eight values; two offsets per group.</param>
+    /// <param name="places">The offset of each block of eight values. A group of sixteen values has two such offsets.</param>
     /// <param name="scale">The value of one grid step in the result.</param>
     public void Run<TResult>(byte* bits, float* values, float* results, int* places, int groups, float scale)
         where TResult : struct, IResult
@@ -157,8 +159,8 @@ internal sealed unsafe partial class BoxMuller
         (TResult.IsStep ? Vector256.FusedMultiplyAdd(steps, scales, Vector256.Load(result)) : steps * scales).Store(result);
 
     /// <summary>
-    /// Computes sqrt(-2 x variance x log u) for a uniform u in (0, 1) from each word. The constants are passed in, so that they
-    /// are created outside the loop.
+    /// Computes the Box-Muller radius sqrt(-2 * variance * log u), where u is a uniform variate in (0, 1) taken from each
+    /// random word. The constants are passed in, so that they are created outside the loop.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector512<double> WideRadii(

@@ -63,8 +63,8 @@ internal sealed unsafe class ClippedBackwardPass
     }
 
     /// <summary>
-    /// Adds the scaled sum of the last run's clipped gradients to <paramref name="destination"/>, in the layout of the working
-    /// copy.
+    /// Adds the scaled sum of the clipped gradients from the last backward pass to <paramref name="destination"/>, in the
+    /// layout of the working copy of the weights.
     /// </summary>
     public void AddTo(float* destination)
     {
@@ -77,8 +77,8 @@ internal sealed unsafe class ClippedBackwardPass
     }
 
     /// <summary>
-    /// Writes a range of rows of the last run's scaled gradient sum to <paramref name="tile"/>, for one panel of output
-    /// columns. The rows are zero if the run had no examples.
+    /// Writes a range of rows of the scaled gradient sum from the last backward pass to <paramref name="tile"/>, for one panel
+    /// of output columns. The rows are zero if the pass had no examples.
     /// </summary>
     public void Tile(int index, int panel, int firstRow, int tileRows, float* tile)
     {
@@ -87,13 +87,13 @@ internal sealed unsafe class ClippedBackwardPass
             layer.Layout, panel, firstRow, tileRows, InputsOf(index), StrideOf(index), _rows, _errors[index], layer.OutputStride, tile);
     }
 
-    /// <summary>Records a run without examples, so that <see cref="Tile"/> gives zeros.</summary>
+    /// <summary>Records a backward pass without examples, so that <see cref="Tile"/> gives zeros.</summary>
     public void RunEmpty() => _rows = 0;
 
     /// <summary>
-    /// Returns the unclipped gradient norm of one example of the last run. The float32 sums of squares have a relative error
-    /// below 1e-4 for layers up to 32,000 wide, which <see cref="LatticeNoise.ClipMargin"/> covers. A norm above 1e19 counts as
-    /// not finite.
+    /// Returns the unclipped gradient norm of one example in the last backward pass. For layers of up to 32,000 units, the
+    /// float32 sums of squares have a relative error below 1e-4, which <see cref="LatticeNoise.ClipMargin"/> allows for. A norm
+    /// above 1e19 is treated as not finite.
     /// </summary>
     internal double NormOf(ForwardPass forward, ReadOnlySpan<float> features, int row)
     {
@@ -161,7 +161,8 @@ internal sealed unsafe class ClippedBackwardPass
         double norm = NormOf(forward, inputs, row);
         bool isFinite = double.IsFinite(norm);
 
-        // NaN times zero is NaN, so an excluded example must be cleared from both factors of the product.
+        // NaN times zero is NaN, so to exclude an example, clear both its inputs and its errors instead of scaling them by
+        // zero.
         float factor = (float)(_share * (norm > _bound ? _bound / norm : 1));
         for (int index = 0; index < _errors.Length; index++)
         {
@@ -181,7 +182,7 @@ internal sealed unsafe class ClippedBackwardPass
     private Span<float> RowOf(float* rows, int layer, int row) =>
         new(rows + ((nint)row * _plan.Layers[layer].OutputStride), _plan.Layers[layer].Layout.Outputs);
 
-    /// <summary>The kernels read whole lanes of 16 elements, so the padding after the last output must be zero.</summary>
+    /// <summary>The kernels read whole vectors of 16 elements, so the padding after the last output must be zero.</summary>
     private void ClearPadding(int layer, int rows)
     {
         LayerPlan plan = _plan.Layers[layer];

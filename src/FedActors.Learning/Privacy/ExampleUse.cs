@@ -1,11 +1,11 @@
 namespace FedActors.Learning.Privacy;
 
-/// <summary>Computes the privacy events of a task with example-level privacy, for the ledger.</summary>
+/// <summary>Computes the events to record in the privacy ledger for a task with example-level differential privacy.</summary>
 internal static class ExampleUse
 {
     /// <summary>
-    /// Returns the events for all steps that a task may take. Steps that are cut off by the deadline also count, because the
-    /// ledger is written before training.
+    /// Returns the privacy events for all steps that a task may take. Steps that the deadline later prevents are also counted,
+    /// because the ledger is written before training.
     /// </summary>
     /// <param name="examples">The site's number of examples, at least 1.</param>
     public static IReadOnlyList<PrivacyEvent> Of(LocalTraining local, long examples)

@@ -21,7 +21,8 @@ namespace FedActors.Learning.Privacy;
 internal sealed unsafe class LatticeNoise
 {
     /// <summary>
-    /// The fraction of the clipping norm that is held in reserve, so that rounding never lets an example exceed the norm.
+    /// The fraction by which the clipping norm is reduced, so that rounding errors never make an example's gradient exceed the
+    /// configured norm.
     /// </summary>
     public const double ClipMargin = 1.0 / 1024;
 
@@ -51,7 +52,8 @@ internal sealed unsafe class LatticeNoise
         Invariant.Require(GroupsMax * GroupBytes <= SecretBits.TakeMax);
         _secrets = secrets;
 
-        // Grid steps are counted in 32 bits. The noise never exceeds 16 standard deviations.
+        // Choose the grid step so that the number of steps in a noisy value fits in a 32-bit integer. The noise never exceeds
+        // 16 standard deviations.
         int exponent = Math.Max(Math.ILogB(deviation) - GridBits, Math.ILogB(sumMax + (16 * deviation)) + 1 - 30);
         _grid = (float)Math.ScaleB(1, exponent);
         _pairs = new BoxMuller(deviation, Math.ScaleB(1.5, exponent + 52));
@@ -70,14 +72,14 @@ internal sealed unsafe class LatticeNoise
         }
     }
 
-    /// <summary>Adds noise to the values at the given offsets, in half groups of eight values.</summary>
-    /// <param name="places">The offset of each half group of eight values.</param>
+    /// <summary>Adds noise to the blocks of eight values at the given offsets.</summary>
+    /// <param name="places">The offset of each block of eight values.</param>
     public void AddTo(float* values, int* places, int halves) => Run<Sum>(values, values, places, halves, 1);
 
     /// <summary>
-    /// Computes weights -= rate x (values + noise, rounded to the grid) in one pass, leaving the values unchanged.
+    /// Computes weights -= rate * (values + noise, rounded to the grid) in one pass, leaving the values unchanged.
     /// </summary>
-    /// <param name="places">The offset of each half group of eight values.</param>
+    /// <param name="places">The offset of each block of eight values.</param>
     public void Step(float* values, float* weights, int* places, int halves, float rate) => Run<Descent>(values, weights, places, halves, -rate);
 
     /// <summary>
@@ -120,7 +122,8 @@ internal sealed unsafe class LatticeNoise
 
         if (halves % 2 != 0)
         {
-            // If the number of half groups is odd, process the last one as a full group and discard the extra noise.
+            // Noise is generated for two blocks of eight values at a time. If the number of blocks is odd, pad the last one to
+            // a full pair and discard the extra noise.
             float* pair = stackalloc float[2 * Group];
             int* inOrder = stackalloc int[] { 0, Half };
             new Span<float>(pair, 2 * Group).Clear();
@@ -154,14 +157,14 @@ internal sealed unsafe class LatticeNoise
 }
 
 /// <summary>
-/// Computes the offsets of the eight-value groups that need noise. They cover the used columns of a weight panel, and exclude
-/// its padding.
+/// Computes the offsets of the eight-value blocks that need noise. The blocks cover the used columns of a panel of weights, and
+/// exclude its padding.
 /// </summary>
 internal sealed class NoisePlaces
 {
     /// <summary>
-    /// The number of gradient values that are computed, given noise and applied as one tile. A tile fits in the L1 cache
-    /// together with its random bits and inputs.
+    /// The number of gradient values in a tile, the unit in which gradients are computed, noised and applied. A tile fits in
+    /// the L1 cache together with its random bits and inputs.
     /// </summary>
     public const int TileLength = 2048;
 

@@ -32,7 +32,9 @@ internal sealed unsafe class PrivateRun : IDisposable
     private long _seen;
 
     /// <param name="task">A task with <see cref="LocalTraining.ExamplePrivacy"/> set.</param>
-    /// <param name="releasesMetrics">Whether losses are reported. They have no privacy protection.</param>
+    /// <param name="releasesMetrics">
+    /// Whether losses are reported. Reported losses are not protected by differential privacy.
+    /// </param>
     public PrivateRun(NetworkPlan plan, ExampleSet examples, TrainingTask task, ISecretRandomness secrets, bool releasesMetrics)
     {
         _plan = plan;

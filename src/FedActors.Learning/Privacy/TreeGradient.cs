@@ -3,9 +3,9 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Learning.Privacy;
 
 /// <summary>
-/// Converts each step's clipped gradient into the difference of two noisy prefix sums. An optimiser that adds up the
-/// differences then follows the noisy prefix sums, whose noise grows with the logarithm of the step count instead of the square
-/// root.
+/// Converts each step's clipped gradient into the difference of two consecutive noisy prefix sums. An optimiser that adds up
+/// these differences therefore tracks the noisy prefix sums, whose noise grows with the logarithm of the step count instead of
+/// its square root.
 /// </summary>
 /// <remarks>
 /// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021, algorithm 1 (DP-FTRL),

@@ -73,7 +73,7 @@ internal sealed class ForkedProcess(Process process, Stream input, Stream output
 
     public override bool HasExited => Status() is null or ["Z" or "X", ..];
 
-    // If the process no longer exists, it was killed because its parent ended.
+    // If the process no longer exists, report it as killed, because a forked trainer is killed when its parent exits.
     public override int ExitCode => (Status() is { Length: > WaitStatus } fields ? int.Parse(fields[WaitStatus]) : Killed) is var status
         && (status & 0x7f) != 0 ? 128 + (status & 0x7f) : status >> 8;
 

@@ -15,7 +15,7 @@ internal sealed class FailureStreak(TimeProvider time)
     private int _count;
     private bool _isOver;
 
-    /// <summary>Disables the circuit breaker permanently, after a successful training.</summary>
+    /// <summary>Disables the circuit breaker permanently. Called after a task has trained successfully.</summary>
     public void End() => Volatile.Write(ref _isOver, true);
 
     /// <summary>Records that a process ended during its task.</summary>
@@ -57,8 +57,8 @@ internal sealed class TrainerException(string message, bool isOver, string? told
     public string? Told { get; } = told;
 
     /// <summary>
-    /// Whether the script had read its settings or arguments before it failed in a trial start, which happens before any run is
-    /// known.
+    /// Whether the script had read its settings or arguments before it failed during a trial start. A trial start tests the
+    /// script before any run is known, so the settings may be missing.
     /// </summary>
     public bool NeedsSettings { get; init; }
 }

@@ -17,14 +17,14 @@ public static partial class TrainerLoop
         {
             _ = Control(DieWithParent, Kill);
 
-            // Enlarge the pipes, so that a model is transferred in fewer pieces. Each piece wakes both processes.
+            // Enlarge the pipe buffers, so that a model is transferred in fewer writes. Each write wakes both processes.
             _ = ControlFile(0, SetPipeSize, PipeBytes);
             _ = ControlFile(1, SetPipeSize, PipeBytes);
         }
 
         var pipe = new TrainerPipe(Console.OpenStandardInput(), Console.OpenStandardOutput());
 
-        // Redirect standard output, because printed text would corrupt the frames.
+        // Redirect standard output to standard error, because printed text would corrupt the protocol frames.
         Console.SetOut(Console.Error);
         Serve(program, pipe, Leave, TimeProvider.System);
     }
@@ -73,7 +73,7 @@ public static partial class TrainerLoop
         TrainerTurn? turn = null;
         while (pipe.Read() is { } frame)
         {
-            // Read features and labels into separate arrays, so that a large image set is never held twice.
+            // Read features and labels into separate arrays, so that a large image set is never held in memory twice.
             int split = frame.Kind == FrameKind.Examples && JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Examples) is { } about ? about.Rows * about.Features : frame.Floats;
             float[] numbers = frame.Kind == FrameKind.Train ? vectors.Take(split) : new float[split];
             pipe.ReadFloats(numbers);
@@ -134,7 +134,8 @@ public static partial class TrainerLoop
     }
 
     /// <summary>
-    /// Exit immediately, because an orderly exit would wait for, or tear down, a native library that is still working.
+    /// Exit immediately, because an orderly shutdown would either wait for a native library that is still working or unload it
+    /// while it is in use.
     /// </summary>
     private static void Leave()
     {

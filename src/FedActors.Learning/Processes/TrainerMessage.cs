@@ -20,7 +20,7 @@ public static class TrainerMessage
         public required uint Seed { get; init; }
 
         /// <summary>
-        /// The number of sites that this process trains for: 1 on a node, or all of them in a single-process run.
+        /// The number of sites that this process trains for: 1 on a node, or the total number of sites in a single-process run.
         /// </summary>
         public required int Centres { get; init; }
 
@@ -75,7 +75,7 @@ public static class TrainerMessage
         public required IReadOnlyList<Tensor> Parameters { get; init; }
 
         /// <summary>
-        /// The tensors that are not in the exchanged vector. If this list is present, even if it is empty, the trainer holds
+        /// The tensors that are not in the exchanged vector. If this list is present (even if it is empty), the trainer stores
         /// those tensors itself; see <see cref="Part"/>.
         /// </summary>
         public IReadOnlyList<Tensor>? Others { get; init; }
@@ -131,14 +131,14 @@ public static class TrainerMessage
     public sealed record Tensor(string Name, IReadOnlyList<int> Shape)
     {
         /// <summary>
-        /// The roles of tensors. A buffer is averaged but never updated by an optimiser. Frozen and kept tensors are not
-        /// exchanged, and only frozen ones can be selected for training.
+        /// The roles of tensors. A buffer is averaged but never updated by an optimiser. Tensors with the role "frozen" or
+        /// "kept" are not exchanged. A "frozen" tensor can still be selected for training, but a "kept" tensor cannot.
         /// </summary>
         public const string Buffer = "buffer", Frozen = "frozen", Kept = "kept";
 
         /// <summary>
-        /// <see cref="Buffer"/>, <see cref="Frozen"/> or <see cref="Kept"/>; null for a parameter. The response to a gradient
-        /// task contains a buffer's values, not a gradient.
+        /// <see cref="Buffer"/>, <see cref="Frozen"/> or <see cref="Kept"/>; null for an ordinary parameter. For a buffer, the
+        /// response to a gradient task contains the buffer's values instead of a gradient.
         /// </summary>
         public string? Role { get; init; }
 
@@ -163,8 +163,8 @@ public static class TrainerMessage
     public sealed record Taken(int Set)
     {
         /// <summary>
-        /// Like <see cref="Ready.ExamplePrivacyFlaw"/>, for the trained part. A network's head may support per-example
-        /// gradients even if the whole network does not.
+        /// Like <see cref="Ready.ExamplePrivacyFlaw"/>, but for the trained tensors only. A network's final layers may support
+        /// per-example gradients even if the whole network does not.
         /// </summary>
         public string? ExamplePrivacyFlaw { get; init; } = WholeBatches;
 
@@ -229,7 +229,7 @@ public static class TrainerMessage
         public string? Strategy { get; init; }
 
         /// <summary>
-        /// The names of the settings that the run has set explicitly, out of learning_rate, epochs and batch_size.
+        /// The names of the settings that the run sets explicitly: any of learning_rate, epochs and batch_size.
         /// </summary>
         public IReadOnlyList<string>? Stated { get; init; }
 
@@ -278,10 +278,12 @@ public static class TrainerMessage
         /// <summary>The coefficient mu of the proximal term mu/2 |w - anchor|^2 that is added to the loss.</summary>
         public double Proximal { get; init; }
 
-        /// <summary>Whether the anchor of the proximal term follows the model. If not, the model itself is the anchor.</summary>
+        /// <summary>
+        /// Whether the anchor vector of the proximal term is sent after the model. If not, the model itself is the anchor.
+        /// </summary>
         public bool HasAnchor { get; init; }
 
-        /// <summary>Whether a correction vector follows the model. The correction is added to every gradient.</summary>
+        /// <summary>Whether a correction vector is sent after the model. The correction is added to every gradient.</summary>
         public bool HasCorrection { get; init; }
 
         /// <summary>The settings of example-level privacy; null if it is not used.</summary>
@@ -304,7 +306,7 @@ public static class TrainerMessage
     /// <summary>The progress of a task.</summary>
     public sealed record Progress(int Steps);
 
-    /// <summary>The result of a task. The trained model or the gradient follows.</summary>
+    /// <summary>The result of a task. The trained model or the gradient is sent after this message.</summary>
     /// <param name="Examples">The number of examples that were trained on.</param>
     /// <param name="Steps">The number of steps taken.</param>
     /// <param name="Loss">The mean training loss; null if the trainer does not know it.</param>
@@ -333,7 +335,7 @@ public static class TrainerMessage
         public IReadOnlyDictionary<string, string>? Rounded { get; init; }
     }
 
-    /// <summary>A request to evaluate the model that follows.</summary>
+    /// <summary>A request to evaluate a model. The model is sent after this message.</summary>
     public sealed record Evaluate
     {
         /// <summary>
@@ -405,7 +407,7 @@ public static class TrainerMessage
 
         /// <summary>
         /// Whether the script had read its settings or arguments before it failed. This applies only to a trial start, which
-        /// happens before any run is known.
+        /// tests the script before any run is known.
         /// </summary>
         public bool NeedsSettings { get; init; }
     }

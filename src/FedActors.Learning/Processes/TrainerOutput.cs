@@ -1,8 +1,9 @@
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// Collects the output of a run's trainer processes. Lines are buffered until there is a listener. Until a task succeeds, lines
-/// that another process has already printed are dropped, because a broken script fails identically at every task.
+/// Collects the output of a run's trainer processes. Lines are buffered until there is a listener. Until the first task
+/// succeeds, lines that another process has already printed are dropped, because a broken script prints the same error for
+/// every task.
 /// </summary>
 internal sealed class TrainerOutput
 {

@@ -23,8 +23,8 @@ public sealed class TrainerPipe(Stream input, Stream output)
     /// <summary>Allows later vectors to be passed in shared memory, if they fit.</summary>
     /// <param name="memory">The shared memory, which the other process has also mapped.</param>
     /// <param name="begins">
-    /// Whether this process starts using the shared memory immediately. The other process starts after it receives the first
-    /// frame that uses it.
+    /// Whether this process starts using the shared memory immediately. If false, it starts after receiving the first frame
+    /// that uses the shared memory.
     /// </param>
     internal void Share(SharedVectors? memory, bool begins) => (_shared, _sharesToo) = (memory, begins && memory is not null);
 

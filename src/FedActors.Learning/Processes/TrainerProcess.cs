@@ -7,7 +7,8 @@ namespace FedActors.Learning.Processes;
 /// <summary>Manages one trainer process from start to exit. It is not thread-safe.</summary>
 internal sealed class TrainerProcess : IDisposable
 {
-    // Startup has a longer timeout than a step, because a framework may take a minute to load from a cold disk.
+    // Startup has a longer timeout than a training step, because a framework may take a minute to load if its files are not
+    // cached.
     private static readonly TimeSpan StartMin = TimeSpan.FromMinutes(2), EndMax = TimeSpan.FromSeconds(1), ExitMax = TimeSpan.FromSeconds(10), TellAgain = TimeSpan.FromSeconds(10);
 
     private readonly TimeProvider _time;
@@ -82,7 +83,8 @@ internal sealed class TrainerProcess : IDisposable
         {
             while (_held.Count > 0 && _held.Sum(held => BytesOf(held.Examples)) + BytesOf(examples) > bytesMax)
             {
-                // The protocol has no message to delete a set, so replace it with a single example.
+                // The protocol has no message to delete an example set, so free its memory by replacing it with a set of one
+                // example.
                 Take(_held[0].Set, examples.Subset([0]));
                 _free.Push(_held[0].Set);
                 _held.RemoveAt(0);

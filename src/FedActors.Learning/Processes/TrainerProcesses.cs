@@ -36,8 +36,8 @@ internal sealed class TrainerProcesses : IDisposable
         (_command, _start, _time, _failures) = (command, start with { Parent = Environment.ProcessId }, time, new FailureStreak(time));
         _places = new SemaphoreSlim(processesMax, processesMax);
 
-        // Every process may end up holding every site's examples, so the limit per process is only a fraction of the memory
-        // limit.
+        // Every process may end up holding every site's examples, so each process may use only a fraction of the memory limit
+        // for examples.
         _examplesBytesMax = command.MemoryBytesMax / 4 / processesMax;
         try
         {
@@ -153,8 +153,8 @@ internal sealed class TrainerProcesses : IDisposable
 
     /// <summary>Logs a problem with metrics at this site, once per distinct text.</summary>
     /// <param name="toOutput">
-    /// Whether to write the problem to the trainer's output if there is no node to log it. Use this if no task result will
-    /// include the problem.
+    /// Whether to write the problem to the trainer's output if there is no node to log it. Pass true if the problem will not
+    /// appear in any task result.
     /// </param>
     internal void WarnOnce(string? problem, bool toOutput = false)
     {
@@ -272,8 +272,8 @@ internal sealed class TrainerProcesses : IDisposable
         TrainerProcess process = lease.Process;
         bool hasTrained = lease is { Site: not null, Trains: true }, isKept = lease.IsOwn || (hasTrained && !lease.IsStateless);
 
-        // Discard a forked process after training. A new fork is cheap, and cannot hold state that the trainer failed to
-        // report.
+        // Discard a forked process after training. Forking again is cheap, and guarantees that no unreported state carries over
+        // to the next task.
         bool isOver = process.IsBusy || (hasTrained && !isKept && Ready.Forks);
         long bytes = isKept && !isOver ? process.MemoryOwned : 0;
         lock (_resting)
@@ -323,8 +323,8 @@ internal sealed class TrainerProcesses : IDisposable
     }
 
     /// <summary>
-    /// Throws if the sites' processes together exceed the memory limit. Evicting a site's process instead would lose its state
-    /// and make results depend on the machine's memory.
+    /// Throws if the sites' processes together exceed the memory limit. Evicting a site's process is not an option, because its
+    /// state would be lost and results would depend on the machine's memory.
     /// </summary>
     private void RequireRoom()
     {

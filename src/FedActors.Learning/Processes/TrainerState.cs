@@ -2,7 +2,7 @@ namespace FedActors.Learning.Processes;
 
 /// <summary>
 /// A trainer's state for one site between rounds (<c>task.state</c>), stored as opaque bytes in the site's memory. New state
-/// takes effect only if the round's update is counted, so a repeated round starts from the same state.
+/// takes effect only if the round's update is included in the aggregate, so a repeated round starts from the same state.
 /// </summary>
 internal sealed class TrainerState(TrainingTask task)
 {

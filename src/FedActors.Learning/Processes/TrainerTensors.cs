@@ -96,8 +96,8 @@ internal sealed class TrainerTensors
             ReadOnlySpan<float> before = model.Slice(place.Offset, place.Length);
             if (tensor.Role == Tensor.Kept || (task.Local.GradientOnly && place.IsBuffer != averaged.Contains(place.Name)))
             {
-                // Send zeros, because a seed node that does not recognise the tensor as a buffer would treat its change as a
-                // gradient.
+                // Send zeros for a buffer in a gradient task, because a seed node that does not recognise the tensor as a
+                // buffer would treat its change as a gradient.
                 values.Clear();
             }
             else if (!task.Local.GradientOnly || place.IsBuffer)
@@ -119,8 +119,8 @@ internal sealed class TrainerTensors
     }
 
     /// <summary>
-    /// Subtracts the starting model from the trained values. If the trainer stores a tensor in 16 bits, the rounded model is
-    /// subtracted, so that the rounding error is not part of the update.
+    /// Subtracts the starting model from the trained values. If the trainer stores a tensor in 16 bits, the starting values are
+    /// first rounded in the same way, so that the rounding error is not part of the update.
     /// </summary>
     private static void Subtract(Span<float> values, ReadOnlySpan<float> model, string? type)
     {

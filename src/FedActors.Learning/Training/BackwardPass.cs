@@ -64,7 +64,7 @@ internal sealed unsafe class BackwardPass
         }
     }
 
-    /// <summary>The kernels read whole lanes of 16 elements, so the padding after the last output must be zero.</summary>
+    /// <summary>The kernels read whole vectors of 16 elements, so the padding after the last output must be zero.</summary>
     private static void ClearPadding(float* rowsOf, int rows, in LayerPlan layer)
     {
         int outputs = layer.Layout.Outputs, padding = layer.Layout.PaddedOutputs - outputs;
