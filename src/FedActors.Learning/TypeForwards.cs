@@ -1,4 +1,4 @@
-// These public types moved to FedActors.Data. Programs that were compiled against this assembly still find them.
+// These public types moved to FedActors.Data. The type forwards keep programs that were compiled against this assembly working.
 [assembly: TypeForwardedTo(typeof(ClassAssignment))]
 [assembly: TypeForwardedTo(typeof(ColumnKind))]
 [assembly: TypeForwardedTo(typeof(ExampleSet))]

@@ -6,9 +6,9 @@ using Mono.Cecil.Rocks;
 namespace FedActors.Torch.Weaver;
 
 /// <summary>
-/// Rewrites methods that call native code so that they keep alive the objects whose handles they pass. TorchSharp 0.107 reads a
-/// handle without keeping its owner reachable, so a garbage collection can free a tensor or scalar that native code is still
-/// using.
+/// Rewrites methods that call native code, so that each object whose native handle is passed stays alive during the call.
+/// TorchSharp 0.107 reads a handle without keeping its owner reachable, so a garbage collection can free a tensor or scalar
+/// that native code is still using.
 /// </summary>
 internal static class HandleOwners
 {
@@ -35,8 +35,8 @@ internal static class HandleOwners
         body.InitLocals = true;
         foreach (Instruction read in body.Instructions.Where(ReadsHandle).ToArray())
         {
-            // The owner may exist only on the stack, so store it in a local. Modify the instruction in place, because it may be
-            // a branch target.
+            // The handle's owner may be referenced only from the evaluation stack, so store it in a local. Modify the
+            // instruction in place, because it may be a branch target.
             var owner = new VariableDefinition(method.Module.TypeSystem.Object);
             body.Variables.Add(owner);
             code.InsertAfter(read, Instruction.Create(OpCodes.Stloc, owner));
@@ -44,7 +44,8 @@ internal static class HandleOwners
             (read.OpCode, read.Operand) = (OpCodes.Dup, null);
         }
 
-        // Also keep arguments and locals alive, because the handles in lists of tensors are read in other methods.
+        // Also keep the method's arguments and locals alive, because the handles of tensors in a list are read by helper
+        // methods instead of this one.
         Instruction[] given = [.. method.Parameters.Where(parameter => IsObject(parameter.ParameterType)).Select(parameter => Instruction.Create(OpCodes.Ldarg, parameter))];
         Instruction[] held = [.. body.Variables.Where(variable => IsObject(variable.VariableType)).Select(variable => Instruction.Create(OpCodes.Ldloc, variable))];
         Instruction[] self = method.HasThis && !method.DeclaringType.IsValueType ? [Instruction.Create(OpCodes.Ldarg, body.ThisParameter)] : [];

@@ -13,5 +13,6 @@ Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(to))!);
 module.Write(to);
 Console.WriteLine($"{changed} methods now keep their native handles' owners alive");
 
-// Fail if few methods changed: a TorchSharp version that calls native code differently would be left unprotected.
+// Fail if only a few methods were rewritten. That indicates a TorchSharp version that calls native code differently and would
+// be left unprotected.
 return changed > 1000 ? 0 : 1;

@@ -23,7 +23,7 @@ internal sealed unsafe class BackwardPass
 
     public static long ScratchLength(NetworkPlan plan, int rowsMax) => 2 * Scratch.Rounded((long)rowsMax * plan.OutputStrideMax);
 
-    /// <summary>Computes destination = scale x destination + weight gradient, from the last layer to the first.</summary>
+    /// <summary>Computes destination = scale * destination + weight gradient, from the last layer to the first.</summary>
     /// <param name="work">
     /// The weights that the forward pass used. This buffer may also be the destination, because each layer's weights are read
     /// before they change.

@@ -12,7 +12,8 @@ internal sealed unsafe class BatchBuffer
     public BatchBuffer(ExampleSet examples, TrainingTask task, Scratch scratch, int rowsMax)
     {
         _examples = examples;
-        // If task.Draw is 0, the random seed is unchanged, so that ordinary training keeps its batch order.
+        // A non-zero task.Draw requests a different shuffle. With 0, the random seed is unchanged, so ordinary training keeps
+        // its batch order.
         _random = new SeededRandom(task.RunSeed + ((ulong)task.Draw << 32), task.Round.Value, task.Client.Value, RandomPurpose.BatchOrder);
         FeatureStride = PanelLayout.RowStride(examples.FeatureCount);
         _features = scratch.Take((long)rowsMax * FeatureStride);

@@ -25,8 +25,8 @@ internal static class ClassWeighting
     {
         double[] numbers = weights.IsBalanced ? Balanced(examples) : [.. weights.Numbers];
 
-        // Cap the weights, because one step on a heavily weighted example could undo all other training. With example-level
-        // privacy the cap is 1, because a larger weight would only cause more clipping.
+        // Cap the class weights, because one step on a heavily weighted example could undo all other training. With
+        // example-level privacy the cap is 1, because a larger weight would only cause more clipping.
         double most = local.ExamplePrivacy is not null ? 1 : weights.IsBalanced && local.BatchSize > 0 ? local.BatchSize : double.MaxValue;
         double factor = Math.Min(1, most / numbers.Max());
         return [.. numbers.Select(weight => (float)(weight * factor))];

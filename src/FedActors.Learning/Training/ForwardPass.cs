@@ -30,7 +30,7 @@ internal sealed unsafe class ForwardPass
         return length;
     }
 
-    /// <summary>The outputs of a layer in the last run, after its activation.</summary>
+    /// <summary>The outputs of a layer in the last forward pass, after its activation.</summary>
     public float* OutputsOf(int layer) => _outputs[layer];
 
     /// <summary>The normalisation between layers and activations, with the state that its backward pass needs.</summary>
@@ -61,7 +61,9 @@ internal sealed unsafe class ForwardPass
         }
     }
 
-    /// <summary>Adds the last run's predictions to the counts. Returns false if any prediction is not finite.</summary>
+    /// <summary>
+    /// Adds the predictions of the last forward pass to the counts. Returns false if any prediction is not finite.
+    /// </summary>
     public bool Score(ExampleSet examples, int rows, OutputTargets targets, ScoreCounts counts)
     {
         LayerPlan last = _plan.Layers[^1];
@@ -69,7 +71,7 @@ internal sealed unsafe class ForwardPass
     }
 
     /// <summary>
-    /// Computes the last run's losses and, if <paramref name="gradient"/> is not null, their gradient (see
+    /// Computes the losses of the last forward pass and, if <paramref name="gradient"/> is not null, their gradient (see
     /// <see cref="LossKernel"/>).
     /// </summary>
     public LossTally Measure(int rows, OutputTargets targets, float* gradient, float scale)

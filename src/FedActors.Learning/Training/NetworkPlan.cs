@@ -10,7 +10,8 @@ internal sealed unsafe class NetworkPlan
 {
     private readonly LayerPlan[] _layers;
 
-    // For partial training: a mask that is 1 for trained values, and the frozen values. Both use the working copy's layout.
+    // For partial training: a mask that is 1 for trained values, and the frozen values. Both use the layout of the working copy
+    // of the weights.
     private readonly float[]? _trained, _rest;
 
     public NetworkPlan(ModelSpec spec, ModelPart? part = null)

@@ -84,7 +84,7 @@ internal sealed unsafe class NormalisationPass
 
     /// <summary>
     /// Converts the loss gradient with respect to y into the gradient with respect to x, in place. Also accumulates the
-    /// gradients of scale and shift: destination = share x destination + gradient.
+    /// gradients of scale and shift: destination = share * destination + gradient.
     /// </summary>
     /// <param name="work">
     /// The working copy of the weights that the forward pass used. This buffer may also be the destination.

@@ -3,7 +3,8 @@ using System.Numerics.Tensors;
 namespace FedActors.Learning.Training;
 
 /// <summary>
-/// A strategy's additional loss term, in the layout of the working copy. Its gradient is mu w + (correction - mu anchor).
+/// An extra loss term that a strategy adds, stored in the layout of the working copy of the weights. Its gradient is mu * w +
+/// (correction - mu * anchor).
 /// </summary>
 /// <param name="scratch">
 /// The memory for the constant part of the gradient. It has the size of one working copy of the model.
@@ -34,7 +35,8 @@ internal sealed unsafe class ObjectiveTerm(LocalObjective objective, NetworkPlan
     }
 
     /// <summary>
-    /// Applies the constant part of this term's step. The weights must already have been multiplied by 1 - rate x mu.
+    /// Applies the constant part of this term's gradient to the weights. The weights must already have been multiplied by 1 -
+    /// rate * mu.
     /// </summary>
     public void StepAfterDecay(float* weights, double rate)
     {

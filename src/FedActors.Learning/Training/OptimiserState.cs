@@ -4,14 +4,14 @@ namespace FedActors.Learning.Training;
 
 /// <summary>An optimiser's state and step, for optimisers that need a stored gradient.</summary>
 /// <remarks>
-/// SGD with momentum as in PyTorch: v = momentum x v + g, w -= rate x v. Adam: D. Kingma, J. Ba, "Adam: a method for stochastic
-/// optimization", ICLR 2015, algorithm 1. Weight decay is added to the gradient in both, biases included.
+/// SGD with momentum as in PyTorch: v = momentum * v + g, w -= rate * v. Adam: D. Kingma, J. Ba, "Adam: a method for stochastic
+/// optimization", ICLR 2015, algorithm 1. In both optimisers, weight decay is added to the gradient and also applies to biases.
 /// </remarks>
 internal sealed unsafe class OptimiserState
 {
     /// <summary>
-    /// The number of elements that are processed at a time. A step makes several passes over them, and five blocks of this
-    /// length fit in the L1 cache.
+    /// The number of elements that are processed at a time. A step makes several passes over each block, and five blocks of
+    /// this length fit in the L1 cache.
     /// </summary>
     private const int Piece = 2048;
 
@@ -38,7 +38,7 @@ internal sealed unsafe class OptimiserState
         }
     }
 
-    /// <summary>Whether a step is simply weights -= rate x gradient, so that a caller can fuse it into its own pass.</summary>
+    /// <summary>Whether a step is simply weights -= rate * gradient, so that a caller can fuse it into its own pass.</summary>
     public bool IsPlainDescent => _local.Optimizer == LocalOptimizer.Sgd && _local.Momentum == 0 && _local.WeightDecay == 0;
 
     public static long ScratchLength(LocalTraining local, int length)

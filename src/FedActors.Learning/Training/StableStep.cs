@@ -15,8 +15,8 @@ internal static class StableStep
 
     public static double Of(ExampleSet examples, int batch)
     {
-        // A few thousand rows give a good estimate. Summing plain doubles in a fixed order gives the same bits on every
-        // processor.
+        // Sample a few thousand rows, which is enough for a good estimate. Scalar sums in a fixed order give bit-identical
+        // results on every processor.
         int apart = 1 + ((examples.Count - 1) / RowsMax);
         int rows = 1 + ((examples.Count - 1) / apart), width = examples.FeatureCount;
         double longest = 0;

@@ -1,8 +1,8 @@
 namespace FedActors.Torch.Native;
 
 /// <summary>
-/// Loads libtorch before TorchSharp searches for it. If that search fails, TorchSharp copies half a gigabyte of files and then
-/// reports a missing package.
+/// Loads libtorch before TorchSharp searches for it. If TorchSharp's own search fails, it copies half a gigabyte of files and
+/// then reports a missing package.
 /// </summary>
 internal static class TorchLibrary
 {

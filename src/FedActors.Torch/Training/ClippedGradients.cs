@@ -25,7 +25,8 @@ internal sealed class ClippedGradients : IDisposable
             {
                 _layers.Add(known);
 
-                // Container modules dispose of their layers' outputs, so keep the output here and return an alias.
+                // Container modules dispose of their layers' outputs, so keep the original output here and give the container
+                // an alias.
                 _unhook.Add(layer.register_forward_hook((_, input, output) =>
                 {
                     _calls.Add((known, input.alias(), output));
@@ -84,8 +85,8 @@ internal sealed class ClippedGradients : IDisposable
         {
             double norm = Math.Sqrt(gradients.Sum(gradient => (double)gradient.SquaredNorm(example)));
 
-            // An example with a non-finite gradient contributes nothing, as in dense models. Failing instead would make the end
-            // of training depend on the examples.
+            // An example with a non-finite gradient contributes nothing, as in dense models. Throwing instead would make the
+            // point at which training stops depend on the private examples.
             float share = double.IsFinite(norm) ? (float)(scale * Math.Min(1, clipNorm / norm)) : 0;
             foreach (LayerGradient gradient in gradients)
             {

@@ -24,7 +24,7 @@ internal sealed class DenseGradient(Tensor input, Tensor slope, bool hasWeight, 
             return;
         }
 
-        // NaN times zero is NaN, so clear both factors of the product.
+        // NaN times zero is NaN, so to exclude an example, clear both its input and its output gradient.
         Row(_counted, example).Clear();
         Row(_inputs, example).Clear();
     }

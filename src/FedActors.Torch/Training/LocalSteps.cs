@@ -7,7 +7,7 @@ namespace FedActors.Torch.Training;
 
 /// <summary>
 /// Runs one training task. libtorch computes the gradients, and the FedActors optimiser updates the weights in place, so that
-/// the settings mean the same for every model.
+/// the training settings have the same meaning for every model.
 /// </summary>
 internal sealed unsafe class LocalSteps : IDisposable
 {
@@ -79,7 +79,7 @@ internal sealed unsafe class LocalSteps : IDisposable
         return new TrainerMessage.Trained(_order.Length, turn.Steps, loss / seen);
     }
 
-    /// <summary>Returns the constant part of the strategy's gradient term: correction - mu anchor.</summary>
+    /// <summary>Returns the constant part of the strategy's gradient term: correction - mu * anchor.</summary>
     private static float[]? ConstantOf(TrainerMessage.Train task, float[] anchor, float[]? correction)
     {
         if (task.Proximal == 0)
@@ -120,7 +120,7 @@ internal sealed unsafe class LocalSteps : IDisposable
         _optimiser.Begin();
         foreach ((Tensor tensor, int start) in _tensors.Trained)
         {
-            // A layer that the network has not used has no gradient.
+            // A layer that did not take part in the forward pass has no gradient.
             if (tensor.grad?.contiguous() is not { } gradient)
             {
                 continue;
@@ -137,8 +137,8 @@ internal sealed unsafe class LocalSteps : IDisposable
                 TensorPrimitives.Add(values, _constant.AsSpan(start, values.Length), values);
             }
 
-            // Both spans are in libtorch's memory, which does not move. The optimiser's offsets are relative to the start of
-            // the whole vector.
+            // Both spans are in libtorch's native memory, so they need no pinning. The weight pointer is shifted back, because
+            // the optimiser's offsets are relative to the start of the whole model vector.
             _optimiser.Step((float*)Unsafe.AsPointer(ref weights[0]) - start, (float*)Unsafe.AsPointer(ref values[0]), start, values.Length);
         }
 

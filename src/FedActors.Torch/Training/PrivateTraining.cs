@@ -10,7 +10,7 @@ namespace FedActors.Torch.Training;
 /// </summary>
 /// <remarks>
 /// M. Abadi et al., "Deep learning with differential privacy", CCS 2016, algorithm 1. Every step runs regardless of the loss,
-/// because the end of training must not depend on the examples.
+/// because the point at which training stops must not depend on the examples.
 /// </remarks>
 internal sealed unsafe class PrivateTraining : IDisposable
 {

@@ -4,10 +4,13 @@ using Tensor = TorchSharp.torch.Tensor;
 
 namespace FedActors.Torch.Training;
 
-/// <summary>The geometry of a layer's windows over its input. Each array has the height first, then the width.</summary>
+/// <summary>
+/// The geometry of a layer's sliding windows over its input. Each array holds the vertical value first, then the horizontal
+/// value.
+/// </summary>
 internal sealed record Windows(long[] Size, long[] Step, long[] Padding, long[] Dilation)
 {
-    /// <summary>The windows of a dense layer that has several input vectors per example.</summary>
+    /// <summary>The 1 x 1 windows that describe a dense layer applied to several input vectors per example.</summary>
     public static Windows Single { get; } = new([1, 1], [1, 1], [0, 0], [1, 1]);
 }
 
@@ -38,7 +41,8 @@ internal sealed unsafe class WindowGradient : LayerGradient
         (_windows, _channels, _outputs) = (windows, (int)input.shape[3], (int)slope.shape[3]);
         _lanes = PanelLayout.LanesOf(_outputs);
 
-        // Choose the row pitches so that a fixed input stride corresponds to one output position, even across row boundaries.
+        // Choose the row pitches so that moving to the next output position always advances the input by the same stride, even
+        // across row boundaries.
         long pitch = (width + windows.Padding[1] + windows.Step[1] - 1) / windows.Step[1] * windows.Step[1], slopePitch = pitch / windows.Step[1] * windows.Step[0];
         _inputs = zeros(examples, height + (2 * windows.Padding[0]) + 1, pitch, _channels);
         _inputs.narrow(1, windows.Padding[0], height).narrow(2, windows.Padding[1], width).copy_(input);
@@ -100,7 +104,7 @@ internal sealed unsafe class WindowGradient : LayerGradient
     private static float* At(Span<float> values) => (float*)Unsafe.AsPointer(ref values[0]);
 
     /// <summary>
-    /// Computes into[r] = the sum over all positions of from[r, position] x the output gradient at that position.
+    /// Computes into[r] = the sum over all positions of from[r, position] * (the output gradient at that position).
     /// </summary>
     private void Multiply(int example, float* from, nint rowStride, nint step, int rows, float* into)
     {
