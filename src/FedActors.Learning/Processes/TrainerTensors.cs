@@ -96,8 +96,8 @@ internal sealed class TrainerTensors
             ReadOnlySpan<float> before = model.Slice(place.Offset, place.Length);
             if (tensor.Role == Tensor.Kept || (task.Local.GradientOnly && place.IsBuffer != averaged.Contains(place.Name)))
             {
-                // Send zeros for a buffer in a gradient task, because a seed node that does not recognise the tensor as a
-                // buffer would treat its change as a gradient.
+                // Send zeros for this tensor. If it is a buffer that the seed node does not recognise as one, the seed node
+                // would otherwise treat its change as a gradient.
                 values.Clear();
             }
             else if (!task.Local.GradientOnly || place.IsBuffer)
