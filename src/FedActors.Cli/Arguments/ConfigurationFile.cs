@@ -11,8 +11,8 @@ internal static class ConfigurationFile
     {
         if (File.Exists(path))
         {
-            // A failed write can leave an empty file. A pipe from the shell is a link and also has length 0, but it may contain
-            // settings.
+            // Warn about an empty file, which a failed write can leave behind. Skip links: a shell pipe appears as a link of
+            // length 0, but may contain settings.
             if (new FileInfo(path) is { Length: 0, LinkTarget: null })
             {
                 Console.Error.WriteLine($"fedactors: warning: {path} is empty, so every setting has its default.");

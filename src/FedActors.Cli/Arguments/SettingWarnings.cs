@@ -5,7 +5,9 @@ internal static class SettingWarnings
 {
     public static void Print(IEnumerable<IneffectiveSetting> settings) => ErrorLine.Warn(settings.Select(setting => $"{setting}"));
 
-    /// <param name="place">The name of the calling mode, which simulates several runs and does not cross-validate them.</param>
+    /// <param name="place">
+    /// The name of the calling mode, for the warning. Such modes simulate several runs and do not support cross-validation.
+    /// </param>
     public static void OfValidation(FederationOptions options, string place) => ErrorLine.Warn(options is { Validation: not null, Study: null }
         ? [$"validation.folds has no effect in {place}. Simulate a single run to cross-validate it."] : []);
 

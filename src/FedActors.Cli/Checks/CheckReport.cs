@@ -11,7 +11,7 @@ internal sealed record CheckReport
 
     public required int Centres { get; init; }
 
-    /// <summary>Descriptions of the data that were read and of the trainer.</summary>
+    /// <summary>Notes that describe the trainer and the data that were read.</summary>
     public required IReadOnlyList<string> Notes { get; init; }
 
     public long? Examples { get; init; }

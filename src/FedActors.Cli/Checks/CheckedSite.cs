@@ -54,7 +54,8 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
     public void Dispose() => Rows?.Dispose();
 
     /// <summary>
-    /// Combines the node's configuration with the run file, as a node combines its configuration with a run description.
+    /// Combines the node's configuration with the run file, in the same way that a node applies the run description it
+    /// receives.
     /// </summary>
     private static CheckedSite Of(NodeOptions all, FederationOptions? run, string? dataSet)
     {

@@ -21,7 +21,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         long began = TimeProvider.System.GetTimestamp();
         Evaluation? tested = Evaluate();
 
-        // Evaluation counts towards a round's time only if the task requests metrics.
+        // Include the evaluation time in the round's duration only if the task requests metrics.
         began = _run.Local is { WantsMetrics: false, Measure: null } ? TimeProvider.System.GetTimestamp() : began;
         var trainer = new TimedTraining(task.TrainerOf(centre), task.Processes, SharedLayout.ModelOf(task.Shape));
         LocalUpdate.Ready? update = Train(trainer, limit);
@@ -57,7 +57,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
     }
 
     /// <summary>
-    /// Collects the Python package's warnings, which have a prefix, and prints all other script output immediately.
+    /// Collects the warnings of the FedActors Python package, which are identified by a prefix, and prints all other script
+    /// output immediately.
     /// </summary>
     private void Hear(string line)
     {

@@ -36,7 +36,8 @@ internal static class StudyCheck
         List<string> warnings = [];
         using var log = new HostLog(entry => warnings.Add(entry.Text));
 
-        // With manual approval, the review would stop before it checks the differencing rule.
+        // Assume automatic approval. With manual approval, the review would stop before it checks whether comparing results
+        // with earlier ones could reveal individual rows.
         static DataSetRules Automatic(DataSetRules rules) => rules with { Approval = ApprovalMode.Automatic };
         NodeOptions unattended = node with
         {

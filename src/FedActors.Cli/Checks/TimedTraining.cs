@@ -10,7 +10,7 @@ internal sealed class TimedTraining(ITrainer trainer, TrainerProcesses? processe
 {
     public long Examples => trainer.Examples;
 
-    /// <summary>The estimated duration of the skipped steps, or null if a script's data have no length.</summary>
+    /// <summary>The estimated duration of the skipped steps, or null if the size of a script's data set is unknown.</summary>
     public double? SecondsLeft { get; private set; } = 0;
 
     /// <summary>The L2 norm of the first update, or null before training.</summary>

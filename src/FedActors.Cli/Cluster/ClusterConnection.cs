@@ -22,7 +22,7 @@ internal sealed class ClusterConnection : IDisposable
     /// <summary>The site's records if the configuration belongs to a node; otherwise null.</summary>
     public SiteRecords? Site { get; private init; }
 
-    /// <summary>The options that select the cluster and the kit.</summary>
+    /// <summary>The command-line options that select the cluster and the kit.</summary>
     public static IReadOnlyList<Option> Chosen { get; } = [Kit, Config, Seeds];
 
     public static bool NamesSeeds(ParseResult parsed) => parsed.GetValue(Seeds) is { Length: > 0 };

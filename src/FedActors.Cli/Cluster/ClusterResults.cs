@@ -5,10 +5,10 @@ namespace FedActors.Cli.Cluster;
 /// <summary>Fetches the result of a run of analyses.</summary>
 internal static class ClusterResults
 {
-    // The longest outage that is tolerated. It exceeds the duration of a seed node's restart or a failover.
+    // The longest seed node outage that is tolerated. It is longer than a restart or a failover takes.
     private static readonly TimeSpan OutageMax = TimeSpan.FromMinutes(1), OutagePause = TimeSpan.FromMilliseconds(250);
 
-    // The waiting state is printed only after this delay.
+    // The delay before printing that the run is waiting.
     private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
 
     /// <param name="run">The run's name, or null for the newest run of analyses.</param>

@@ -4,7 +4,7 @@ namespace FedActors.Cli.Cluster;
 internal static class RunText
 {
     /// <summary>
-    /// Returns a warning for a command without <c>--run</c> if the default run has ended while others are active; otherwise
+    /// Returns a warning if a command without <c>--run</c> would apply to an ended run while other runs are active; otherwise
     /// null.
     /// </summary>
     public static string? OthersUnderWay(SeedStatus status) =>
@@ -14,8 +14,7 @@ internal static class RunText
             : null;
 
     /// <summary>
-    /// Rejects <c>--run</c> if it names a run other than the current one and the seed node's release cannot select runs by
-    /// name.
+    /// Rejects a <c>--run</c> value other than the current run if the seed node is too old to select runs by name.
     /// </summary>
     public static void RequireKnown(SeedStatus status, string run)
     {

@@ -6,7 +6,8 @@ namespace FedActors.Cli.Commands;
 /// <summary><c>fedactors attack</c>: demonstrates what models and gradients leak, with and without protection.</summary>
 internal static class AttackCommands
 {
-    // Enough models for a confidence interval that separates an attack from guessing, and few enough to finish in a minute.
+    // The number of models to train: enough to distinguish an attack's success from random guessing, but few enough to finish
+    // in a minute.
     private const int ModelsEach = 10;
 
     public static Command Build() => new DocumentedCommand(

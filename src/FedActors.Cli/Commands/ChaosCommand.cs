@@ -3,7 +3,8 @@ using System.Diagnostics;
 namespace FedActors.Cli.Commands;
 
 /// <summary>
-/// <c>fedactors chaos</c>: simulates one world of random faults for each random seed, and checks invariants in each.
+/// <c>fedactors chaos</c>: runs one simulation with randomly injected faults for each random seed, and checks the invariants in
+/// each simulation.
 /// </summary>
 internal static class ChaosCommand
 {

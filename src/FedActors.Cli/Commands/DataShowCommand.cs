@@ -104,7 +104,7 @@ internal static class DataShowCommand
         return FederationReader.ReadAlone(new ConfigSection(root)).Data;
     }
 
-    /// <summary>Whether a column holds so many different numbers that it is unlikely to be a set of classes.</summary>
+    /// <summary>Whether a column has so many distinct numeric values that they are unlikely to be class labels.</summary>
     public static bool IsMeasured(ColumnProfile? label) =>
         label is not null && (label.Categories.Count == 0 ? label.Present > 0 : label.Categories.Count > 20 && label.Categories.Count * 3L > label.Present)
         && label.HasNumbersOnly;

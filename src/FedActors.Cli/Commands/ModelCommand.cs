@@ -134,7 +134,7 @@ internal static class ModelFirstCommand
         FederationOptions options = root.HasValue("node") ? NodeReader.Read(root).Federation : SettingWarnings.Read(SettingPlace.AnyFile, root);
         if (options.Model.From is { Digest: null } from)
         {
-            // A node's model.from may name the file that is being written, or a file that only the seed nodes have.
+            // Ignore model.from if it names the file that is being written, or a file that exists only on the seed nodes.
             bool isOther = from.Path != Path.GetFullPath(file) && File.Exists(from.Path);
             options = options with { Model = options.Model with { From = isOther ? from.Identified(out _) : null } };
         }

@@ -132,7 +132,7 @@ internal static class ModelExportCommand
     private static UsageException NotTrees() =>
         new("--format xgboost needs the final model of a run with model.kind = trees. Use --format onnx or safetensors.");
 
-    /// <summary>Exports the model in the result of a cluster's run of trees or analyses.</summary>
+    /// <summary>Exports the model contained in the result of a cluster run that computed boosted trees or analyses.</summary>
     private static void ExportResult(ParseResult parsed, string file, string format)
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);

@@ -6,7 +6,8 @@ namespace FedActors.Cli.Commands;
 /// <summary><c>fedactors page</c>: opens the dashboard of a running cluster.</summary>
 internal static class PageCommand
 {
-    // An unresponsive seed node delays the link by at most this time. The dashboard then shows the problem.
+    // The maximum time to wait for the seed node before showing the link. If the seed node does not respond, the dashboard
+    // shows the problem.
     private static readonly TimeSpan PrepareMax = TimeSpan.FromSeconds(2);
 
     public static Option<bool> NoBrowser { get; } = Options.Flag("--no-browser", "Print the link without opening a browser.");

@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary>Writes a model's adapter as a directory that peft's <c>from_pretrained</c> can load.</summary>
+/// <summary>Writes a model's adapter as a directory that <c>from_pretrained</c> in the PEFT library can load.</summary>
 internal static class PeftExport
 {
     /// <param name="source">The model's origin, for error messages.</param>

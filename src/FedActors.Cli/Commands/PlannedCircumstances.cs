@@ -36,7 +36,7 @@ internal static class PlannedCircumstances
         Mechanism.AcceptOnlyFromAmong(Central, Distributed, Skellam, DpSgd);
     }
 
-    /// <summary>Each option with its equivalent setting in a run file.</summary>
+    /// <summary>Maps each command-line option to the equivalent setting in a run file.</summary>
     public static IReadOnlyList<(Option Option, string Setting)> Settings =>
     [
         (Mechanism, "privacy.mechanism"), (Rounds, "run.rounds"), (Cohort, "run.cohort"), (Population, "privacy.population-size"), (Delta, "privacy.delta"),

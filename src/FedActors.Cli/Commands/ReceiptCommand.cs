@@ -41,7 +41,9 @@ internal static class ReceiptCommand
         });
     }
 
-    /// <summary>Returns the checks for the root certificates named on the command line, or null if none are named.</summary>
+    /// <summary>
+    /// Returns the receipt verifier for the root certificates specified on the command line, or null if none are specified.
+    /// </summary>
     public static ReceiptChecks? ChecksOf(ParseResult parsed) => (parsed.GetValue(Kit), parsed.GetValue(Roots)) switch
     {
         (null, null) => null,

@@ -24,7 +24,7 @@ internal static class SettingsCommand
         }
 
         (string Path, SettingEntry Entry)[] all = [.. top.SelectMany(each => WithInner(each.Path, each.Entry))];
-        // The last part of a path is enough: "cohort" finds run.cohort.
+        // Also match the last part of a path, so that "cohort" finds run.cohort.
         (string Path, SettingEntry Entry)[] found = [.. all.Where(each => each.Path == wanted)];
         found = found.Length > 0 ? found : [.. all.Where(each => each.Path.EndsWith($".{wanted}", StringComparison.Ordinal))];
         if (found.Length == 0)

@@ -68,7 +68,7 @@ internal static class VerifyCommand
     }.ToJsonString();
 
     /// <summary>
-    /// Reads a run's stored settings. Settings that this version cannot read get a default digest, which the audit reports as a
+    /// Reads a run's stored settings. If this version cannot parse them, returns a default digest, which the audit reports as a
     /// mismatch.
     /// </summary>
     private static StoredSettings SettingsOf(RegisteredRun run)

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace FedActors.Cli.Demo;
 
 /// <summary>
-/// The demo's sequence: four nodes begin a run, a concurrent run starts, a fifth node joins, a node and then the leader are
-/// killed, and both runs continue. Disposal stops all processes.
+/// Runs the demo: four nodes begin a run, a concurrent run starts, a fifth node joins, a node and then the leader are killed,
+/// and both runs continue. Disposal stops all processes.
 /// </summary>
 internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 {
@@ -13,13 +13,13 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     private const string Seed = "seed-1", Fifth = "node-e", Victim = "node-c";
     private static readonly string[] First = ["node-a", "node-b", Victim, "node-d"];
 
-    // Timeouts that keep the demo moving on a slow machine.
+    // Timeouts that prevent the demo from stalling on a slow machine.
     private static readonly TimeSpan JoiningMax = TimeSpan.FromSeconds(6), MissingMax = TimeSpan.FromSeconds(5),
         Look = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(30), StopMax = TimeSpan.FromSeconds(3);
 
-    // The demo stops the runs itself. A time budget in their settings could expire on a slow machine before the seed node has
-    // restarted.
+    // The minimum training time before the demo stops the runs. It is not a time budget in the runs' settings, because on a
+    // slow machine such a budget could expire before the seed node has restarted.
     public static readonly TimeSpan TrainingMin = TimeSpan.FromSeconds(18);
     private static readonly TimeSpan ContinuingMax = TimeSpan.FromSeconds(90);
 

@@ -42,10 +42,10 @@ internal sealed class DemoStudy(string name)
     }
 
     /// <summary>
-    /// Returns a clause that explains why the run did not survive the killed processes, or null if it survived.
+    /// Returns a clause that explains why the run did not recover after the processes were killed, or null if it recovered.
     /// </summary>
     /// <param name="storedModel">
-    /// The model that the store has for the round of <see cref="BeforeKill"/>, or null if that round is missing.
+    /// The digest of the stored model for the round in <see cref="BeforeKill"/>, or null if the store lacks that round.
     /// </param>
     public string? WhyNotSurvived(string? storedModel) =>
         HasFailed ? $"it has failed: {Ended.Result}"

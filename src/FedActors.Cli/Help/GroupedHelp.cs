@@ -3,7 +3,7 @@ using System.CommandLine.Invocation;
 
 namespace FedActors.Cli.Help;
 
-/// <summary>Commands that serve one task, listed together in <c>fedactors --help</c>.</summary>
+/// <summary>A group of related commands, listed together in <c>fedactors --help</c>.</summary>
 internal sealed record CommandGroup(string Title, params IReadOnlyList<Command> Commands);
 
 /// <summary>Prints <c>--help</c>: the commands grouped by task, or one command's options and examples.</summary>

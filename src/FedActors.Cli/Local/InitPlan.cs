@@ -38,7 +38,9 @@ internal sealed class InitPlan
     /// <summary>The settings that go into every node.conf.</summary>
     public IReadOnlyList<string> NodeSettings { get; }
 
-    /// <summary>Whether each site reads its own table. Otherwise the sites divide the data that the run describes.</summary>
+    /// <summary>
+    /// Whether each site reads its own table. If false, the data set described in the run file is partitioned among the sites.
+    /// </summary>
     public bool UsesTables { get; }
 
     public FederationOptions Run { get; }

@@ -1,8 +1,6 @@
 namespace FedActors.Cli.Local;
 
-/// <summary>
-/// The options of <c>fedactors init</c> that choose what the run computes, and the settings that they stand for.
-/// </summary>
+/// <summary>The options of <c>fedactors init</c> that choose what the run computes, and their equivalent settings.</summary>
 internal static class RunChoice
 {
     private const string Linear = "linear", Describe = "describe", Glm = "glm";

@@ -8,7 +8,7 @@ namespace FedActors.Cli.Local;
 internal sealed class UpMonitor(
     LocalFederation federation, ClusterConnection connection, LocalProcesses processes, CancellationToken stop)
 {
-    // The key under which waiting for the seed node itself is tracked. No run can have this name.
+    // The key used to track a wait for the seed node instead of for a run. No run can have this name.
     private const string Seed = "";
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
@@ -29,7 +29,8 @@ internal sealed class UpMonitor(
         bool isServing = false;
         while (!stop.WaitHandle.WaitOne(Interval))
         {
-            // After Ctrl-C, a child may exit before this process has handled the same signal.
+            // Wait briefly before reporting a failure: after Ctrl-C, a child may exit before this process has handled the
+            // signal.
             if (processes.FindFailure() is { } failure && !stop.WaitHandle.WaitOne(Interval))
             {
                 ErrorLine.Print($"{failure}\nStopping the federation. Committed rounds are kept; to resume: "
@@ -53,7 +54,7 @@ internal sealed class UpMonitor(
             }
             catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
             {
-                // The seed node is starting or has exited. The next poll reports an exit.
+                // The seed node is starting or has exited. If it has exited, the next poll reports the failure.
                 ShowWait(Seed, $"the seed node is not responding yet: {error.Message}");
             }
         }
@@ -74,11 +75,12 @@ internal sealed class UpMonitor(
         Dictionary<string, RunStatus> led =
             (status.Runs ?? [current]).DistinctBy(run => run.RunId).ToDictionary(run => run.RunId);
 
-        // The leader reports no state for the internal runs that compute column sums and folds.
+        // Skip the internal runs for column sums and cross-validation folds, for which the leader reports no state.
         RunRow[] stored = [.. connection.Ask(client => client.RunsAsync()).Where(row => row.State is not null)];
         foreach (RunRow row in stored.Where(row => row.State is "ended" or "failed" && !led.ContainsKey(row.RunId)))
         {
-            // A short queued run can end between two polls. Results of runs from earlier sessions have already been saved.
+            // A short queued run can start and end between two polls, so also check unseen runs, except those that an earlier
+            // invocation has already handled.
             bool isOld =
                 !_seen.Contains(row.RunId) && (row.State == "failed" || Directory.Exists(federation.ResultsOf(row.RunId)));
             if (!isOld && !_finished.Contains(row.RunId))

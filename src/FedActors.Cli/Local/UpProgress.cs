@@ -55,14 +55,14 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
     private static string Field(JsonElement entry, string name) =>
         entry.TryGetProperty(name, out JsonElement value) ? $"{value}" : "";
 
-    // Matches the seed node's count of skipped round lines. That count would be wrong here, because this class skips additional
-    // lines.
+    // Matches the number of skipped rounds in a seed node's log line. That number would be wrong here, because this class skips
+    // additional lines.
     [GeneratedRegex(@"  \(\d+ rounds? before it not shown\)$")]
     private static partial Regex SkippedRounds();
 
     private bool IsShown(JsonElement entry, bool isOfSeed) => Field(entry, "event") switch
     {
-        // A node that starts before the seed node retries by itself.
+        // A node that starts before the seed node retries the connection automatically.
         "not-connected" => false,
 
         // UpMonitor reports these events. It reports a waiting run only if the wait persists.

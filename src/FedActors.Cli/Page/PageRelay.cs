@@ -102,7 +102,8 @@ internal sealed class PageRelay : IDisposable
         }
         else if (IsOfPage(request.Method, path))
         {
-            // Forward the raw target: a run's name can contain any character and must stay one path segment.
+            // Forward the undecoded request target, because a run's name can contain any character and must remain one path
+            // segment.
             await PassOnAsync(context, context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
         }
         else
@@ -147,7 +148,10 @@ internal sealed class PageRelay : IDisposable
     }
 }
 
-/// <summary>A single-use link. The browser that opens it receives a ticket for all later requests. Thread-safe.</summary>
+/// <summary>
+/// A single-use link. The browser that opens it receives a ticket (a session cookie) that authorises all later requests.
+/// Thread-safe.
+/// </summary>
 internal sealed class OneTimeLink(TimeSpan life, TimeProvider time)
 {
     /// <summary>The part of the link's path before the key.</summary>

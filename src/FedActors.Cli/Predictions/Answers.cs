@@ -60,8 +60,8 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
     }
 
     /// <summary>
-    /// Reports that no row was scored. Uses standard error, because the output, which gives the reason for each row, has
-    /// already been written.
+    /// Reports that no row could be scored. The message goes to standard error, because the output, with the reason for each
+    /// row, has already been written.
     /// </summary>
     private int Fail(string each)
     {

@@ -4,15 +4,16 @@ using System.Diagnostics;
 namespace FedActors.Cli.Processes;
 
 /// <summary>
-/// Finds and starts the seed node and node programs, which are next to this program or in sibling build directories.
+/// Finds and starts the executables of the seed node and the node. They are in this program's directory or in sibling build
+/// directories.
 /// </summary>
 internal static partial class HostProgram
 {
     private static string Dotnet => Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"));
 
     /// <summary>
-    /// Replaces this process with a seed node or node, which keeps the process id. On Windows, runs it as a child process
-    /// instead.
+    /// Replaces this process with a seed node or node, keeping the process id. On Windows, starts the program as a child
+    /// process instead.
     /// </summary>
     /// <returns>The exit code of the child process on Windows.</returns>
     public static int Become(string name, params IEnumerable<string> arguments)
@@ -59,7 +60,8 @@ internal static partial class HostProgram
     {
         string[] places = [Path.Combine(AppContext.BaseDirectory, $"{name}.dll"), Path.Combine(AppContext.BaseDirectory, "..", "..", name, "release", $"{name}.dll")];
 
-        // A project reference may copy only the assembly next to this program. A runnable copy also has a runtimeconfig.json.
+        // Require a runtimeconfig.json, because a project reference may copy only the assembly to this directory, and such a
+        // copy cannot be run.
         return places.FirstOrDefault(place => File.Exists(place) && File.Exists(Path.ChangeExtension(place, "runtimeconfig.json"))) is { } found
             ? Path.GetFullPath(found)
             : throw new UsageException($"{name}.dll was not found next to this program or in the build output. Reinstall the "

@@ -6,15 +6,15 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250), QuietMax = TimeSpan.FromSeconds(3), AwayMax = TimeSpan.FromMinutes(2);
 
-    // The maximum number of polls for the sites' scores of the final model. Some sites never report, so later trials wait only
-    // for the number of sites that reported before.
+    // The maximum number of polls for the sites' scores of the final model. Some sites never report scores, so later trials
+    // wait only for as many sites as reported in an earlier trial.
     private const int JudgedLooksMax = 80;
 
-    // A diverging model fails every attempt, with exponential backoff. Limiting the attempts keeps such a trial from delaying
-    // the next one.
+    // If a model diverges, every attempt fails and is retried with exponential backoff. This limit prevents such a trial from
+    // delaying the next trial.
     private const int AttemptsMax = 5;
 
-    // A timestamp in the run names keeps a repeated sweep from finding the runs of an earlier one.
+    // Run names include a timestamp, so that they do not collide with the runs of an earlier sweep.
     private readonly string _begun = DateTimeOffset.UtcNow.ToString("MMddHHmmss", CultureInfo.InvariantCulture);
     private readonly Dictionary<Trial, string> _runs = [];
     private int? _judges;

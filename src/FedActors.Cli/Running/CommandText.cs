@@ -3,8 +3,8 @@ namespace FedActors.Cli.Running;
 internal static class CommandText
 {
     /// <summary>
-    /// The program name for printed commands. The launcher sets it to the launcher's own invocation path, so that the commands
-    /// can be pasted.
+    /// The program name used in printed commands. The launcher script sets it to the path by which the script was invoked, so
+    /// that users can paste the commands.
     /// </summary>
     private static string Program => Environment.GetEnvironmentVariable("FEDACTORS_COMMAND") is { Length: > 0 } called ? Quote(called) : "fedactors";
 
@@ -26,7 +26,9 @@ internal static class CommandText
         setting.Split('=', 2) is [var path, var value] && path.TrimStart().StartsWith("data", StringComparison.Ordinal)
         && (path.TrimEnd().EndsWith("connection", StringComparison.Ordinal) || value.Contains("connection", StringComparison.Ordinal)) ? $"{path}=..." : setting;
 
-    /// <summary>Shortens the path of a bundled file to the hocon/ form, which commands accept in any directory.</summary>
+    /// <summary>
+    /// Shortens the path of a bundled file to one that starts with hocon/, which commands accept from any working directory.
+    /// </summary>
     private static string Short(string argument) =>
         argument.StartsWith(Path.Combine(AppContext.BaseDirectory, "hocon"), StringComparison.Ordinal) ? argument[AppContext.BaseDirectory.Length..] : argument;
 

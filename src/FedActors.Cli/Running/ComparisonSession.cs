@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>Simulates a table of runs and prints each row when its runs have finished.</summary>
+/// <summary>Simulates the runs in a comparison table, and prints each row when its runs have finished.</summary>
 internal sealed class ComparisonSession(ParseResult parsed) : Session(parsed)
 {
     private const int CellWidthMin = 8;

@@ -61,7 +61,7 @@ internal sealed class ConcurrentSession(ParseResult parsed)
     });
 
     /// <summary>
-    /// Opens an export for each run, starting at the given index, and runs the simulation while all exports are open.
+    /// Opens a metrics export for each run from the given index onwards, and runs the simulation while all exports are open.
     /// </summary>
     private static SimulationResult[] Exported(
         IReadOnlyList<Scenario> runs, RunLog[] logs, int index, Func<SimulationResult[]> simulate)

@@ -37,7 +37,10 @@ internal static class DownloadedImages
         return new DatasetDownload(client, TimeProvider.System).FetchAsync(manifest, directory, new DownloadLines(output), cancellation).GetAwaiter().GetResult();
     }
 
-    /// <summary>Prints a line for each stage and each tenth of a file. Called synchronously, so the lines are in order.</summary>
+    /// <summary>
+    /// Prints a progress line for each download stage and for every 10% of a file. Called synchronously, so the lines are in
+    /// order.
+    /// </summary>
     private sealed class DownloadLines(TextWriter output) : IProgress<DownloadProgress>
     {
         private (string File, DownloadStage Stage, long Tenth) _said;

@@ -74,7 +74,7 @@ internal static class FederationJob
 
             summary = FinalMetrics.AddTo(log, summary, task, stop.IsCancellationRequested ? null : stored.Models.Find(left));
 
-            // Per-site scores are disclosed unmasked, so they are skipped if the run withholds losses.
+            // Skip the per-site scores if the run withholds losses, because secure aggregation does not protect these scores.
             ModelVector? model = stop.IsCancellationRequested || options.Run.WithholdsLosses ? null : stored.Models.Find(left);
             return summary.With(CentreSurvey.Take(task, log.Participation, model, contributions, options.ThreadCount, new PersonalModels(options.Run, end.CommittedRounds, stored.MemoryOf)))
                 .WithNotesOn(task.Card, stop.IsCancellationRequested ? null : stored.Models.Find(left));
@@ -103,7 +103,9 @@ internal static class FederationJob
 
 /// <param name="OutputDirectory">The directory for the run's store and last model, or null for <c>runs/NAME</c>.</param>
 /// <param name="Store">The address of a store shared between runs, or null for a store in <see cref="OutputDirectory"/>.</param>
-/// <param name="IsResumed">Whether to continue after existing rounds. If false, existing rounds are an error.</param>
+/// <param name="IsResumed">
+/// Whether to resume a run that already has committed rounds. If false, existing rounds are an error.
+/// </param>
 /// <param name="ReportDirectory">
 /// The report's directory, which must be separate from <see cref="OutputDirectory"/>, or null for no report.
 /// </param>

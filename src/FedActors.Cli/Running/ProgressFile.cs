@@ -44,7 +44,9 @@ internal sealed class ProgressFile : IDisposable
         _file.Write(Encoding.UTF8.GetBytes($"{row.ToJsonString()}\n"));
     }
 
-    /// <summary>A failure to write progress must not stop training, so it only stops further writes to the file.</summary>
+    /// <summary>
+    /// Performs a write. If it fails, further writes to the file are disabled, because a progress error must not stop training.
+    /// </summary>
     private void Guarded(Action write)
     {
         try

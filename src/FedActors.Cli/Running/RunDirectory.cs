@@ -27,8 +27,8 @@ internal sealed class RunDirectory
     public Schema? ColumnsBefore { get; private init; }
 
     /// <summary>
-    /// The layout of the tensors that the run has exchanged since it started, or null for a new run. Earlier releases also sent
-    /// frozen tensors.
+    /// The tensor layout that the run started with, or null for a new run. In runs of earlier releases, the layout also
+    /// includes frozen tensors.
     /// </summary>
     public ModelShape? LayoutBefore { get; private init; }
 
@@ -37,7 +37,7 @@ internal sealed class RunDirectory
     private ConfigSection? SettingsBefore { get; init; }
 
     /// <summary>
-    /// Finds the directory, and checks that existing rounds are neither continued nor overwritten unintentionally.
+    /// Determines the output directory, and checks that an existing run in it is not resumed or overwritten by accident.
     /// </summary>
     public static RunDirectory Prepare(FederationRequest request, string name)
     {
@@ -97,7 +97,7 @@ internal sealed class RunDirectory
     /// <summary>
     /// Copies the run's last or best model atomically to <see cref="ModelPath"/>. Does nothing if no round is committed.
     /// </summary>
-    /// <param name="rest">The tensors that the file holds in addition to the trained ones, or null.</param>
+    /// <param name="rest">The untrained tensors to include in the model file, or null.</param>
     public void PublishModel(StoredRun run, Sha256Digest model, ModelCard card, ModelRest? rest)
     {
         if (card.Round > 0 && run.FileOf(model) is { } stored)

@@ -7,7 +7,8 @@ internal sealed class RunExport(ExportOptions options, Action<string> say) : IDi
     private readonly RunExports _exports = RunExports.Of(options, Environment.GetEnvironmentVariable, say);
 
     /// <summary>
-    /// Exports the events that <paramref name="train"/> writes to the log, and the run's end, even if it throws.
+    /// Exports the events that <paramref name="train"/> writes to the log. The end of the run is exported even if training
+    /// throws.
     /// </summary>
     public RunSummary Of(FederationOptions federation, bool isVirtualTime, RunLog log, Func<RunSummary> train)
     {

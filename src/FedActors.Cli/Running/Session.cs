@@ -3,7 +3,7 @@ namespace FedActors.Cli.Running;
 /// <summary>The base class of commands that train. They print text or one JSON object, and optionally write a report.</summary>
 internal abstract class Session
 {
-    // The time that the work is given to stop. The process must exit within two seconds of a signal; the rest of that time is
+    // The time allowed for the work to stop after a signal. The process must exit within two seconds, and the remainder is
     // reserved for printing and shutdown.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.4);
 

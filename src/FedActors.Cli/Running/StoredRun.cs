@@ -1,8 +1,8 @@
 namespace FedActors.Cli.Running;
 
 /// <summary>
-/// The journal of a single-process run, in a store that this process holds exclusively. The format is that of seed nodes, so
-/// <c>fedactors verify</c> can read it.
+/// The journal of a single-process run, in a store that this process holds exclusively. It uses the same format as seed nodes,
+/// so <c>fedactors verify</c> can read it.
 /// </summary>
 internal sealed class StoredRun : ILocalJournal, IDisposable
 {
@@ -50,7 +50,8 @@ internal sealed class StoredRun : ILocalJournal, IDisposable
         {
             Begun?.Invoke();
 
-            // The run is registered only now, so that a run without rounds can be restarted with other settings.
+            // Register the run only at its first commit, so that a run without committed rounds can be restarted with different
+            // settings.
             _store.Runs.Open(new RegisteredRun(record.RunId, _options.Configuration, EffectiveConfiguration.Json(_options), record.Model, RunWish.Run, default));
         }
 

@@ -62,7 +62,9 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
         }
     }
 
-    /// <summary>Reads the options of a run of boosted trees in the same way as its trials, without opening any table.</summary>
+    /// <summary>
+    /// Reads the options of a boosted-tree run in the same way that the sweep's trials do, without opening any table.
+    /// </summary>
     public static FederationOptions ReadTrees(ConfigSection root, bool isOnCluster)
     {
         FederationOptions options = isOnCluster ? FederationReader.Read(root) : FederationReader.ReadLocalStudy(root);
@@ -107,8 +109,8 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
     }
 
     /// <summary>
-    /// Returns why the metric does not suit the label, or null if it does. The check is skipped if only the sites have the
-    /// data.
+    /// Returns why the metric does not apply to the kind of label, or null if it applies. The check is skipped if only the
+    /// sites have the data.
     /// </summary>
     private static string? Unmeasurable(ModelMeasure? by, DataOptions data) =>
         by is { } measure && data.Source != DataSource.Declared && Contradictions.OfOtherKind(measure, data) is { } why ? $"--by is {measure.Name()}, but {why}" : null;

@@ -116,7 +116,8 @@ internal sealed record RunProgress(
     }
 
     /// <summary>
-    /// Estimates the remaining wall-clock seconds from the pace so far. Returns null before this session's first round.
+    /// Estimates the remaining wall-clock seconds from the average round duration. Returns null until this process has
+    /// committed a round.
     /// </summary>
     public static double? Remaining(int committed, int before, int rounds, double wallSeconds) =>
         committed <= before ? null : wallSeconds / (committed - before) * (rounds - committed);

@@ -24,8 +24,8 @@ internal sealed class Screen
     public IAnsiConsole ProgressConsole { get; }
 
     /// <summary>
-    /// Detects the terminal. With <c>--json</c>, standard output is reserved, and progress is shown only if standard error is a
-    /// terminal.
+    /// Detects whether the output is a terminal. With <c>--json</c>, standard output is reserved for the JSON, and progress is
+    /// shown only if standard error is a terminal.
     /// </summary>
     public static Screen For(bool wantsJson)
     {

@@ -11,7 +11,9 @@ internal static class SiteScoreText
     /// <summary>
     /// Describes a cluster run's scores, with the model and rows that they refer to. Returns null if nothing was measured.
     /// </summary>
-    /// <param name="best">The exported model's round, if the seed node has evaluated it and it is not the last.</param>
+    /// <param name="best">
+    /// The round that produced the exported model, if the seed node has evaluated that model and it is not from the last round.
+    /// </param>
     public static string? Quality(RunStatus run, CentresSummary? centres, RoundRow? best)
     {
         if (best is not null)

@@ -126,7 +126,9 @@ internal static class TableScreen
     private static string Quoted(string text) =>
         text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_') ? text : $"\"{string.Concat(text.Select(Escaped))}\"";
 
-    /// <summary>Line breaks, and characters that the screen would replace, must be escaped to survive pasting.</summary>
+    /// <summary>
+    /// Escape line breaks and control characters, so that the printed settings can be pasted into a file unchanged.
+    /// </summary>
     private static string Escaped(char letter) => letter switch
     {
         '"' or '\\' => $"\\{letter}",

@@ -28,7 +28,9 @@ internal sealed record TrainingJob
     /// <returns>A function that adds the scores to the run's summary.</returns>
     public Func<Action<string>, CancellationToken, Func<RunSummary, RunSummary>> Validate { get; init; } = (_, _) => summary => summary;
 
-    /// <summary>Returns the command that repeats the run. Without a summary, it is the command as originally given.</summary>
+    /// <summary>
+    /// Returns the command that repeats the run. If the summary is null, returns the command as originally given.
+    /// </summary>
     public required Func<RunSummary?, string> RepeatCommand { get; init; }
 
     /// <summary>Returns instructions for resuming the run after a stop, given the number of committed rounds.</summary>

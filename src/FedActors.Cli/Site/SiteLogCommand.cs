@@ -117,7 +117,7 @@ internal static class SiteLogCommand
     }
 
     /// <summary>
-    /// Returns a warning for an unknown run, so that a mistyped name is not mistaken for a run that disclosed nothing.
+    /// Returns a warning if the named run is unknown, so that a typing error is not mistaken for a run that disclosed nothing.
     /// </summary>
     private static string? UnknownRun(SiteRecords site, string? name)
     {

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Site;
 
-/// <summary><c>fedactors site results</c>: prints the results that runs computed for this site only.</summary>
+/// <summary><c>fedactors site results</c>: prints the results that were computed for this site alone and never sent.</summary>
 internal static class SiteResultsCommand
 {
     public static Command Build()

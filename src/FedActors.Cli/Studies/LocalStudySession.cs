@@ -57,7 +57,8 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
     });
 
     /// <summary>
-    /// Returns a new directory for each run without --out, because users typically try several formulas in a row.
+    /// Returns an unused directory for a run without --out. Each run gets its own, because users typically try several formulas
+    /// in a row.
     /// </summary>
     private static string Unused(string name) =>
         Enumerable.Range(1, int.MaxValue).Select(number => RunFolder.Of(number == 1 ? name : $"{name}-{number}"))

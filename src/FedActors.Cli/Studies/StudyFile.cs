@@ -44,7 +44,7 @@ internal sealed class StudyFile
     /// <summary>Notes on how the tables were read.</summary>
     public IReadOnlyList<string> Notes { get; }
 
-    /// <summary>Decides whether to use secure aggregation, and has the sites agree on their columns.</summary>
+    /// <summary>Decides whether to use secure aggregation, and negotiates a common set of columns among the sites.</summary>
     /// <param name="regions">The number of regions that the sites are grouped into, or 0 for none.</param>
     public LocalStudy Agree(int regions = 0)
     {

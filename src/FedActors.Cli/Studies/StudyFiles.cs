@@ -7,7 +7,7 @@ namespace FedActors.Cli.Studies;
 internal static class StudyFiles
 {
     /// <param name="report">The report's directory, or null for a subfolder of the output directory.</param>
-    /// <param name="missingWords">The tables' markers for missing values, which <c>predict</c> needs.</param>
+    /// <param name="missingWords">The strings that denote missing values in the tables, which <c>predict</c> needs.</param>
     /// <returns>The paths of the files to show to the user.</returns>
     public static IReadOnlyList<string> Write(
         string directory, StudyResult result, StudyFacts facts, string? report = null, IReadOnlyList<string>? missingWords = null)

@@ -68,7 +68,7 @@ internal abstract class StudySession : Session
     }
 
     /// <summary>Prints the result before writing its files, so that the result is not lost if the disk is full.</summary>
-    /// <param name="write">Writes the files, and returns lines that name them.</param>
+    /// <param name="write">Writes the files, and returns lines of text that list them.</param>
     /// <returns>The exit code.</returns>
     protected int Show(JsonObject summary, LocalStudy study, byte[] bytes, Func<StudyResult, IReadOnlyList<string>> write)
     {
