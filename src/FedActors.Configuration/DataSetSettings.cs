@@ -102,7 +102,9 @@ internal static class DataSetSettings
         return sets.Count == 0 ? options : options with { DataSets = sets };
     }
 
-    /// <summary>Setting only cell-min, approval or permissions must not enable an empty allow list.</summary>
+    /// <summary>
+    /// A policy section that sets only cell-min, approval or permissions does not enable the allow list, which would be empty.
+    /// </summary>
     private static bool HasAllowList(ConfigSection section) =>
         section.HasValue("policy") && KeysOf(section, "policy") is var keys
             && (keys.Length == 0 || keys.Any(key => key is not ("cell-min" or "approval" or "permissions")));

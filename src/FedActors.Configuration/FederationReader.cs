@@ -41,7 +41,7 @@ internal static class FederationReader
             + "and its site column in data.csv.key. fedactors start uses the sites' own tables.");
     }
 
-    /// <summary>Reads a run with the defaults that earlier releases applied to a seed node's file.</summary>
+    /// <summary>Reads a seed node's run settings with the defaults of earlier releases.</summary>
     internal static FederationOptions ReadAsEarlierSeed(ConfigSection root) =>
         StudyRun.IsIn(root) ? Read(root) : Read(root, TableTraining.EarlierForSeed(root), isNode: false);
 
@@ -80,7 +80,7 @@ internal static class FederationReader
         LocalTraining local = options.Run.Local with
         {
             GradientOnly = options.Strategy.IsFedSgd,
-            // A leader without test examples asks the sites to evaluate the model.
+            // If the leader has no test examples, it asks the sites to measure the run.best-by metric.
             Measure = isNode ? null : (options.Data.Source, options.Run.BestBy) switch
             {
                 (_, ModelMeasure.Named) or (DataSource.None, ModelMeasure.Loss or ModelMeasure.Accuracy) => null,
@@ -104,7 +104,8 @@ internal static class FederationReader
         };
         options = options with
         {
-            // These options apply to a round's updates as a whole, so a single node cannot enforce or violate them.
+            // Clear these options on a node: they apply to all of a round's updates together, so a single node can neither
+            // enforce nor violate them.
             Run = isNode
                 ? run with { Rule = null, Privacy = null, Encryption = null, Selection = new() }
                 : RuleSettings.WithQuorum(run, isSet: root.Section("run").HasValue("uploads-min")),
@@ -123,8 +124,8 @@ internal static class FederationReader
         root.Section("run").HasValue("cohort") || options.Data.Centres >= options.Run.CohortSize ? options : options with { Run = options.Run with { CohortSize = options.Data.Centres } };
 
     /// <summary>
-    /// Computes the digest of the initial weights and adopts their schema, because the weights are valid only for the column
-    /// scaling that they were trained with.
+    /// Computes the digest of the initial weights and adopts the schema stored with them. The weights are valid only for the
+    /// column scaling that they were trained with.
     /// </summary>
     private static FederationOptions StartedFrom(FederationOptions options)
     {

@@ -12,7 +12,7 @@ internal static class IneffectiveSettings
 {
     private static readonly (string Path, SettingEntry Entry)[] OfRun = [.. ReferenceConfiguration.Run.Settings];
 
-    // The contents of these sections are declared by the simulator.
+    // Placeholder entries for the simulator's sections. The simulator declares the settings inside them.
     private static readonly (string Path, SettingEntry Entry)[] OfWorld =
     [
         .. FederationReader.SimulatorSections.Select(name => (name, new SettingEntry(name, "", "section", "", []) { Scope = SettingScope.Of(SettingPlace.Simulate) })),
@@ -27,8 +27,8 @@ internal static class IneffectiveSettings
         [.. Find([.. OfRun, .. place == SettingPlace.Run ? [] : OfWorld, .. more?.Settings ?? []], root, _ => new SettingUse(place, options, root))];
 
     /// <summary>
-    /// Finds the ineffective settings of a seed node's or region's file. An included run file may also be used by nodes and
-    /// local trials.
+    /// Finds the ineffective settings of a seed node's or region's file. Settings in an included run file are accepted if nodes
+    /// or single-process runs may use them.
     /// </summary>
     /// <inheritdoc cref="In"/>
     public static IneffectiveSetting[] InSeed(ConfigSection root, SeedOptions seed)
@@ -105,8 +105,8 @@ internal static class IneffectiveSettings
                 continue;
             }
 
-            // Default values are accepted, because some files list every setting. In a node's or region's file, however, even a
-            // default value may contradict the run.
+            // A setting at its default value is not reported, because some files list every setting. The exception is a run
+            // setting in a node's or region's file, where even the default may contradict the run.
             bool contradictsRun = use.Place is SettingPlace.Node or SettingPlace.Region && !scope.Has(use.Place);
             if (contradictsRun || !IsDefault(path, entry, root))
             {
@@ -119,8 +119,8 @@ internal static class IneffectiveSettings
         entry.IsDefault?.Invoke(path.LastIndexOf('.') is > 0 and var dot ? root.Section(path[..dot]) : root) == true;
 
     /// <summary>
-    /// Returns the files that describe only a run: they set its name or a <c>run</c> setting, and none of the host's own
-    /// settings.
+    /// Returns the files that describe only a run: they set the run's name or a <c>run</c> setting, and no setting specific to
+    /// a seed node or node.
     /// </summary>
     private static HashSet<string> RunFilesOf(ConfigSection root, SettingFile host)
     {

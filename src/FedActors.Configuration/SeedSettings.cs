@@ -9,14 +9,14 @@ internal sealed record SeedOptions
     public required FederationOptions Federation { get; init; }
 
     /// <summary>
-    /// Whether this instance only rehearses a failover inside another seed node's process, so that it joins no cluster and
-    /// exports nothing. This is not a setting.
+    /// Whether this instance exists only to rehearse a failover inside another seed node's process. Such an instance joins no
+    /// cluster and exports nothing. This is not a setting.
     /// </summary>
     public bool IsRehearsal { get; init; }
 
     /// <summary>
-    /// The same file read with the defaults of earlier releases, for resuming a run that started with those defaults; null if
-    /// the defaults do not differ.
+    /// The run's options read with the defaults of earlier releases, or null if those defaults give the same options. They are
+    /// used to resume a run that an earlier release started.
     /// </summary>
     public FederationOptions? WithEarlierDefaults { get; init; }
 
@@ -71,13 +71,13 @@ internal static class SeedReader
     {
         SeedOptions options = SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults with { Akka = AkkaSettings.Read(root) });
 
-        // A region takes its training settings from the parent run. Applying newer defaults would have no effect except to
-        // change the identity of the region's stored runs.
         if (root.HasValue("data.sql.query"))
         {
             throw root.Error("data.sql.query", SqlSettings.OnlyAtSites);
         }
 
+        // A region's file is read with the defaults of earlier releases. Its training settings come from the parent run, so
+        // newer defaults would only change the identity of its stored runs.
         options = options with { Federation = options.Upstream.Count > 0 ? FederationReader.ReadAsEarlierSeed(root) : FederationReader.Read(root) };
         options = options with { WithEarlierDefaults = TableTraining.WasOtherForSeed(root) ? FederationReader.ReadAsEarlierSeed(root) : null };
         ConfigSection run = root.Section("run");
@@ -93,8 +93,8 @@ internal static class SeedSettings
 
     private static readonly TimeSpan LeaseMin = TimeSpan.FromMilliseconds(100), LeaseMax = TimeSpan.FromMinutes(10), RenewUsual = TimeSpan.FromMilliseconds(750);
 
-    // An embedded store has only one seed node and no standby, so the lease is long: giving up leadership on a slow machine
-    // would only lose rounds.
+    // The leadership options for an embedded store, which has one seed node and no standby. The lease is long, because giving
+    // up leadership on a slow machine would only lose rounds.
     private static readonly LeadershipOptions Embedded = new() { TimeToLive = TimeSpan.FromMinutes(2) };
 
     private static readonly SettingType<TimeSpan> Pause = Duration(LeaseMin / 10, LeaseMax);

@@ -93,8 +93,8 @@ internal static class TableTraining
         root.String("data.source", "") == "declared" && !root.HasValue("data.declared") && root.String("model.kind", "") is not ("cnn" or "resnet18" or "lstm");
 
     /// <summary>
-    /// Returns the table defaults. The general defaults apply instead if extra epochs would spend privacy budget or the
-    /// strategy has no epochs. The general defaults also apply if the file sets the epochs, so that runs of earlier releases
+    /// Returns the training defaults for tables. Returns the general defaults instead if extra epochs would spend privacy
+    /// budget, if the strategy has no epochs, or if the file sets the epochs. The last case lets runs of earlier releases
     /// resume unchanged.
     /// </summary>
     private static FederationOptions ForTables(ConfigSection root)

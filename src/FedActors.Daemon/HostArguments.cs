@@ -13,8 +13,7 @@ internal sealed record HostArguments
     public bool WantsHelp { get; private init; }
 
     /// <param name="shorthands">
-    /// Options that are shorthands for a setting. Their values need no HOCON quoting, and repeated seed node addresses form a
-    /// list.
+    /// Maps shorthand options to settings. Their values need no HOCON quoting, and repeated seed node addresses form a list.
     /// </param>
     /// <exception cref="ArgumentException">An argument is unknown or lacks its value.</exception>
     public static HostArguments Parse(IReadOnlyList<string> arguments, string fileInKit, IReadOnlyDictionary<string, string>? shorthands = null)
@@ -41,7 +40,8 @@ internal sealed record HostArguments
             }
         }
 
-        // Repeated values form a list. JSON strings are valid HOCON. The values of --set come last, so they take precedence.
+        // Repeated values form a list, written as JSON, which is valid HOCON. The values of --set come last, so they take
+        // precedence.
         return parsed with
         {
             Settings =

@@ -1,8 +1,8 @@
 namespace FedActors.Daemon;
 
 /// <summary>
-/// Explains to operators why a run is not progressing, or how it ended. Every kind of notice must also state what operators can
-/// do.
+/// A notice that explains to operators why a run is not progressing, or how it ended. Every kind of notice must also state what
+/// operators can do.
 /// </summary>
 internal abstract record RunNotice
 {
@@ -130,7 +130,7 @@ internal abstract record RunNotice
             + "nodes" : $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
-    /// <summary>The run has enough sites to begin, but other sites have not yet accepted or declined it.</summary>
+    /// <summary>The run has enough sites to begin, but some other sites have not yet accepted or declined it.</summary>
     public sealed record DecisionsPending(int Here) : RunNotice
     {
         public override string Cause => "waiting for sites to approve or reject the run";
@@ -140,7 +140,9 @@ internal abstract record RunNotice
 
     /// <summary>A run of analyses is missing sites that it requires by name.</summary>
     /// <param name="All">The total number of sites in the run.</param>
-    /// <param name="IsFixed">Whether the cohort is already fixed, so that the other sites may have answered queries.</param>
+    /// <param name="IsFixed">
+    /// Whether the run's set of sites is already fixed, in which case the sites that are present may have answered queries.
+    /// </param>
     public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed) : RunNotice
     {
         public override string Cause => $"waiting for {string.Join(", ", Sites)}, because each of the run's sites must answer "

@@ -149,7 +149,7 @@ internal sealed class PageRelay : IDisposable
 }
 
 /// <summary>
-/// A single-use link. The browser that opens it receives a ticket (a session cookie) that authorises all later requests.
+/// A single-use link. The browser that opens it receives a ticket, in a cookie, that authorises all later requests.
 /// Thread-safe.
 /// </summary>
 internal sealed class OneTimeLink(TimeSpan life, TimeProvider time)

@@ -4,7 +4,7 @@ namespace FedActors.Cli.Studies;
 /// <param name="cluster">The connection and the kit's directory, or null to simulate the trials.</param>
 internal sealed class TreeTrials(string path, ScenarioOverrides overrides, (ClusterConnection Connection, string Kit)? cluster)
 {
-    // A timestamp in the run names keeps a repeated sweep from finding the runs of an earlier one.
+    // Run names include a timestamp, so that they do not collide with the runs of an earlier sweep.
     private readonly string _begun = cluster is null ? "trial"
         : DateTimeOffset.UtcNow.ToString("MMddHHmmss", CultureInfo.InvariantCulture);
     private readonly Dictionary<Trial, string> _runs = [];

@@ -1,6 +1,9 @@
 namespace FedActors.Configuration.Declarations;
 
-/// <summary>The common setting scopes, which declarations combine with <c>&amp;</c> and <c>|</c>.</summary>
+/// <summary>
+/// Commonly used scopes, which state where a setting takes effect. Setting declarations combine them with <c>&amp;</c> and
+/// <c>|</c>.
+/// </summary>
 internal static class Scopes
 {
     public static SettingScope Everywhere { get; } = SettingScope.Of(SettingPlace.AnyFile);
@@ -22,7 +25,7 @@ internal static class Scopes
 
     public static SettingScope Stored { get; } = SettingScope.Of(SettingPlace.Store);
 
-    /// <summary>Settings of a run whose data is held by the sites.</summary>
+    /// <summary>Settings that a run file sends to the sites when the sites hold the data.</summary>
     public static SettingScope SentToSites => SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & Source(DataSource.Declared);
 
     /// <summary>Settings of a process that reads a table itself.</summary>
@@ -30,13 +33,13 @@ internal static class Scopes
 
     public static SettingScope When(string words, Func<FederationOptions, bool> holds) => SettingScope.When(words, use => holds(use.Options));
 
-    /// <summary>A scope that holds if the setting at <paramref name="path"/> has one of the given values.</summary>
+    /// <summary>Returns a scope that applies if the setting at <paramref name="path"/> has one of the given values.</summary>
     public static SettingScope When<T>(string path, Func<FederationOptions, T?> get, params T[] values)
         where T : struct, Enum => When(Either(path, values), options => get(options) is { } value && values.Contains(value));
 
     /// <summary>
-    /// A scope that holds if the setting at the given path, which is not part of the run's options, has one of the given
-    /// values.
+    /// Returns a scope that applies if the setting at the given path has one of the given values. Use it for settings that are
+    /// not part of the run's options.
     /// </summary>
     public static SettingScope Written<T>(string path, T usual, params T[] values)
         where T : struct, Enum => SettingScope.When(Either(path, values), use => values.Contains(use.Root.Choice(path, usual)));
@@ -50,7 +53,7 @@ internal static class Scopes
                 + "site's table with data.set.",
     };
 
-    /// <summary>Whether a node with these options takes the model and the data request from each run.</summary>
+    /// <summary>Whether a node with these options lets each run determine the model and the selection of data.</summary>
     public static bool FollowsRun(FederationOptions node) => node.Data is { Centres: 1 } and ({ IsTable: true } or { Source: DataSource.Pictures });
 
     private static string Either<T>(string path, T[] values)

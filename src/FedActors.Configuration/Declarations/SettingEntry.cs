@@ -14,7 +14,7 @@ internal sealed record SettingEntry(string Name, string Sentence, string Type, s
     /// <summary>Where the setting takes effect; null for a section.</summary>
     public SettingScope? Scope { get; init; }
 
-    /// <summary>Tests whether the enclosing section sets the setting to its default value.</summary>
+    /// <summary>Tests whether a configuration section gives this setting its default value.</summary>
     public Func<ConfigSection, bool>? IsDefault { get; init; }
 
     /// <summary>

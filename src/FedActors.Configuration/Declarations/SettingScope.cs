@@ -22,14 +22,18 @@ internal enum SettingPlace
 }
 
 /// <summary>
-/// A parsed configuration and the kind of file that it is used as. If several kinds are given, it may be used as any of them.
+/// A parsed configuration and the kind of file that it is used as, such as a run file or a node's file. Several kinds mean that
+/// it may be used as any of them.
 /// </summary>
 internal sealed record SettingUse(SettingPlace Place, FederationOptions Options, ConfigSection Root);
 
 /// <param name="Words">The condition as shown to users, such as <c>run.late = carry</c>.</param>
 internal sealed record SettingCondition(string Words, Func<SettingUse, bool> Holds);
 
-/// <summary>Where, and under which conditions, a setting takes effect. At least one of the cases must hold.</summary>
+/// <summary>
+/// The kinds of file in which a setting takes effect, and under which conditions. The setting takes effect if at least one of
+/// the cases applies.
+/// </summary>
 internal sealed record SettingScope(IReadOnlyList<(SettingPlace Places, SettingCondition[] Conditions)> Cases)
 {
     private static readonly (SettingPlace Place, string Brief, string Words)[] Names =
@@ -63,7 +67,7 @@ internal sealed record SettingScope(IReadOnlyList<(SettingPlace Places, SettingC
 
     public static SettingScope Of(SettingPlace places) => new([(places, [])]);
 
-    /// <summary>A scope that covers every file, provided that the condition holds.</summary>
+    /// <summary>Returns a scope that covers every kind of file, provided that the condition holds.</summary>
     public static SettingScope When(string words, Func<SettingUse, bool> holds) => new([(SettingPlace.AnyFile, [new SettingCondition(words, holds)])]);
 
     public static SettingScope operator &(SettingScope left, SettingScope right) => Joined(left, right,

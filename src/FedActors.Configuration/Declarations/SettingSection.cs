@@ -21,7 +21,7 @@ internal sealed class SettingSection<TOptions>
 {
     private readonly List<Step> _steps = [];
 
-    // The index of the first step of the most recent declaration.
+    // The index, in the list of steps, at which the most recently declared setting begins.
     private int _latest;
 
     /// <param name="type">The type and range; see <see cref="SettingType"/>.</param>
@@ -59,7 +59,7 @@ internal sealed class SettingSection<TOptions>
     /// <param name="item">The settings of each section.</param>
     /// <param name="usual">The default values of each section.</param>
     /// <param name="brief">
-    /// Reads the shorthand form, which is a single section instead of a list; null if there is no shorthand.
+    /// Reads the shorthand form, in which a single section replaces the list; null if there is no shorthand.
     /// </param>
     public SettingSection<TOptions> List<TItem>(
         string name, SettingSection<TItem> item, TItem usual, Func<TOptions, IReadOnlyList<TItem>> get, string sentence,
@@ -69,7 +69,7 @@ internal sealed class SettingSection<TOptions>
         (options, _, isIdentity) => new JsonArray([.. get(options).Select(each => item.Write(each, usual, isIdentity))]),
         _ => new SettingEntry(name, sentence, "list of sections", "[]", item.Describe(usual)) { IsDefault = section => section.Json(name) == "[]" }));
 
-    /// <summary>Adds the settings of a property of the options directly to this section, without a nested section.</summary>
+    /// <summary>Adds the settings of a nested options record directly to this section, instead of in a subsection.</summary>
     public SettingSection<TOptions> With<TPart>(SettingSection<TPart> part, Func<TOptions, TPart> get, [CallerArgumentExpression(nameof(get))] string property = "") =>
         With(part, get, SetterOf<TPart>(property));
 
@@ -101,13 +101,16 @@ internal sealed class SettingSection<TOptions>
         Func<ConfigSection, TOptions, TOptions> read, Func<TOptions, bool, JsonObject> write, Func<IReadOnlyList<SettingEntry>> describe) => Add(new Step(
         null, read, (options, _, isIdentity) => write(options, isIdentity), _ => new SettingEntry("", "", "", "", describe())));
 
-    /// <summary>Adds a value that is not a setting to the run identity, so that existing runs keep their identity.</summary>
+    /// <summary>
+    /// Adds a value that is not a setting to the run identity. Use it for values that the identities of existing runs already
+    /// include.
+    /// </summary>
     public SettingSection<TOptions> OnlyIdentity(string name, Func<TOptions, JsonNode?> write) =>
         Add(new Step(name, (_, options) => options, (options, _, _) => write(options), null) { Counts = _ => true });
 
     /// <summary>
-    /// Includes the most recently declared setting in the run identity even at its default value. Use it only for settings that
-    /// existing identities already include at their default.
+    /// Includes the most recently declared setting in the run identity even if it has its default value. Use this only if the
+    /// identities of existing runs already include that default.
     /// </summary>
     public SettingSection<TOptions> CountsAlways() => CountsWhen(_ => true);
 
@@ -195,8 +198,8 @@ internal sealed class SettingSection<TOptions>
     }
 
     /// <summary>
-    /// One declaration. A step without a name writes any number of settings. A step without a description appears only in the
-    /// run identity.
+    /// One declaration in a section. A step without a name can write any number of settings. A step without a description
+    /// appears only in the run identity.
     /// </summary>
     private sealed record Step(
         string? Name,

@@ -12,8 +12,8 @@ internal sealed record DataSetRules
     public SitePolicy? Policy { get; init; }
 
     /// <summary>
-    /// The disclosure threshold: the minimum number of rows behind any disclosed name or statistic. It also applies without a
-    /// policy.
+    /// The disclosure threshold: the minimum number of rows that any disclosed name or statistic must be based on. It applies
+    /// even without a policy.
     /// </summary>
     public int CellMin { get; init; } = CellMinDefault;
 

@@ -3,8 +3,8 @@ using FedActors.Analyses.TreeFiles;
 namespace FedActors.Configuration.Options;
 
 /// <summary>
-/// The trees loaded from <c>model.from</c>. A store keeps them as a blob of the model's JSON, because the stored form of a
-/// model file omits the column names.
+/// The previously trained trees loaded from <c>model.from</c>. They are stored as a JSON blob, because the store's usual model
+/// format omits the column names.
 /// </summary>
 internal static class EarlierTrees
 {
@@ -13,15 +13,18 @@ internal static class EarlierTrees
     public static StartingModel Identify(StartingModel from) => from.Digest is null ? from.With(BlobOf(from).Digest()) : from;
 
     /// <summary>
-    /// Returns the model's name as sent to sites. It is not the blob's digest, which would let sites download the statistics of
-    /// the tree nodes.
+    /// Returns the name under which sites know the model. It differs from the blob's digest, because sites could use that
+    /// digest to download the statistics of the tree nodes.
     /// </summary>
     public static string PublicNameOf(StartingModel from) => Sha256Digest.Of(Encoding.UTF8.GetBytes($"{from}")).Short;
 
     /// <inheritdoc cref="Identify"/>
     public static TensorFile BlobOf(StartingModel from) => TensorFile.Of(QueryBlob.Pack(JsonOf(from)));
 
-    /// <summary>Creates the seed node's side of a study, including any earlier trees that training continues from.</summary>
+    /// <summary>
+    /// Creates the seed node's part of a study (a run of analyses), including any previously trained trees that training
+    /// continues from.
+    /// </summary>
     /// <exception cref="MalformedInputException">
     /// The earlier model is unreadable, or the settings do not fit the columns.
     /// </exception>

@@ -4,8 +4,8 @@ namespace FedActors.Configuration.Options;
 internal sealed record FederationOptions
 {
     /// <summary>
-    /// The trainer kinds of external processes. Runs with <c>model.settings</c> require <see cref="ScriptKind"/>, which
-    /// excludes nodes of earlier releases, because they would ignore those settings.
+    /// The trainer kinds of external processes. Runs with <c>model.settings</c> require <see cref="ScriptKind"/>. This excludes
+    /// nodes of earlier releases, which would ignore those settings.
     /// </summary>
     public const string ProcessKind = "process", ScriptKind = "script-with-settings";
 
@@ -37,8 +37,8 @@ internal sealed record FederationOptions
     public ValidationPlan? Validation { get; init; }
 
     /// <summary>
-    /// Whether the analysis run's file leaves secure aggregation unset, so that <see cref="ForStudyOf"/> decides whether to
-    /// enable it.
+    /// Whether secure aggregation is left unset in the file of an analysis run, so that <see cref="ForStudyOf"/> decides
+    /// whether to enable it.
     /// </summary>
     public bool MasksByDefault { get; init; }
 
@@ -58,7 +58,7 @@ internal sealed record FederationOptions
     public LocalSite? Site { get; init; }
 
     /// <summary>
-    /// The training settings that the file sets explicitly, even to their defaults. The names are those used in a training
+    /// The training settings that the file sets explicitly, even if to their default values. They are named as in a training
     /// task.
     /// </summary>
     public IReadOnlyList<string> StatedTraining { get; init; } = [];
@@ -92,8 +92,8 @@ internal sealed record FederationOptions
     public bool DrawsUpdates => SyntheticTraining || Model.Kind == ModelKind.None;
 
     /// <summary>
-    /// Whether the sites negotiate a schema. They do so only if they hold the data, the run has no complete schema, and the run
-    /// does not use differential privacy, which column sums would violate.
+    /// Whether the sites negotiate a schema. This requires that the sites hold the data and that the run has no complete
+    /// schema. Runs with differential privacy never negotiate, because the column sums would violate the guarantee.
     /// </summary>
     public bool SitesAgreeOnColumns =>
         this is { Data: { Source: DataSource.Declared, Schema: null or { IsScaled: false } }, DrawsUpdates: false, Run: { Privacy: null, Local.ExamplePrivacy: null } };

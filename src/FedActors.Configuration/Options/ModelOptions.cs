@@ -80,8 +80,8 @@ internal sealed record ModelOptions
     public int Parameters { get; init; } = 8;
 
     /// <summary>
-    /// The settings that distinguish models with identical tensors, or null if the model is not built in. Nodes and seed nodes
-    /// compare this text.
+    /// A description of the architecture, which distinguishes built-in models that have identical tensors; null for other
+    /// models. Nodes and seed nodes compare this text to detect a mismatch.
     /// </summary>
     public string? Design => Kind switch
     {
@@ -134,7 +134,7 @@ internal sealed record TrainerOptions
 
 /// <summary>The site that a node trains for.</summary>
 /// <param name="Centre">The zero-based index of the site's data partition.</param>
-/// <param name="IsTrial">Whether the script is started before any run is known.</param>
+/// <param name="IsTrial">Whether the script is only being started as a check, before any run is known.</param>
 internal sealed record LocalSite(int Centre, string? Name, bool IsTrial);
 
 internal enum TrainingDevice { Auto, Cpu, Cuda }

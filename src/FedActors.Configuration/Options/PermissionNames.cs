@@ -17,7 +17,7 @@ internal static class PermissionNames
 
     public static IReadOnlyList<string> All => [.. Known.Select(each => SettingType.Kebab(each.Permission))];
 
-    /// <summary>Returns the names of those permissions that a site must grant explicitly.</summary>
+    /// <summary>Returns the names of the given permissions, omitting any that a site need not grant explicitly.</summary>
     public static IReadOnlyList<string> Of(SitePermissions permissions) =>
         [.. Among(permissions).Select(each => SettingType.Kebab(each.Permission))];
 

@@ -20,7 +20,8 @@ internal static class CompressionSettings
             + "dominate the block's scale. This reduces the error and takes more time. With sign this is DRIVE; with int4 it "
             + "is EDEN.")
             .CountsAlways()
-        // Biased compression drops the same part of every update, so it converges only with error feedback.
+        // Enable error feedback by default for biased compression, which systematically drops part of every update and would
+        // not converge otherwise.
         .Then((_, o) => o with { ErrorFeedback = o.TopShare < 1 || (o.Values == ValueCode.Sign && !o.Rotation) })
         .Set("error-feedback", Flag, o => o.ErrorFeedback,
             "Whether a site adds the compression error of each update to its next update. This needs memory and disk space for "
@@ -51,8 +52,8 @@ internal static class CompressionSettings
             .CountsAlways();
 
     /// <summary>
-    /// Whether the section is part of the run identity. For compatibility, plain float16 appears in the identity as
-    /// <c>training.update-precision</c> instead.
+    /// Whether the section is part of the run identity. For compatibility, compression that only rounds to float16 appears in
+    /// the identity as <c>training.update-precision</c> instead.
     /// </summary>
     public static bool Counts(RunOptions run) => !run.Download.IsPlain || !(run.Local.Compression == UpdateCompression.None || IsRounded(run.Local.Compression));
 

@@ -28,7 +28,7 @@ internal static class EffectiveConfiguration
         System.Text.Json.Nodes.JsonObject json = FederationSettings.Section.Write(options, FederationSettings.Defaults, isIdentity);
         if (options.MasksByDefault)
         {
-            // Write null, because "none" would be read back as explicitly disabling secure aggregation.
+            // Write null to leave the setting unset. "none" would be read back as explicitly disabling secure aggregation.
             (json["aggregation"] ??= new System.Text.Json.Nodes.JsonObject())["encryption"] = null;
         }
 

@@ -48,7 +48,7 @@ internal static class ModelSettings
 
     private static readonly SettingType<IReadOnlyList<string>> Layers = Texts.Unless(FlawOf);
 
-    // A node needs the initial model only for its frozen tensors.
+    // The scope of the settings that determine the initial model. A node needs that model only for its frozen tensors.
     private static readonly SettingScope Drawing =
         RunOrRegion | (Nodes & When(
             "training.parameters, a script, or its own table or images", o => o.Model.Trained.Count > 0 || o.Model.IsOfScript || FollowsRun(o)));

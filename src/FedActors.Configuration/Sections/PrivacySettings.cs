@@ -5,7 +5,7 @@ namespace FedActors.Configuration.Sections;
 
 internal static class PrivacySettings
 {
-    // A value of 0 means that the setting is unset and is derived from the run.
+    // The defaults. A value of 0 means that the setting is unset and will be derived from the run.
     private static readonly ClientPrivacy Usual = new() { PopulationSize = 0, NoiseMultiplier = 0, EpsilonMax = 8, Delta = 1e-5, Accountant = AccountantKind.Pld };
 
     private static readonly SettingScope Adaptive = When("privacy.adaptive-clip.enabled = true", o => o.Run.Privacy is { AdaptiveClip.Enabled: true });

@@ -45,7 +45,8 @@ internal static class RequestSettings
 
     private static DataOptions Complete(ConfigSection section, DataOptions data)
     {
-        // An effective configuration lists every setting, so a default value in it is not an explicit choice.
+        // Detect a generated effective configuration. It lists every setting, so a default value in it is not an explicit
+        // choice.
         bool isEffective = section.HasValue("csv.standardise") && section.HasValue("none.spread");
         if (isEffective && !section.HasValue("split"))
         {

@@ -211,11 +211,11 @@ internal enum RunMode { Rounds, Fedbuff, Fedasync }
 /// <summary>The settings of asynchronous training: <c>run.mode</c> and the section of each mode.</summary>
 internal static class VersionSettings
 {
-    /// <summary>The FedBuff defaults: K = 10 and the staleness discount of the paper.</summary>
+    /// <summary>The FedBuff defaults: a buffer of 10 updates, and the staleness discount from the FedBuff paper.</summary>
     private static readonly VersionOptions FedbuffDefaults = new();
 
     /// <summary>
-    /// The FedAsync defaults. Every update creates a version, so a slow site's update can be many versions old.
+    /// The FedAsync defaults. Every update creates a new model version, so a slow site's update can be many versions old.
     /// </summary>
     private static readonly VersionOptions FedasyncDefaults = new() { BufferSize = 1, Mixes = true, MixingRate = 0.6, StalenessMax = 1000 };
 

@@ -142,7 +142,8 @@ internal static class StudyReader
                 path, "expected one or more distinct, non-empty levels, for example [low, middle, high].");
 
     /// <summary>
-    /// Merges a per-column setting across sections. All analyses share their columns, so the setting applies to every analysis.
+    /// Merges a per-column setting from all analysis sections. The analyses share their columns, so the merged setting applies
+    /// to all of them.
     /// </summary>
     private static SortedDictionary<string, T>? ByColumn<T>(
         ConfigSection[] sections, string setting, Func<ConfigSection, string, T> read, Func<T, T, bool> areSame)

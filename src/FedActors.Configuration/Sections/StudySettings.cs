@@ -14,7 +14,9 @@ internal static class StudySettings
     public static SettingSection<FederationOptions> Section { get; } =
         new SettingSection<FederationOptions>().Several(StudyReader.Read, Write, Describe).In(TheRun);
 
-    /// <summary>Whether the file describes an analysis run. A file that merely lists every default does not.</summary>
+    /// <summary>
+    /// Whether the file describes an analysis run. A file that only lists the default values does not count as one.
+    /// </summary>
     public static bool AreIn(ConfigSection root) =>
         root.Section(One).Value.Fields.Values.Any(field => field.Value.Kind != HoconKind.Null)
             || root.Section(Several).Value.Fields.Count > 0;
@@ -52,8 +54,8 @@ internal static class StudySettings
 
     private static JsonObject Write(FederationOptions options, bool isIdentity)
     {
-        // For boosted trees, the study plan is derived from other settings. The run identity still includes the plan, because
-        // it contains the stopping criteria.
+        // For boosted trees, the plan is derived from other settings, so it is written only to the run identity, which needs
+        // the plan's stopping criteria.
         if (options.Study is not { } plan || (plan.TrainsTrees && !isIdentity))
         {
             return [];

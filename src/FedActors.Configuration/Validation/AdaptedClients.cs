@@ -5,16 +5,17 @@ namespace FedActors.Configuration.Validation;
 /// <summary>Validation rules for clients written for Flower or NVFlare (docs/FLOWER-AND-NVFLARE.md).</summary>
 internal static class AdaptedClients
 {
-    // These strategies change or observe the steps of the local training loop, which an adapter cannot access.
+    // Strategies that modify or observe the local training loop. They are unsupported, because an adapter has no access to the
+    // client's loop.
     private static readonly string[] StrategiesOfTheLoop = ["fedsgd", "fedprox", "scaffold", "fednova", "qfedavg", "perfedavg", "ditto"];
 
-    /// <summary>Makes <c>data.source = none</c> the default, because an adapted client reads its own data.</summary>
+    /// <summary>Makes <c>data.source = none</c> the default, because a Flower or NVFlare client reads its own data.</summary>
     public static FederationOptions Defaults(ConfigSection root, FederationOptions usual) =>
         usual.Model with { Kind = root.Section("model").Choice("kind", usual.Model.Kind) } is { IsAdapted: true }
             ? usual with { Data = usual.Data with { Source = DataSource.None } }
             : usual;
 
-    /// <exception cref="HoconException">A setting cannot take effect with an adapted client.</exception>
+    /// <exception cref="HoconException">A setting cannot take effect with a Flower or NVFlare client.</exception>
     public static void Refuse(ConfigSection root, FederationOptions options)
     {
         if (!options.Model.IsAdapted)

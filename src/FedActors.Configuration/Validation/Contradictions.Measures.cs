@@ -11,7 +11,8 @@ internal static partial class Contradictions
             "the model predicts classes; use loss, accuracy, auc, precision, recall or f1.";
 
     /// <summary>
-    /// Rejects a <c>run.best-by</c> metric that cannot be measured. The run would never select a best model or stop early.
+    /// Rejects a <c>run.best-by</c> metric that cannot be measured. Otherwise the run would never select a best model or stop
+    /// early.
     /// </summary>
     private static void RefuseBest(ConfigSection root, FederationOptions options)
     {

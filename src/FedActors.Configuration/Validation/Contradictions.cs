@@ -10,7 +10,8 @@ internal static partial class Contradictions
     private const long LateWeight = 1000;
 
     /// <param name="isNode">
-    /// Whether the configuration is a node's. A node may hold only some of the sites and does not know the cohort.
+    /// Whether the configuration belongs to a node. A node may hold the data of only some sites, and does not know the cohort
+    /// size.
     /// </param>
     public static void Refuse(ConfigSection root, FederationOptions options, bool isNode)
     {
@@ -43,7 +44,8 @@ internal static partial class Contradictions
     private static void RefuseMembers(ConfigSection root, FederationOptions options)
     {
         int centres = options.Data.Centres, cohort = options.Run.CohortSize;
-        // The simulator's sections are irrelevant here: data.centres is the whole population, including sites that join later.
+        // data.centres already includes the sites that join later in a simulation, so the simulator's sections need not be
+        // checked.
         Refuse(root, options.Run.UploadsMin > centres, "run.uploads-min",
             $"found {options.Run.UploadsMin}, but there {Are(centres)} (data.centres), so no round could be committed; expected "
             + $"at most {centres}.");
@@ -299,7 +301,9 @@ internal static partial class Contradictions
             + "module, or remove this setting.");
     }
 
-    /// <summary>Local layers are selected by name, so they can be validated before any data is read.</summary>
+    /// <summary>
+    /// Validates the layers that stay at the sites. They are selected by name, so no data has to be read first.
+    /// </summary>
     private static void RefuseLocalLayers(ConfigSection root, FederationOptions options)
     {
         string? flaw = !options.Strategy.IsFedSgd && !options.Model.IsOfProcess && options.Strategy.Create(options.Run.Local) is PartlyLocalStrategy strategy
@@ -310,7 +314,8 @@ internal static partial class Contradictions
     }
 
     /// <summary>
-    /// Batch normalisation's running statistics can only be averaged. Any other server step can make the variances negative.
+    /// Rejects settings that conflict with batch normalisation. Its running statistics can only be averaged; any other server
+    /// step can make the variances negative.
     /// </summary>
     private static void RefuseBatches(ConfigSection root, FederationOptions options)
     {
@@ -340,7 +345,10 @@ internal static partial class Contradictions
             + "measured; remove this setting.");
     }
 
-    /// <summary>If some layers stay at the sites, the global model keeps their initial values and is not evaluated.</summary>
+    /// <summary>
+    /// Rejects targets if some layers stay at the sites. The global model then keeps those layers' initial values and is not
+    /// evaluated.
+    /// </summary>
     private static void RefuseTargetsOfLayers(ConfigSection root, FederationOptions options)
     {
         bool isPartial = !options.Strategy.Create(options.Run.Local).HasGlobalModel;
@@ -352,7 +360,9 @@ internal static partial class Contradictions
             $"{found} set training.evaluate-first = true to use the median of the sites' losses.");
     }
 
-    /// <summary>Rejects targets that could never be reached because a seed node without examples cannot measure them.</summary>
+    /// <summary>
+    /// Rejects targets that a seed node cannot measure because it has no examples. Such targets could never be reached.
+    /// </summary>
     private static void RefuseUnmeasured(ConfigSection root, FederationOptions options)
     {
         bool isDeclared = options.Data.Source == DataSource.Declared;

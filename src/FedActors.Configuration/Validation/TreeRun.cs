@@ -18,7 +18,7 @@ internal static class TreeRun
             .SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
     ];
 
-    /// <summary>Adds the settings that trees use to the options that <see cref="StudyRun"/> has reset.</summary>
+    /// <summary>Restores the settings that trees use after <see cref="StudyRun"/> has reset the training options.</summary>
     /// <param name="stated">The options as the file states them.</param>
     /// <exception cref="HoconException">A setting is not supported for trees.</exception>
     public static FederationOptions Of(ConfigSection root, FederationOptions stated, FederationOptions study)
@@ -46,7 +46,7 @@ internal static class TreeRun
         }
     }
 
-    /// <summary>Returns the run file path of one of the tree method's settings.</summary>
+    /// <summary>Returns the path in the run file that corresponds to a setting of the boosted-tree method.</summary>
     public static string PathOf(ConfigSection root, string? setting) => setting switch
     {
         null => "model.kind",
@@ -60,7 +60,7 @@ internal static class TreeRun
     };
 
     /// <summary>
-    /// Explains why a setting that analyses ignore has no effect on trees either, or returns null if it does affect trees.
+    /// Given a setting that analyses ignore, explains why trees ignore it too. Returns null if the setting does affect trees.
     /// </summary>
     public static string? WhyIgnored(string path)
     {
@@ -107,7 +107,10 @@ internal static class TreeRun
         };
     }
 
-    /// <summary>Returns the declared levels. As for other models, <c>data.csv.categories</c> can order the classes.</summary>
+    /// <summary>
+    /// Returns the declared levels of the categorical columns. As for other models, <c>data.csv.categories</c> can specify the
+    /// order of the classes.
+    /// </summary>
     private static SortedDictionary<string, IReadOnlyList<string>>? LevelsOf(FederationOptions options)
     {
         var levels = new SortedDictionary<string, IReadOnlyList<string>>(options.Model.TreeLevels.ToDictionary(),

@@ -1,8 +1,8 @@
 namespace FedActors.Daemon.Logging;
 
 /// <summary>
-/// Logs a kit's warnings at startup and then daily, because a process can run for longer than a certificate's expiry warning
-/// period.
+/// Logs a kit's warnings at startup and then daily, because a long-running process may start before a certificate is close to
+/// expiry.
 /// </summary>
 internal sealed class DailyCheck : IDisposable
 {
@@ -38,7 +38,7 @@ internal sealed class DailyCheck : IDisposable
         }
         catch (Exception error)
         {
-            // An exception in a timer callback would end the process, and the next check may succeed.
+            // Catch everything: an exception in a timer callback would end the process, and the next check may succeed.
             _log.Event(LogLevel.Warning, "kit", $"the kit could not be checked ({error.GetType().Name}: {error.Message}); the "
                 + "next check is tomorrow");
         }

@@ -108,7 +108,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
 
     private void OnTrouble(Instant now, RunEvent.JournalTrouble trouble)
     {
-        // Most reasons already end with the recommended action, so no advice is appended.
+        // The reason usually already ends with the recommended action, so the warning appends no advice.
         _storeTrouble = trouble.Reason;
         if (News(now, trouble.Reason) is not null)
         {
