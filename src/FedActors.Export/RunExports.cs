@@ -12,7 +12,8 @@ internal sealed class RunExports : IDisposable
     // be unreadable.
     private const int SitesMax = 200;
 
-    // The limit on queued events. Events are queued when observed, and converted to metrics in batches shortly afterwards.
+    // The maximum number of queued run events. Events are queued as they occur, and converted to metrics in batches shortly
+    // afterwards.
     private const int HeardMax = 4096;
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(200);
 
@@ -104,7 +105,8 @@ internal sealed class RunExports : IDisposable
                 OfSite(run, client, report.Round, TimeProvider.System.GetUtcNow(), figures).ForEach(Put);
                 if (isOfExported && run.Best is not null)
                 {
-                    // A series never goes backwards, so the best model's metrics need separate names.
+                    // Export these metrics under separate names: the best model may come from an earlier round, and the steps
+                    // of a series must not decrease.
                     figures = [.. figures.Select(figure => figure with { Name = $"exported_{figure.Name}" })];
                     OfSite(run, client, report.Round, TimeProvider.System.GetUtcNow(), figures).ForEach(Put);
                 }
@@ -134,7 +136,7 @@ internal sealed class RunExports : IDisposable
 
     /// <summary>Exports the scripts' test metrics of the final model. Called again when more sites report.</summary>
     /// <param name="endsCurves">
-    /// Whether to write these values as the last points of their series as well, because no round's record contains them.
+    /// Whether to also append these values to their per-round series, because no round's record contains them.
     /// </param>
     public void JudgeNamed(int round, IReadOnlyDictionary<string, double>? metrics, bool endsCurves = true)
     {
@@ -194,7 +196,7 @@ internal sealed class RunExports : IDisposable
             CatchUp();
             if (_run is { } run)
             {
-                // The run stays current, because sites may still evaluate its last model.
+                // Keep this as the current run, because sites may still report evaluations of its last model.
                 Put(new News.Ended(run, outcome, run.Best?.ToString() ?? model, TimeProvider.System.GetUtcNow()));
             }
         }
@@ -249,8 +251,8 @@ internal sealed class RunExports : IDisposable
         else if (run is { TellsSites: true, ExportsRounds: true } && _tasks.Hear(now, happened) is { } took
             && happened is RunEvent.SlotEnded { Outcome: SlotOutcome.Counted or SlotOutcome.Straggler } ended)
         {
-            // Buffer the metric until the round commits. Before the first commit, the run has no identity by which a receiver
-            // could find it.
+            // Buffer the metric until the round is committed. Receivers identify a run by its first record, which does not
+            // exist before the first commit.
             _openRound.AddRange(OfSite(run, ended.Client, ended.Key.Round.Value, at, [new Figure("seconds", took.TotalSeconds)]));
         }
     }

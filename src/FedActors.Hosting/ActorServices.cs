@@ -47,8 +47,8 @@ internal sealed class ActorServices : IServiceProvider
     }
 
     /// <summary>
-    /// Starts the actors as Akka.Hosting does. Akka.Hosting's hosted service is not used, because it would fail the host with
-    /// exit code -1 whenever the member leaves the cluster.
+    /// Starts the actors in the same way as Akka.Hosting. Its hosted service is not used, because that service would terminate
+    /// the host with exit code -1 whenever the member leaves the cluster.
     /// </summary>
     public Task StartAsync() => Start(this.GetRequiredService<AkkaConfigurationBuilder>(), System);
 

@@ -62,7 +62,8 @@ internal sealed class HostedMember(
         // Use the exit code that a standalone process would have.
         Environment.ExitCode = exit == HostExit.Done ? Environment.ExitCode : (int)exit;
 
-        // Stopping a web server during its startup throws and aborts the program, so wait until it has started.
+        // Wait until the host has started, because stopping a web server during its startup throws an exception that aborts the
+        // program.
         WaitHandle.WaitAny(_startedOrStopping);
     }
 
@@ -87,7 +88,7 @@ internal sealed class HostedMember(
         }
         catch (Exception error)
         {
-            // The message about a damaged kit or table includes the fix, and a stack trace would obscure it.
+            // Omit the stack trace for a damaged kit or table: the message includes the fix, and the trace would obscure it.
             End(log, error.Message, error is MalformedInputException ? null : error);
             return HostExit.Failed;
         }

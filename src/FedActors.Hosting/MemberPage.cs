@@ -43,7 +43,9 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
     /// <summary>Serves the report. The seed node refuses this request for a node's certificate.</summary>
     public Task ReportAsync(HttpContext context) => AnswerAsync(context, $"{AdminPaths.PageReport}{context.Request.QueryString}");
 
-    /// <summary>Serves the site's page, its CSV export or its version. A seed node has none of these.</summary>
+    /// <summary>
+    /// Serves the site's page, its CSV export or its version token. These exist only on a node, not on a seed node.
+    /// </summary>
     public async Task ShowSiteAsync(HttpContext context, string path)
     {
         if (await AdmitAsync(context) is null)
@@ -58,7 +60,7 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
         }
         else if (context.Request.Path.Value!.EndsWith('/'))
         {
-            // The page's links are relative.
+            // Redirect to the canonical path, because the page's links are relative.
             context.Response.Redirect($"..{path}{context.Request.QueryString}");
         }
         else

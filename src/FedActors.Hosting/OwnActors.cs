@@ -106,7 +106,7 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
                 + $"actors. Add them with AddAkka; if you need only {nameof(AggregatorProxy)}, call AddAkka(_ => {{ }}).");
         }
 
-        // Poll, because Akka.Hosting's GetAsync never completes if it misses an actor that is registered concurrently.
+        // Poll instead of calling Akka.Hosting's GetAsync, which can hang forever if the actor is registered during the call.
         for (TimeSpan wait = LookMin; ; wait = wait * 2 < LookMax ? wait * 2 : LookMax)
         {
             if (TryGet(key, out IActorRef actor))

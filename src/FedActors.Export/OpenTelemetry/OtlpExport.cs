@@ -24,8 +24,8 @@ internal sealed class OtlpExport : IDisposable
     {
         _trouble = log is null ? null : new CollectorFailureLog(log);
 
-        // Only UseOtlpExporter reads the per-signal environment variables. It exports traces, metrics and logs together, so a
-        // signal is disabled by registering no source for it.
+        // UseOtlpExporter is the only API that reads the per-signal environment variables. It always exports traces, metrics
+        // and logs, so a signal is disabled by registering no source for it.
         _sdk = OpenTelemetrySdk.Create(builder =>
         {
             builder.Services.AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace));

@@ -17,7 +17,7 @@ internal sealed class RoundTrace
     private Activity? _last;
 
     /// <summary>
-    /// Starts the spans for an event. The spans' trace contexts are sent to the nodes with the tasks immediately afterwards.
+    /// Starts the spans for a run event. The caller then sends each task's trace context to its node together with the task.
     /// </summary>
     public void Begin(ExportedRun run, RunEvent happened)
     {
@@ -64,7 +64,8 @@ internal sealed class RoundTrace
     public void End(string trouble) => EndBefore((int.MaxValue, 0), TimeProvider.System.GetUtcNow(), trouble);
 
     /// <summary>
-    /// Returns the trace context for a task's node, or null if there is no listener or the run hides which sites were selected.
+    /// Returns the trace context to send to the node that executes a task, or null if there is no listener or the run hides
+    /// which sites were selected.
     /// </summary>
     public string? ContextOf(TaskKey task) => _tasks.TryGetValue(task, out Activity? activity) ? activity.Id : null;
 

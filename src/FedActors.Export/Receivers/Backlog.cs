@@ -1,8 +1,8 @@
 namespace FedActors.Export.Receivers;
 
 /// <summary>
-/// The items queued for a receiver. When full, the backlog drops rounds that can be re-read from the journal and keeps only the
-/// newest point of each per-site series. Run-level metrics are never lost.
+/// The items queued for an export receiver, such as MLflow. When full, the backlog drops rounds that can be re-read from the
+/// journal, and keeps only the newest point of each per-site series. Run-level metrics are never lost.
 /// </summary>
 internal sealed class Backlog
 {

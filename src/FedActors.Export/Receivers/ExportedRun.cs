@@ -1,6 +1,6 @@
 namespace FedActors.Export.Receivers;
 
-/// <summary>A run that this process leads and exports to receivers.</summary>
+/// <summary>A run that this process leads and whose metrics it exports to receivers such as MLflow or TensorBoard.</summary>
 internal sealed class ExportedRun
 {
     public required FederationOptions Options { get; init; }

@@ -5,7 +5,8 @@ namespace FedActors.Export.Receivers;
 internal readonly record struct Figure(string Name, double Value)
 {
     /// <summary>
-    /// 1 if the value describes the previous round's model, which sites evaluate at the start of a round; otherwise 0.
+    /// 1 if the value describes the previous round's model, which sites evaluate at the start of a round; 0 if it describes
+    /// this round.
     /// </summary>
     public int RoundsBack { get; init; }
 }

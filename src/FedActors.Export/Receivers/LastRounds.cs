@@ -1,14 +1,16 @@
 namespace FedActors.Export.Receivers;
 
-/// <summary>Tracks, for each metric, the last round that a receiver has stored, so that a series never goes backwards.</summary>
+/// <summary>
+/// Tracks, for each metric, the last round that a receiver has stored, so that the round numbers of a series never decrease.
+/// </summary>
 internal sealed class LastRounds
 {
     private readonly Dictionary<string, int> _last = [];
 
     /// <summary>The last round that is known to be complete, or 0. The next round may lack some metrics.</summary>
     /// <remarks>
-    /// The value is derived from a metric that every record has. Per-site and final-model metrics are unsuitable, because they
-    /// may be ahead of rounds that have not yet been read from the journal.
+    /// The value is derived from the update count, which every round's record has. Per-site and final-model metrics are
+    /// unsuitable, because they may be written before earlier rounds have been read from the journal.
     /// </remarks>
     public int Whole => Math.Max(0, _last.GetValueOrDefault(RoundFigures.Updates) - 1);
 

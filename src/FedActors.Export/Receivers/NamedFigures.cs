@@ -13,8 +13,9 @@ internal static class NamedFigures
         (metrics ?? []).Select(metric => new Figure(NameOf(metric.Key), metric.Value));
 
     /// <summary>
-    /// MLflow and OpenTelemetry allow few characters, and MLflow's file store treats a slash as a folder. A slash becomes a
-    /// dot. A name with any other disallowed character gets a hash suffix, so that names stay distinct.
+    /// Returns the exported name of a metric. MLflow and OpenTelemetry allow only a few special characters, and MLflow's file
+    /// store treats a slash as a path separator, so a slash becomes a dot. A name with any other disallowed character gets a
+    /// hash suffix, so that names stay distinct.
     /// </summary>
     public static string NameOf(string label)
     {

@@ -1,6 +1,6 @@
 namespace FedActors.Export.Receivers;
 
-/// <summary>An item of run data for a receiver.</summary>
+/// <summary>An item of run data, such as a round's metrics, that is delivered to an export receiver.</summary>
 internal abstract record News(ExportedRun Run)
 {
     /// <summary>The metrics of one round, for the whole run or for one site.</summary>

@@ -10,7 +10,7 @@ internal sealed class ReceiverQueue : IDisposable
     private const int FiguresMax = 1000, ReadMax = 125;
     private const string Missing = "The run's last metrics were not exported";
 
-    // Items are batched, because a large batch costs a receiver little more than one item. The first batch goes out sooner,
+    // The batching delays. A large batch costs a receiver little more than a single item. The first batch is sent sooner,
     // because the user is waiting to see it.
     private static readonly TimeSpan FirstTogether = TimeSpan.FromSeconds(1), Together = TimeSpan.FromSeconds(5), RetryMin = TimeSpan.FromSeconds(1), RetryMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan FiguresEndMax = TimeSpan.FromMinutes(5);

@@ -1,6 +1,6 @@
 namespace FedActors.Export.Receivers;
 
-/// <summary>Measures how long sites take for their tasks, from a run's events. Not thread-safe.</summary>
+/// <summary>Measures the duration of each site's tasks from a run's events. Not thread-safe.</summary>
 internal sealed class TaskClock
 {
     private const int AskedMax = 1 << 17;
@@ -29,7 +29,7 @@ internal sealed class TaskClock
     {
         if (_asked.Count > AskedMax)
         {
-            // Discard entries left by attempts that were abandoned without an event.
+            // Discard the start times of tasks whose attempt was abandoned without an event.
             _asked.Clear();
         }
 

@@ -20,9 +20,9 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
     public static IReadOnlyList<string> Paths { get; } = [Path, CsvPath, VersionPath];
 
     /// <summary>
-    /// Returns the content security policy for content from a seed node. Such content shares this page's origin, so it must not
-    /// be able to open the page in a window, frame or worker, or to submit a form. <see cref="IsFromScript"/> prevents such
-    /// content from fetching the page.
+    /// Returns the content security policy for content served by a seed node. That content has the same origin as the site's
+    /// page, so the policy prevents it from opening the site's page in a window, frame or worker, and from submitting forms.
+    /// <see cref="IsFromScript"/> prevents it from fetching the site's page.
     /// </summary>
     public static string Confine(string? policy) =>
         "sandbox allow-scripts allow-same-origin; frame-src 'none'; worker-src 'none'; object-src 'none'"
@@ -56,7 +56,9 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         };
     });
 
-    /// <summary>Handles a submitted form. The decision applies to the request digest that the form was rendered with.</summary>
+    /// <summary>
+    /// Handles a submitted decision form. The decision applies only to the request whose digest was embedded in the form.
+    /// </summary>
     public Task PostAsync(HttpContext context) => AnswerAsync(context, isOpenToScripts: false, async () =>
     {
         IFormCollection form = context.Request.HasFormContentType ? await context.Request.ReadFormAsync(context.RequestAborted)
@@ -79,7 +81,10 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         }
     });
 
-    /// <summary>Browsers mark navigation requests with these headers, and scripts cannot set them.</summary>
+    /// <summary>
+    /// Whether a request comes from a script instead of a navigation. Browsers set the Sec-Fetch headers, and scripts cannot
+    /// forge them.
+    /// </summary>
     private static bool IsFromScript(HttpRequest request) =>
         request.Headers.ContainsKey("Sec-Fetch-Site") && request.Headers["Sec-Fetch-Mode"] != "navigate";
 

@@ -87,7 +87,7 @@ internal static class SitePageAssets
         $"default-src 'none'; script-src {HashOf(Script)}; style-src {HashOf(Style)}; connect-src 'self'; "
         + "img-src data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
-    /// <summary>Browsers normalise line endings before hashing.</summary>
+    /// <summary>Normalise line endings before hashing, as browsers do.</summary>
     private static string HashOf(string text) =>
         $"'sha256-{Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n"))))}'";
 }

@@ -20,7 +20,10 @@ internal sealed record SitePageView(
     /// <summary>The anti-forgery token that forms send back; null for a read-only page.</summary>
     public string? Token { get; init; }
 
-    /// <summary>A value that changes with the requests and decisions. The script polls it to detect a stale page.</summary>
+    /// <summary>
+    /// A value that changes whenever the requests or decisions change. The page's script polls it to detect that the page is
+    /// stale.
+    /// </summary>
     public required string Version { get; init; }
 
     /// <summary>The number of entries that the "Show more" link requests, or null for no link.</summary>

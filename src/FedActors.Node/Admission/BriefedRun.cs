@@ -1,8 +1,8 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Maps a <c>RunBrief</c> from the seed node to the run that it belongs to. The steps that sum columns and scores have their
-/// own run names.
+/// Determines the run that a seed node's step announcement (<c>RunBrief</c>) belongs to. This is necessary because the steps
+/// that sum column statistics and test scores have their own run names.
 /// </summary>
 internal static class BriefedRun
 {

@@ -21,7 +21,7 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
     {
         if (_present is not null && _present.Run != run)
         {
-            // Release this run's place under the run limit, so that waiting concurrent runs start before the next queued run.
+            // Release this run's slot in node.runs-max, so that waiting concurrent runs start before the next queued run.
             site.Limit.Leave(lane);
         }
 

@@ -21,14 +21,14 @@ internal sealed class RunData : IDisposable
     public IReadOnlyList<long>? PicturesByClass { get; private init; }
 
     /// <summary>
-    /// Whether the node reads its data using the run's schema. Data that are partitioned across nodes need no schema, because
-    /// all nodes read them identically.
+    /// Whether the node reads its data using the run's schema. A data set that is partitioned across nodes needs no schema,
+    /// because all nodes read it in the same way.
     /// </summary>
     public static bool FollowsSchema(NodeOptions options) => options is { Centre: null, Federation.Data: { Centres: 1 } data }
         && (data.IsTable || data.Source == DataSource.Pictures);
 
     /// <summary>
-    /// Whether runs select the node's data or determine how they are read, so that nothing can be prepared in advance.
+    /// Whether each run selects the node's data or determines how they are read. If so, the data cannot be prepared in advance.
     /// </summary>
     public static bool DependsOnRun(NodeOptions node, bool hasTrainer) =>
         node.DataSets.Count > 0 || (!hasTrainer && FollowsSchema(node));
@@ -60,7 +60,7 @@ internal sealed class RunData : IDisposable
         };
     }
 
-    /// <summary>Restricts the data to the rows with these fingerprints.</summary>
+    /// <summary>Restricts the data to the rows that have the given fingerprints (row hashes).</summary>
     public void Keep(ulong[] fingerprints)
     {
         Study = Study?.Only(fingerprints);
@@ -95,8 +95,8 @@ internal sealed class RunData : IDisposable
     }
 
     /// <summary>
-    /// Rejects a row or column selection, which works only on the site's own table. A node that shares the run file has already
-    /// applied the same selection.
+    /// Rejects a request that selects rows or columns, because selection works only on a site's own table. The request is
+    /// accepted if the node's configuration already makes the same selection.
     /// </summary>
     private static void RequireNoChoice(DataOptions data, DataRequest request)
     {

@@ -8,7 +8,9 @@ internal sealed class SiteLedgers(ILogger log)
 {
     private readonly Dictionary<(Type Kind, string State), object> _opened = [];
 
-    /// <summary>Returns the record of rounds per day, unmasked sums and client-level privacy spending.</summary>
+    /// <summary>
+    /// Returns the site's persistent record of rounds per day, unmasked sums and client-level privacy spending.
+    /// </summary>
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public SiteMemory Memory(NodeOptions options) => Open(options, () => FileSiteMemory.Open(
         options.State, Today, trouble => log.Event(LogLevel.Warning, "memory", trouble), options.Rules.Policy));

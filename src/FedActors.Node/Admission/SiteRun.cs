@@ -16,7 +16,8 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     public string DataSet => description?.Data.Set ?? SiteRequest.DefaultDataSet;
 
     /// <summary>
-    /// The node's options restricted to the selected rows. For images, only the run's test share and split are applied.
+    /// The node's options, adjusted to the rows that the run selects. For images, only the run's test share and split method
+    /// are applied.
     /// </summary>
     public NodeOptions Options => options with
     {
@@ -33,7 +34,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
         },
     };
 
-    /// <summary>Whether a script trains on data that the node does not describe.</summary>
+    /// <summary>Whether a script loads its own data, so that the node cannot describe the data.</summary>
     public bool HasOwnData => options.Federation.Model.IsOfScript && Data is { IsDescribed: false };
 
     public DataSetRules Rules => options.Rules;
@@ -57,7 +58,10 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// </summary>
     public bool IsReady { get; init; }
 
-    /// <summary>The rows that the run may use; null if the site does not guard against differencing between runs.</summary>
+    /// <summary>
+    /// The run's claim on the rows that it may use. Null if the site does not guard against differencing attacks, which compare
+    /// the results of runs on similar rows.
+    /// </summary>
     public RowHistory.RowClaim? Claim { get; init; }
 
     /// <summary>Whether the site accepts the run. This can change at any time, because an approval can be withdrawn.</summary>
@@ -91,7 +95,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
 }
 
 /// <summary>The reason why a site declines a run.</summary>
-/// <param name="ForOperator">A clause for the seed node. It discloses nothing about the site's rows.</param>
+/// <param name="ForOperator">A clause that is sent to the seed node. It discloses nothing about the site's rows.</param>
 /// <param name="ForSite">A sentence for the site's own logs, with the fix.</param>
 internal sealed record RunRefusal(string ForOperator, string ForSite)
 {

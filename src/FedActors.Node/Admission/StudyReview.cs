@@ -32,7 +32,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         }
         catch (Exception error)
         {
-            // A user's method may throw anything.
+            // Catch all exceptions, because a user-defined analysis method may throw any type.
             string problem = error.Message.TrimEnd('.');
             return new RunRefusal(
                 $"its version of the method rejects the settings{(error is AnalysisException ? $": {problem}" : "")}",
@@ -61,7 +61,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         return new RunData { Study = new SiteStudy(table, entry) };
     }
 
-    /// <summary>Adds the site-specific details of the analyses to a request.</summary>
+    /// <summary>Completes an approval request with the site-specific details of its analyses.</summary>
     /// <param name="hasRows">False if the row filter failed and the study's rows were read unfiltered.</param>
     public SiteRequest Complete(SiteRequest request, SiteStudy study, StudyHistory history, bool hasRows)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// Logs the histograms of boosted trees in blocks, because a run sends thousands. One log entry announces a block before its
-/// first answer is sent, and another entry gives the block's totals afterwards. Thread-safe.
+/// Logs the histogram answers of a boosted-tree run in blocks, because a run sends thousands of them. One log entry announces a
+/// block before its first answer is sent, and another gives the block's totals afterwards. Thread-safe.
 /// </summary>
 internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
 {

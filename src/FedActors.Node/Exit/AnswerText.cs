@@ -5,7 +5,8 @@ namespace FedActors.Node.Exit;
 /// <summary>Formats a site's answer to a query for the site's log.</summary>
 internal static class AnswerText
 {
-    // Large matrices, histograms and the hundreds of validation fields are abbreviated. The logged digest covers all values.
+    // Limits on the values and fields in a log entry. Large matrices, histograms and validation results are abbreviated, but
+    // the logged digest covers all values.
     private const int ValuesMax = 32, FieldsMax = 24;
 
     public static JsonObject Of(SumLayout layout, long[] answer)

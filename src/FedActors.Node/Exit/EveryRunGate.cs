@@ -1,10 +1,10 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// The session gate of a node that needs no schema. The node connects immediately and reviews whichever run the seed node names
-/// in its welcome message.
+/// Decides whether a session may start, for a node that needs no schema. The node connects immediately and reviews whichever
+/// run the seed node names in its welcome message.
 /// </summary>
-/// <param name="rereads">Whether the gate closes when the next run starts, so that the node reads its data again.</param>
+/// <param name="rereads">Whether to close the gate when the next run starts, which makes the node read its data again.</param>
 /// <param name="ended">Called if a run ends while the site is not taking part in it.</param>
 /// <param name="started">
 /// The model options with which the script was started; null if the node does not train with a script.

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// The part of the <see cref="SiteExit"/> between a client and its session. It validates each task against the run that the
-/// site accepted, filters each outgoing message, and logs tasks and messages.
+/// The per-session part of <see cref="SiteExit"/>, placed between the client actor and its connection. It validates each task
+/// against the run that the site accepted, filters each outgoing message, and logs tasks and messages.
 /// </summary>
 internal sealed class ExitSession(
     NodeLink link, RunGate gate, MetricsPolicy metrics, SumRelease? sum, SiteExit exit, TimeProvider time)
@@ -120,8 +120,8 @@ internal sealed class ExitSession(
     }
 
     /// <summary>
-    /// Describes how a task deviates from the accepted run, or returns null if it does not. The run description is binding if
-    /// it has analyses or was approved manually. The policy checks every task separately.
+    /// Describes how a task deviates from the accepted run, or returns null if it does not. Tasks must match the run
+    /// description only if the run has analyses or was approved manually. The site's policy checks every task separately.
     /// </summary>
     private string? Violation(SiteRun part, ClientMessage.TrainTask task) =>
         exit.IsConcurrent && link.Terms is { } session && task.Terms is { } terms && terms.RunId != session.RunId
@@ -185,7 +185,7 @@ internal sealed class ExitSession(
     }
 
     /// <param name="update">
-    /// The update, or null if the message only offers an update whose body was already sent or is being kept at the site.
+    /// The update, or null if the message has no body because the body was already sent or stays at the site.
     /// </param>
     private bool Record(SiteRun part, TaskKey key, UpdateNote note, LocalUpdate.Ready? update)
     {

@@ -18,8 +18,8 @@ internal static class ExportedLines
     private const string ExportTrouble = "export-trouble";
 
     /// <summary>
-    /// Returns a log for exporters. It receives the node's filtered lines and forwards the exporters' own failures to the
-    /// node's log.
+    /// Returns a log for telemetry exporters. It receives the node's filtered lines, and forwards the exporters' own failures
+    /// to the node's log.
     /// </summary>
     public static HostLog Of(HostLog log)
     {

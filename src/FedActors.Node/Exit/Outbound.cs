@@ -23,8 +23,8 @@ internal static partial class Outbound
     };
 
     /// <summary>
-    /// Filters an update's metadata. The client has already bounded the values and added noise under the same policy, because
-    /// its receipt signs those values.
+    /// Filters an update's metadata. The client has already bounded the values and added noise according to the same policy,
+    /// because the signed receipt must cover the values as sent.
     /// </summary>
     public static UpdateNote Of(UpdateNote note, MetricsPolicy metrics) => new(
         note.Body,
@@ -59,8 +59,8 @@ internal static partial class Outbound
     }
 
     /// <summary>
-    /// Removes exception text from a reason. Exceptions from outside the trainer, such as a user's strategy, can also quote a
-    /// row.
+    /// Removes exception text from a failure reason, because any exception, such as one from a user's strategy, can quote a
+    /// data row.
     /// </summary>
     private static string WithoutException(string reason) =>
         Exception().Match(reason) is { Success: true } found

@@ -1,7 +1,8 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// Logs why a query was not answered. Refusal messages are sent, but exception messages are not, because they can quote a row.
+/// Wraps a query answerer and logs its failures locally. Refusal messages are sent to the seed node, but exception messages are
+/// not, because they can quote a data row.
 /// </summary>
 internal sealed class QuietAnswerer(IQueryAnswerer answerer, ILogger log) : IQueryAnswerer
 {

@@ -29,7 +29,7 @@ internal sealed class QuietTrainer(ITrainer trainer, ILogger log, bool tellsReas
     {
         log.Event(LogLevel.Warning, "trainer-trouble", reason, ("reason", reason));
 
-        // Divergence is still reported, because only the run's operator can fix it.
+        // Divergence is reported explicitly, because only the run's operator can fix it.
         string what = $"Training of {task.Client} in round {task.Round}";
         return new TrainingOutcome.Failed(reason.StartsWith($"{what} diverged", StringComparison.Ordinal)
             ? $"{what} diverged. Lower the learning rate ({task.Local.LearningRate} now); the node's own log has the details."

@@ -36,27 +36,31 @@ internal sealed class SiteExit(
     public bool IsConcurrent => lane.Length > 0;
 
     /// <summary>
-    /// A value that changes when the leader has been unreachable or replaced. The leader may then be running another release.
+    /// A value that changes whenever the leader has been unreachable or was replaced. After such a change, the leader may be
+    /// running a different release.
     /// </summary>
     public (int Misses, Uri? Leader) SeedsSeen => (transport.Contact.Misses, _seeds.Leader);
 
     /// <summary>Requests the list of concurrent runs.</summary>
     /// <param name="known">
-    /// The version of the last response, or -1 if there was none. Given a version, the seed node waits briefly for a change.
+    /// The list version from the last response, or -1 if there was none. If a version is given, the seed node waits briefly for
+    /// the list to change.
     /// </param>
     /// <exception cref="NoSeedException">No seed node responded.</exception>
     /// <exception cref="ProblemException">A seed node refused the request.</exception>
     public Task<ConcurrentRunList> ConcurrentRunsAsync(int known, CancellationToken cancellation) =>
         _seeds.ConcurrentRunsAsync(known, cancellation);
 
-    /// <summary>Requests the current <c>RunBrief</c> from the leader. Returns null if no seed node responds.</summary>
+    /// <summary>
+    /// Requests the current step of the run (<c>RunBrief</c>) from the leader. Returns null if no seed node responds.
+    /// </summary>
     /// <param name="known">The version of the last response; -1 for none.</param>
     /// <exception cref="ProblemException">
     /// The seed nodes refuse this node, or their release does not support <c>RunBrief</c> requests.
     /// </exception>
     public Task<RunBrief?> AskAsync(int known, CancellationToken cancellation) => BriefAsync(null, known, cancellation);
 
-    /// <summary>Sends the site's decision on a run that it has not joined yet, and returns the next <c>RunBrief</c>.</summary>
+    /// <summary>Sends the site's decision on a run that it has not joined yet, and returns the run's next step.</summary>
     public Task<RunBrief?> TellAsync(SiteDecision decision, SiteRun? part, CancellationToken cancellation)
     {
         var told = new SiteDecision { Decision = decision.Decision, Run = part?.Description?.Run, Flaw = decision.Flaw };
@@ -70,8 +74,7 @@ internal sealed class SiteExit(
     }
 
     /// <summary>
-    /// Sends the site's columns, categories and classes, or a notice that the site withholds them. Returns the next
-    /// <c>RunBrief</c>.
+    /// Sends the site's columns, categories and classes, or a notice that the site withholds them. Returns the run's next step.
     /// </summary>
     /// <param name="withSums">False if the site has declined to contribute column statistics to this run.</param>
     public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation)
@@ -155,8 +158,8 @@ internal sealed class SiteExit(
     }
 
     /// <summary>
-    /// Reports that the site has evaluated the run's model and whether it has scores to sum. The scores themselves are not
-    /// sent.
+    /// Reports that the site has evaluated the run's model, and whether it has scores to contribute to the sum. The scores
+    /// themselves are not sent.
     /// </summary>
     public Task<RunBrief?> ReportEvaluatedAsync(SiteRun? part, SiteScores? scores, CancellationToken cancellation)
     {

@@ -11,7 +11,10 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     private readonly SiteStudy _study = part.Data!.Study!;
     private AnsweredStudy? _admitted;
 
-    /// <summary>The place of this site's region in the study; null if the site takes part directly.</summary>
+    /// <summary>
+    /// The position of this site's region within the parent study; null if the site takes part directly instead of through a
+    /// region.
+    /// </summary>
     public RegionPlacement? Region { get; init; }
 
     /// <summary>The sites whose answers are summed with this site's, in its region and in the parent run.</summary>
@@ -22,8 +25,8 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     private bool MayChangeSites => part.Approval is not null || part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
 
     /// <summary>
-    /// The approved terms for the client. The client counts the signed cohorts for each query subject, which protects the site
-    /// even if the seed node misreports the participating sites.
+    /// The terms under which the client may answer queries. The client also counts the signed cohorts for each query subject,
+    /// which protects the site even if the seed node misreports the participating sites.
     /// </summary>
     public QuerySite Approved => new(Entry.IsMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(
         string.Join('\n', [Entry.Rows, .. Entry.Columns, .. MayChangeSites ? sites : []]))));

@@ -5,7 +5,7 @@ internal sealed class TestRowGuard(IEvaluator tests, int cellMin) : IEvaluator
 {
     private readonly MetricsPolicy _policy = new() { CellMin = cellMin };
 
-    /// <summary>Called with the reason why a script's metrics are withheld; null if the evaluator is not a script.</summary>
+    /// <summary>Called with the reason if a script's metrics are withheld. Null if the evaluator is not a script.</summary>
     public Action<string>? Withheld { get; init; }
 
     public Evaluation Evaluate(ReadOnlyMemory<float> model)

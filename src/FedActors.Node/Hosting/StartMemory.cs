@@ -6,7 +6,8 @@ namespace FedActors.Node.Hosting;
 /// </summary>
 internal static partial class StartMemory
 {
-    // A heap above this size consists mostly of the site's data, so a compacting collection would be expensive and free little.
+    // The heap size above which the collection is skipped. A larger heap consists mostly of the site's data, so compacting it
+    // would be expensive and free little memory.
     private const int HeapBytesMax = 1 << 26;
 
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(15);
@@ -26,7 +27,7 @@ internal static partial class StartMemory
         }
         catch (Exception error) when (error is EntryPointNotFoundException or DllNotFoundException)
         {
-            // Only glibc has malloc_trim, and only glibc retains freed memory.
+            // Ignore the error: only glibc has malloc_trim, and other C libraries do not retain freed memory.
         }
     }
 

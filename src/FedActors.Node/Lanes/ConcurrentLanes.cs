@@ -4,7 +4,8 @@ namespace FedActors.Node.Lanes;
 /// <param name="queue">The context of the run queue, which supplies the node's shared state.</param>
 internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
 {
-    // Declined and waiting runs also need a thread, so this limit is higher than node.runs-max.
+    // The maximum number of concurrent runs that the node follows. It exceeds node.runs-max, because declined and waiting runs
+    // also need a thread.
     public const int LanesMax = 512;
 
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(250), AskAgainMax = TimeSpan.FromSeconds(2);
@@ -15,8 +16,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     private Task _watching = Task.CompletedTask;
     private volatile bool _hasFoundRuns;
 
-    // Seed nodes of earlier releases log every unknown request, so they are polled again only after the leader changes or
-    // becomes reachable again.
+    // Set if the seed nodes are too old to list concurrent runs. They log every unknown request, so polling resumes only after
+    // the leader changes or becomes reachable again.
     private (int Misses, Uri? Leader)? _olderSeeds;
 
     /// <summary>Whether this process has ever followed a concurrent run.</summary>
@@ -77,7 +78,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
                 continue;
             }
 
-            // If the run limit does not allow all runs, give the queued run priority, as it has on nodes that started earlier.
+            // If node.runs-max does not allow all runs, pause so that the queued run is admitted first, as it was on nodes that
+            // started earlier.
             await PauseAsync(isFirst && list.Runs.Count >= queue.Options.RunsMax ? QueueHeadStart : TimeSpan.Zero);
             Start(list.Runs);
             if (isFirst)

@@ -47,7 +47,7 @@ internal static class FoldStep
                     ("run", part.Run));
         }
 
-        // A run with secure aggregation guarantees that no per-site statistics are disclosed.
+        // If the run uses secure aggregation, no per-site statistics may be disclosed.
         var site = new SiteData(0, new Dictionary<string, double[]>())
         {
             CellMin = rules.CellMin, IsMasked = isMasked,

@@ -22,10 +22,10 @@ internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
     private const string Masked =
         "aggregation { encryption = secagg-plus, dropout-rate = 0.2, corruption-rate = 0 }, training.clip-norm = 1";
 
-    // Larger tables are skipped, because reading them takes longer than the JIT compilation that is saved.
+    // Limits on the warm-up. Larger tables are skipped, because reading them would take longer than the warm-up saves.
     private const int RowsMax = 10_000, QueriesMax = 4;
 
-    // The warm-up starts after this delay. It gains nothing if the last site arrives sooner.
+    // The delay before the warm-up starts. A warm-up gains nothing if the last site connects within this time.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(300), DialMax = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _ending = new();
@@ -67,7 +67,10 @@ internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
         }
     }
 
-    /// <summary>Opens a session that the seed node refuses, because the sites have not yet agreed on a schema.</summary>
+    /// <summary>
+    /// Opens a session to warm up the connection code. The seed node refuses the session, because the sites have not yet agreed
+    /// on a schema.
+    /// </summary>
     private void Dial()
     {
         using var silent = new HostLog(new LogOptions { Level = LogVerbosity.Error }, TextWriter.Null, TimeProvider.System);

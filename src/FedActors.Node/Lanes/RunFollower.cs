@@ -13,8 +13,8 @@ internal sealed class RunFollower(
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10),
         MisfitPatience = TimeSpan.FromSeconds(3);
 
-    // If reading its data takes longer than this, a site notifies the seed node. Otherwise, a run with enough other sites would
-    // start without the site.
+    // If reading the data takes longer than this, the site notifies the seed node. Otherwise, a run that has enough other sites
+    // would start without this site.
     private static readonly TimeSpan ReadQuietly = TimeSpan.FromMilliseconds(40);
 
     private readonly SiteExit _exit = node.Exit;
@@ -59,8 +59,7 @@ internal sealed class RunFollower(
     }
 
     /// <summary>
-    /// Executes the step that a <c>RunBrief</c> describes and returns the next <c>RunBrief</c>, or null if no seed node
-    /// responds.
+    /// Executes the announced step of the run, and returns the next announcement, or null if no seed node responds.
     /// </summary>
     private RunBrief? Follow(RunBrief brief)
     {
@@ -83,7 +82,8 @@ internal sealed class RunFollower(
         SiteRun part = Consider(brief);
         if (Objection(part) is { } objection)
         {
-            // Seed nodes of earlier releases would misread a decision as a table description.
+            // Send the decision only if the run has a description. Seed nodes of earlier releases send none, and would misread
+            // a decision as a table description.
             (_described, _hasDeclined) = (null, part.Description is not null);
             RunBrief? next = _hasDeclined ? Await(token => _exit.TellAsync(objection, part, token)) : Next(brief);
             _stop.Wait(next?.Version == brief.Version ? AskAgain : TimeSpan.Zero);
@@ -129,7 +129,7 @@ internal sealed class RunFollower(
         {
             if (TimeProvider.System.GetElapsedTime(at) >= TryAgain)
             {
-                // The file may have been corrected.
+                // Read the data again, because the data file may have been corrected.
                 admission.ForgetData();
             }
 
@@ -301,8 +301,8 @@ internal sealed class RunFollower(
     }
 
     /// <summary>
-    /// Handles data that do not fit a run. The node exits if no run can match its configuration. It waits for the next run if
-    /// it has already taken part in a run or if this run selected the data.
+    /// Handles data that are incompatible with a run. The node exits if no run can match its configuration. It waits for the
+    /// next run if it has already taken part in a run, or if the data were selected by this run.
     /// </summary>
     private void Misfit(RunBrief brief, SiteRun part, MalformedInputException error)
     {
@@ -331,7 +331,7 @@ internal sealed class RunFollower(
         _exit.Warn("passed-over", $"run {part.Run} is skipped: {error.Message}");
     }
 
-    /// <summary>Long-polls for a <c>RunBrief</c> that differs from the given one.</summary>
+    /// <summary>Long-polls for a step announcement (<c>RunBrief</c>) that differs from the given one.</summary>
     private RunBrief? Next(RunBrief brief) => _end is null ? Await(token => _exit.AskAsync(brief.Version, token)) : null;
 
     /// <summary>

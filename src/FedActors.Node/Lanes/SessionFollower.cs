@@ -20,7 +20,8 @@ internal static class SessionFollower
                 return exit;
             }
 
-            // If the gate is still open, the seed nodes are requesting the masked sum of test scores.
+            // Switch to RunFollower if the script must restart or if the gate is still open. An open gate means that the seed
+            // nodes are requesting the masked sum of test scores.
             if (gate.NeedsOtherScript || (hasScript && !gate.Closed.IsCompleted))
             {
                 // From now on the script is started only after the site has accepted a run.

@@ -10,15 +10,18 @@ internal sealed record HostedRun(string? Name)
     /// <summary>The approved terms of a computation and the answerer for its queries; null if the run has no queries.</summary>
     public (QuerySite Approved, IQueryAnswerer Answerer)? Queries { get; init; }
 
-    /// <summary>Completes when the run is over. Set it if another component can detect the end first.</summary>
+    /// <summary>
+    /// Completes when the run is over. Set this property if another component can detect the end of the run before the session
+    /// does.
+    /// </summary>
     public Task? Over { get; init; }
 
     /// <summary>Notifies the seed nodes that this site has evaluated the run's model.</summary>
     public Func<Task>? ReportEvaluated { get; init; }
 
     /// <summary>
-    /// Whether a host without a run name ends when the seed nodes request the masked sum of test scores, so that the node can
-    /// join that sum.
+    /// Whether a <c>NodeHost</c> without a run name stops when the seed nodes request the masked sum of test scores, so that
+    /// the node can contribute to that sum.
     /// </summary>
     public bool EndsForScores { get; init; }
 

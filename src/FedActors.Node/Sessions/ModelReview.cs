@@ -1,15 +1,17 @@
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// Evaluates a run's models at this site in the background: periodically the model of the latest task, and the exported model
-/// when the run ends. Rounds never wait for it. Results are reported to the seed nodes as far as the site's policy allows.
+/// Evaluates a run's models at this site in the background. It periodically evaluates the model of the latest task, and
+/// evaluates the exported model when the run ends. Rounds never wait for an evaluation. Results are reported to the seed nodes
+/// as far as the site's policy allows.
 /// </summary>
 internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger log, TimeProvider time) : IDisposable
 {
     // Pause for nine times the duration of the evaluation, so that evaluation uses at most a tenth of the time.
     private const int PauseOverWork = 9;
 
-    // The pause doubles each time, because a run's early models improve fastest and are watched most closely.
+    // The pause between evaluations doubles each time, because models improve fastest, and users watch most closely, early in a
+    // run.
     private static readonly TimeSpan PauseFirst = TimeSpan.FromSeconds(2), PauseLast = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
@@ -78,7 +80,8 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         }
         catch (Exception error)
         {
-            // The seed nodes may exit when the run ends. The previous model is usually still cached on this node.
+            // The seed nodes may exit as soon as the run ends. Fall back to the previous model, which is usually still cached
+            // on this node.
             LogFailure(run,
                 $"its last model could not be downloaded: {error.Message.TrimEnd('.')}. An earlier model is evaluated "
                 + "instead", error);
