@@ -34,8 +34,8 @@ internal static class NodeClient
     }
 
     /// <summary>
-    /// Returns the certificate trust for secure aggregation, or null if the kit cannot sign. Without it, the node declines
-    /// tasks with secure aggregation but accepts all others.
+    /// Returns the credentials that secure aggregation uses to sign and verify messages, or null if the kit cannot sign.
+    /// Without them, the node declines tasks with secure aggregation but accepts all others.
     /// </summary>
     private static CertificateTrust? TrustOf(NodeContext node)
     {

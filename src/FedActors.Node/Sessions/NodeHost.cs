@@ -12,7 +12,8 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly RunGate _gate;
     private readonly HostedRun _run;
 
-    // The first three fields are null if the step answers queries. The last field is null if the step trains a model.
+    // Of the following fields, the first three are null if the step answers queries, and the last is null if the step trains a
+    // model.
     private readonly RunTraining? _training;
     private readonly ModelReview? _review;
     private readonly FileFinishedUpdates? _finished;
@@ -79,7 +80,7 @@ internal sealed class NodeHost : IAsyncDisposable
             return RunOnce(node, fit is DrawnFit ? task! with { Shape = fit.Wanted.Result } : node.TaskFor(fitted), gate, run);
         }
 
-        // The finished update is no longer needed: this run is over, and the next run has different tasks.
+        // Delete the stored update: this run is over, and the next run has different tasks.
         host._finished?.Drop();
         return (null, host._review?.Scores);
     }
@@ -172,7 +173,7 @@ internal sealed class NodeHost : IAsyncDisposable
                 _ = EndRunAsync(ended.Detail, exits);
                 break;
             case LinkEvent.Refused { Refusal.Reason: Reasons.ScoresFirst } when isOfOneRun || _run.EndsForScores:
-                // The seed node requests the site's test scores next.
+                // End this step after the evaluation, because the seed node requests the site's test scores next.
                 _ = EndReviewAsync().ContinueWith(_ => _stepEnded.TrySetResult(), TaskScheduler.Default);
                 break;
             case LinkEvent.Refused { Refusal.Reason: Reasons.ColumnsFirst } when isOfOneRun:

@@ -3,8 +3,8 @@ namespace FedActors.Node.Sessions;
 /// <summary>Logs a node's activity: one line per task, and connection changes.</summary>
 /// <param name="trainer">Null if the node answers queries.</param>
 /// <param name="omitsEnd">
-/// Whether to omit the end of the run from the log, because this is only a preparatory step or the end of a concurrent run is
-/// logged elsewhere.
+/// Whether to omit the end of the run from the log. Set for preparatory steps, and for concurrent runs, whose end is logged
+/// elsewhere.
 /// </param>
 internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider time, bool omitsEnd)
 {
@@ -74,7 +74,8 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
             _ => $"not counted: {ended.Detail}",
         };
 
-        // A maximum weight of 1 means that all sites are weighted equally by design, as with differential privacy.
+        // Do not warn if the maximum weight is 1: all sites are then deliberately weighted equally, as with differential
+        // privacy.
         if (!_hasLoggedCap && _weightMax > 1 && trainer?.Last?.Examples > _weightMax)
         {
             _hasLoggedCap = true;

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace FedActors.Node.Training;
 
 /// <summary>
-/// A trainer that records the result of its last training task for the log. It logs every task at debug level, which exposes
-/// accidental repeats.
+/// A trainer that records the result of its last training task for the log. It also logs every task at debug level, so that
+/// accidentally repeated training can be detected.
 /// </summary>
 /// <param name="metrics">The metrics that may be sent to a telemetry collector.</param>
 internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider time, MetricsPolicy metrics) : ITrainer

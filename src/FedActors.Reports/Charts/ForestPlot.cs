@@ -3,8 +3,8 @@ namespace FedActors.Reports.Charts;
 /// <summary>A forest plot drawn as one SVG strip for each table row, so that labels and numbers remain HTML text.</summary>
 internal sealed class ForestPlot
 {
-    // Limits on the axis range, so that one wide interval does not squeeze the others into points. Clipped intervals end in an
-    // arrow.
+    // Limits on the axis range, so that one wide confidence interval does not shrink the others to points. Clipped intervals
+    // end in an arrow.
     private const double RatioMax = 1000, BeyondEstimatesMax = 5;
     private const int TicksMax = 6;
 

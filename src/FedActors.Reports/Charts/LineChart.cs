@@ -5,7 +5,8 @@ internal sealed record LineChart
 {
     private const double Width = 560, Height = 260, Left = 58, Right = 22, Top = 14, Bottom = 40;
 
-    // Longer series are downsampled to the minimum and maximum of each segment. The limit is about the chart's width in pixels.
+    // The maximum number of points, about the chart's width in pixels. Longer series are downsampled to the minimum and maximum
+    // of each segment.
     private const int PointsMax = 1000;
 
     public required string Title { get; init; }

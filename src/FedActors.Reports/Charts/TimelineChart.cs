@@ -1,8 +1,8 @@
 namespace FedActors.Reports.Charts;
 
 /// <summary>
-/// A timeline with one panel per attempt and one bar per selected site, shortest first. A bar extends from the sending of the
-/// task to its outcome. If there are too many attempts or sites, an evenly spaced sample is drawn.
+/// A timeline with one panel per attempt and one bar per selected site, shortest first. Each bar spans the time from sending a
+/// task until its outcome. If there are too many attempts or sites, an evenly spaced sample is drawn.
 /// </summary>
 internal static class TimelineChart
 {

@@ -17,10 +17,10 @@ internal sealed record ReportContents
     /// <summary>The committed rounds in order.</summary>
     public required IReadOnlyList<ReportedRound> Rows { get; init; }
 
-    /// <summary>One bar for each task that was sent to a site.</summary>
+    /// <summary>One timeline bar for each task that was sent to a site.</summary>
     public required IReadOnlyList<TimelineBar> Bars { get; init; }
 
-    /// <summary>The number of bars that exceeded the limit and were not recorded.</summary>
+    /// <summary>The number of timeline bars that were not recorded because the limit was reached.</summary>
     public long BarsLeftOut { get; init; }
 
     /// <summary>Attempts that failed, with the reason.</summary>

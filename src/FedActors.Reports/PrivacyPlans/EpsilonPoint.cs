@@ -5,7 +5,8 @@ namespace FedActors.Reports.PrivacyPlans;
 /// <param name="Epsilon">Epsilon at the plan's delta.</param>
 internal sealed record EpsilonPoint(int Round, double Epsilon)
 {
-    // Enough points for a smooth curve. Each point requires a run of the accountant.
+    // The number of points on the epsilon curve: enough to look smooth, but limited because each point requires a privacy
+    // accountant computation.
     private const int CurvePoints = 24;
 
     /// <summary>Returns the rounds to highlight: the first, and 10 %, 50 % and 100 % of the run.</summary>

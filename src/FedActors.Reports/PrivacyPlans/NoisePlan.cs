@@ -8,7 +8,7 @@ internal abstract record NoisePlan
     /// <summary>The accepted probability that the privacy guarantee fails.</summary>
     public required double Delta { get; init; }
 
-    /// <summary>The clip bound on the norm of an update, or of one example's gradient.</summary>
+    /// <summary>The clipping bound: the maximum norm of an update, or of one example's gradient.</summary>
     public required double Clip { get; init; }
 
     /// <summary>The number of model parameters, or null if unknown.</summary>
@@ -21,8 +21,8 @@ internal abstract record NoisePlan
     public double? WantedEpsilon { get; init; }
 
     /// <summary>
-    /// The standard deviation of the noise on the sum of a cohort or batch, as assumed by the accountant, divided by the clip
-    /// bound.
+    /// The noise multiplier that the privacy accountant assumes: the standard deviation of the noise on the sum over a cohort
+    /// or batch, divided by the clip bound.
     /// </summary>
     public required double NoiseMultiplier { get; init; }
 

@@ -10,11 +10,11 @@ namespace FedActors.Reports.PrivacyPlans;
 /// </param>
 /// <param name="ColludersMax">The number of sites that may reveal their noise to the aggregator.</param>
 /// <param name="LeastMultiplier">
-/// The noise multiplier that remains in the worst case, with the fewest surviving sites and the most colluding sites. It is
-/// never below the multiplier that the accountant assumes.
+/// The effective noise multiplier in the worst case, with the fewest surviving sites and the most colluding sites. It is never
+/// below the multiplier that the privacy accountant assumes.
 /// </param>
 /// <param name="WholeMultiplier">
-/// The noise multiplier of the sum without dropouts, which is the noise that the model receives.
+/// The noise multiplier of the sum if no site drops out. This is the noise that is actually added to the model.
 /// </param>
 internal sealed record NoiseShares(
     double NoiseMultiplier, long Deviation, int RingExponent, int SurvivorsMin, int ColludersMax, double LeastMultiplier, double WholeMultiplier)

@@ -19,7 +19,7 @@ internal sealed record PrivacyPlan : NoisePlan
 
     public required int Population { get; init; }
 
-    /// <summary>The sampling rate that the accountant uses for amplification.</summary>
+    /// <summary>The sampling rate that the accountant uses for privacy amplification by sampling.</summary>
     public required double SamplingRate { get; init; }
 
     /// <summary>
@@ -49,8 +49,8 @@ internal sealed record PrivacyPlan : NoisePlan
     public override double CoordinateSignal => Cohort / SumMultiplier;
 
     /// <summary>
-    /// The cohort size at which the norm of the noise equals the clip bound, assuming the same sampling rate; null if the
-    /// dimension is unknown.
+    /// The cohort size at which the norm of the noise on the mean update equals the clip bound, at the same sampling rate; null
+    /// if the dimension is unknown.
     /// </summary>
     public double? CohortForEvenSignal => Dimension is { } d ? Math.Ceiling(SumMultiplier * Math.Sqrt(d)) : null;
 

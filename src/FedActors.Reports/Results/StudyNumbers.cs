@@ -26,7 +26,9 @@ internal static partial class StudyNumbers
     /// <summary>
     /// Formats an estimate as <c>1.52 (1.10 to 2.09)</c>, with enough decimals to show two digits of the interval's width.
     /// </summary>
-    /// <param name="isRatio">Whether a value near zero keeps two significant digits.</param>
+    /// <param name="isRatio">
+    /// Whether the estimate is a ratio, in which case a value near zero keeps two significant digits.
+    /// </param>
     public static string WithInterval(Interval interval, bool isRatio = false, int decimalsMin = 2)
     {
         double estimate = interval.Estimate;

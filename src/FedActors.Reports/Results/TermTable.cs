@@ -23,8 +23,8 @@ internal sealed class TermTable
     private bool HasRatios => _result.RatioName is not null;
 
     /// <summary>
-    /// The intercept if it is shown in the footnote; otherwise null. An exponentiated intercept is not a ratio, so it gets a
-    /// row only if it is the only term.
+    /// The intercept if it is shown in the footnote; otherwise null. In a table of ratios, the exponentiated intercept is not a
+    /// ratio, so it gets a row only if it is the only term.
     /// </summary>
     private TermEstimate? Footnoted => !HasRatios || _terms.Count == 1 ? null
         : _terms.FirstOrDefault(term => term is { Name: Intercept, Estimate: not null, Note: null });

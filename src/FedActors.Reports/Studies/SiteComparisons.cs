@@ -1,6 +1,9 @@
 namespace FedActors.Reports.Studies;
 
-/// <summary>Formats the sites' private comparisons. Only a single-process run can show them together.</summary>
+/// <summary>
+/// Formats each site's private comparison of the federated model with its own model. Only a single-process run can show all
+/// comparisons together.
+/// </summary>
 internal static class SiteComparisons
 {
     private const int SitesShownMax = 40;

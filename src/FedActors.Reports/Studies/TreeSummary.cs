@@ -26,7 +26,7 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
     /// <param name="json">The stored result.</param>
     public static TreeSummary? Of(byte[] json) => Of(JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!);
 
-    /// <summary>Returns the report of the last iteration that the model retains.</summary>
+    /// <summary>Returns the report of the last boosting iteration that is included in the final model.</summary>
     public IterationReport Final(int iterationsMax) =>
         new(Training.Kept, iterationsMax,
             Training.Curves?.ToDictionary(curve => curve.Key, curve => curve.Value[Training.Kept]) ?? []);

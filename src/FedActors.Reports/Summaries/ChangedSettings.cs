@@ -82,7 +82,7 @@ internal static class ChangedSettings
         HashSet<string> said = [];
         try
         {
-            // Some defaults depend on other settings, so add lines until every setting parses back to its value.
+            // Some defaults depend on other settings, so keep adding lines until parsing the text reproduces every value.
             while (wanted.Keys.Where(name => !said.Contains(name) && read.GetValueOrDefault(name, "null") != wanted[name]).ToArray() is [_, ..] missing)
             {
                 said.UnionWith(missing);

@@ -2,17 +2,21 @@ using FedActors.Learning.Predictions;
 
 namespace FedActors.Reports.Summaries;
 
-/// <summary>Decides whether a score is nearly perfect, and finds the column that probably leaks the label.</summary>
+/// <summary>
+/// Detects label leakage: decides whether a score is suspiciously close to perfect, and finds the column that probably leaks
+/// the label.
+/// </summary>
 internal static class LeakCheck
 {
     // A score of at least High is suspicious if one or two columns dominate the model. A score of at least Perfect is always
     // suspicious.
     private const double High = 0.98, Perfect = 0.999, OneColumn = 0.6, TwoColumns = 0.85;
 
-    // The cross-entropy of a calibrated model with an AUC of 0.98, as a fraction of the entropy of the classes.
+    // The threshold below which a loss is suspicious, as a fraction of the class entropy. It is the cross-entropy of a
+    // calibrated model with an AUC of 0.98.
     private const double LossShareMax = 0.3;
 
-    /// <summary>With fewer rows, a perfect score too often occurs by chance.</summary>
+    /// <summary>The minimum number of rows for the check. With fewer rows, a perfect score too often occurs by chance.</summary>
     public const int RowsMin = 10;
 
     private const int PerfectRowsMin = 50;
@@ -73,8 +77,8 @@ internal static class LeakCheck
             : label.IsClass ? new ModelMetrics { Examples = 0, Accuracy = measured.Accuracy, Loss = measured.Loss }
             : new ModelMetrics { Examples = 0, R2 = 1 - (measured.Loss / VarianceOf(label)), IsApproximate = true };
 
-        // A label of ordinary magnitude is not scaled, so the schema lacks its standard deviation. The variance of a nearly
-        // perfect model's predictions is a good substitute.
+        // Returns the label's variance. A label of ordinary magnitude is not scaled, so the schema lacks its standard
+        // deviation; the variance of the nearly perfect model's predictions is then used instead.
         double? VarianceOf(SchemaLabel label) => label.Deviation != 1 ? label.Deviation * label.Deviation : RelianceOf(card, model)?.Variance;
 
         return metrics is null ? null : Of(metrics, measured.MeasuredOn, record.Round.Value - (measured.MeasuredOn == "train" ? 1 : 0), card, model);

@@ -109,6 +109,6 @@ internal static class MetricText
 
     private const int NamesMax = 8;
 
-    // With ten cases, the standard error of an AUC is about 0.1.
+    // The number of cases below which an AUC is considered unreliable. With ten cases, its standard error is about 0.1.
     private const int FewExamples = 10;
 }

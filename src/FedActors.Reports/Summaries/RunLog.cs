@@ -1,8 +1,8 @@
 namespace FedActors.Reports.Summaries;
 
 /// <summary>
-/// Collects a run's events into the rows, bars and counts for progress displays and reports. Not thread-safe. Callbacks run on
-/// the aggregator's thread and must return quickly.
+/// Collects a run's events into the round table, timeline bars and counts that progress displays and reports show. Not
+/// thread-safe. Callbacks run on the aggregator's thread and must return quickly.
 /// </summary>
 /// <param name="wallSeconds">Returns the wall-clock seconds since the run began.</param>
 /// <param name="barsMax">The maximum number of timeline bars to keep. Further bars are only counted.</param>
@@ -37,16 +37,18 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>Each site's participation in the committed rounds.</summary>
     public ParticipationBook Participation { get; } = new();
 
-    /// <summary>One bar for each task, in order of completion.</summary>
+    /// <summary>One timeline bar for each task, in order of completion.</summary>
     public IReadOnlyList<TimelineBar> Bars => _bars;
 
-    /// <summary>The number of bars that exceeded the limit.</summary>
+    /// <summary>The number of timeline bars that were not recorded because the limit was reached.</summary>
     public long BarsLeftOut { get; private set; }
 
     /// <summary>Attempts that failed, with the reason.</summary>
     public IReadOnlyList<(int Round, int Attempt, string Reason)> Failures => _failures;
 
-    /// <summary>The metric problems that a display has already printed, which the final summary does not repeat.</summary>
+    /// <summary>
+    /// The messages about failed or missing metrics that a display has already printed. The final summary does not repeat them.
+    /// </summary>
     public HashSet<string> ShownProblems { get; } = [];
 
     /// <summary>The open round's plan, or null between rounds.</summary>
@@ -169,7 +171,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         Named = Reported?.Named,
         EvaluationProblem = _rows.LastOrDefault(row => row.Problem is not null)?.Problem,
 
-        // Sites evaluate the model that a round starts from.
+        // Sites evaluate the model that a round starts from, so their scores belong to the previous round's model.
         MeasuredRound = Reported is { MeasuredOn: { } on } row ? row.Round - (on == "test" ? 0 : 1) : null,
         Epsilon = _rows.Count == 0 ? null : _rows[^1].Epsilon,
         Delta = options.Privacy?.Delta,

@@ -46,7 +46,9 @@ internal sealed record RunSummary
     [JsonIgnore]
     public IReadOnlyList<ValidationResult>? Validation { get; init; }
 
-    /// <summary>The private comparison that each site would receive from the validation.</summary>
+    /// <summary>
+    /// For each site, the private comparison of the federated model with its own model that validation would produce.
+    /// </summary>
     [JsonIgnore]
     public IReadOnlyList<SiteComparison>? Comparisons { get; init; }
 
@@ -64,7 +66,7 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics => Named.ByLabel();
 
-    /// <summary>The number of examples behind each named metric.</summary>
+    /// <summary>The number of examples that each named metric was computed from.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetricCounts => Named.CountsByLabel();
 

@@ -49,8 +49,8 @@ internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Run
     public static Sweep Whole(IReadOnlyList<Trial> trials, int rounds) => new(trials, [rounds]);
 
     /// <summary>
-    /// Successive halving: all trials train for a few rounds, then the best third of each rung trains three times as long,
-    /// until the last three train to the end.
+    /// Creates a successive-halving sweep. All trials train for a few rounds. At each later rung, the best third train three
+    /// times as long, until the last three trials train for all rounds.
     /// </summary>
     public static Sweep Halving(IReadOnlyList<Trial> trials, int rounds)
     {
