@@ -1,23 +1,25 @@
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// The discretised distribution of the total privacy loss in one direction. The grid starts at the lowest loss that affects the
-/// result.
+/// The discretised distribution of the total privacy loss in one direction (adding or removing a unit). The grid starts at the
+/// lowest loss that affects the result.
 /// </summary>
 internal sealed class ComposedLoss
 {
     private readonly double[] _mass;
     private readonly double _first, _interval, _infinite;
 
-    /// <param name="mass">The untilted masses at the losses first, first + 1, ... multiplied by the grid interval.</param>
+    /// <param name="mass">
+    /// The probability masses, without exponential tilting. Element i is the mass at the loss (first + i) * interval.
+    /// </param>
     public ComposedLoss(double[] mass, long first, double interval, double infinite)
     {
         (_mass, _first, _interval, _infinite) = (mass, first, interval, infinite);
     }
 
     /// <summary>
-    /// Returns the smallest non-negative epsilon that satisfies delta, or infinity if the mass of infinite losses alone exceeds
-    /// delta.
+    /// Returns the smallest non-negative epsilon for the given delta, or infinity if the probability of infinite loss alone
+    /// exceeds delta.
     /// </summary>
     public double Epsilon(double delta)
     {

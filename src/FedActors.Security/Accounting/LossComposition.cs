@@ -7,8 +7,8 @@ namespace FedActors.Security.Accounting;
 /// </summary>
 /// <remarks>
 /// A. Koskela, J. Jälkö, A. Honkela, "Computing tight differential privacy guarantees using FFT", AISTATS 2020, with
-/// exponential tilting to limit rounding errors. The distributions of both directions are real, so they are packed into the
-/// real and imaginary parts of one transform.
+/// exponential tilting to limit rounding errors. The distributions for adding and for removing a unit are both real, so they
+/// are packed into the real and imaginary parts of one transform.
 /// </remarks>
 internal sealed class LossComposition
 {
@@ -141,7 +141,8 @@ internal sealed class LossComposition
             long index = first + i;
             double tilted = Math.Max(0, ring[(int)(index & (ring.Length - 1))] / ring.Length);
 
-            // The weight can overflow far below the window, so the mass is capped. Losses in that range are never queried.
+            // Cap the mass at 1, because the factor that undoes the tilt can overflow for losses far below the window. Those
+            // losses are never queried.
             mass[i] = tilted == 0 ? 0 : Math.Min(1, tilted * Math.Exp(logMoment - (window.Tilt * index * _interval)));
         }
 

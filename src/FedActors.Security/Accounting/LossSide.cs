@@ -2,12 +2,12 @@ using System.Numerics;
 
 namespace FedActors.Security.Accounting;
 
-/// <summary>One direction of <see cref="LossSpectra"/>.</summary>
+/// <summary>The part of <see cref="LossSpectra"/> for one direction of the privacy loss: adding a unit or removing it.</summary>
 /// <param name="window">Supplies the tilt. The bounds of the window are recomputed for each number of releases.</param>
 /// <param name="length">The length of the circular convolution; a power of two.</param>
 internal sealed class LossSide(TiltedWindow window, double interval, int length)
 {
-    // Truncated losses are approximated in bundles of this many grid cells. Their total mass is at most 1e-7 of delta.
+    // Truncated losses are approximated in groups of this many grid cells. Their total mass is at most 1e-7 times delta.
     private const int Bundle = 64, StepsMax = 100;
 
     private readonly double _tilt = window.Tilt;
@@ -135,8 +135,8 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
     }
 
     /// <summary>
-    /// Returns the spectrum of the tail losses that are treated as infinite at this release count. Fewer releases allow a
-    /// larger truncated tail per release.
+    /// Returns the spectrum of the tail losses that are treated as infinite at this release count. With fewer releases, more of
+    /// each release's tail may be truncated.
     /// </summary>
     private Complex[] CutOff(Kind kind, SampledReleases release, out double mass)
     {

@@ -13,19 +13,20 @@ namespace FedActors.Security.Accounting;
 /// </remarks>
 internal sealed class LossSpectra
 {
-    // A spectrum power whose relative magnitude is below this value has no effect in double precision.
+    // The threshold for dropping a frequency: a power of the spectrum with a smaller relative magnitude has no effect in double
+    // precision.
     private const double Lost = 1e-20;
 
     private const int FrequenciesMax = 1 << 14;
 
-    /// <summary>The maximum number of kinds of release for which caching pays off.</summary>
+    /// <summary>The maximum number of distinct kinds of release for which caching is worthwhile.</summary>
     public const int KindsMax = 4;
 
     private readonly SampledReleases[] _most;
     private readonly double _delta, _interval;
     private readonly LossSide? _remove, _add;
 
-    /// <summary>Prepares spectra that are valid from half the given count of each kind up to the full count.</summary>
+    /// <summary>Prepares spectra that are valid for release counts between half the given count and the given count.</summary>
     /// <param name="most">The kinds of release, with power-of-two counts and truncated tails.</param>
     /// <param name="windows">The loss window of each direction for the given delta.</param>
     /// <param name="length">The FFT length; a power of two.</param>

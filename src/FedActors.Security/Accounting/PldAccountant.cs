@@ -24,7 +24,7 @@ internal sealed class PldAccountant : IPrivacyAccountant
     /// <summary>The default grid spacing.</summary>
     public const double UsualInterval = 1e-4;
 
-    // With a coarser grid, the bound is looser than the Renyi DP bound.
+    // The maximum grid spacing. With a coarser grid, the bound is looser than the Renyi DP bound.
     private const double IntervalMax = 0.05;
 
     // Truncating the tails may add at most this fraction of delta.
@@ -103,8 +103,8 @@ internal sealed class PldAccountant : IPrivacyAccountant
     }
 
     /// <summary>
-    /// Chooses a grid spacing of half the smallest loss standard deviation, so that discretisation adds little to many small
-    /// losses.
+    /// Chooses a grid spacing of half the smallest standard deviation of any loss, so that the discretisation error stays small
+    /// when many small losses are composed.
     /// </summary>
     private static double Interval(IReadOnlyList<SampledReleases> releases) =>
         Math.Clamp(releases.Min(release => release.LossStddev) / 2, 1e-9, UsualInterval);

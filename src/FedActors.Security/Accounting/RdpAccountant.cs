@@ -5,21 +5,23 @@ namespace FedActors.Security.Accounting;
 /// but its bound is not the tightest.
 /// </summary>
 /// <remarks>
-/// I. Mironov, "Renyi differential privacy", CSF 2017. The divergence of the sampled Gaussian is exact at integer orders and
-/// integrated numerically at others; some libraries sum the absolute values of an alternating series there, which is larger.
+/// I. Mironov, "Renyi differential privacy", CSF 2017. The divergence of the sampled Gaussian is computed exactly at integer
+/// orders and by numerical integration at fractional orders. For fractional orders, some libraries sum the absolute values of
+/// an alternating series, which gives a larger result.
 /// </remarks>
 /// <param name="orders">The Renyi orders, each finite and above 1; null for the defaults.</param>
 internal sealed class RdpAccountant(IReadOnlyList<double>? orders = null) : IPrivacyAccountant
 {
     private const int KnownMax = 1024;
 
-    // Shared across instances, because a run repeats the same release every round and each new leader reopens the ledger.
+    // A cache of divergences, shared across instances because a run repeats the same release in every round and each new leader
+    // reopens the ledger.
     private static readonly ConcurrentDictionary<PrivacyEvent, double[]> s_knownAtUsualOrders = new();
 
     private readonly IReadOnlyList<double> _orders = orders ?? UsualOrders;
     private readonly ConcurrentDictionary<PrivacyEvent, double[]> _known = orders is null ? s_knownAtUsualOrders : new();
 
-    /// <summary>1.1, 1.2, ..., 10.9, then 11, 12, ..., 63, and 128, 256, 512, 1024.</summary>
+    /// <summary>The default Renyi orders: 1.1, 1.2, ..., 10.9, then 11, 12, ..., 63, and 128, 256, 512, 1024.</summary>
     public static IReadOnlyList<double> UsualOrders { get; } =
         [.. Enumerable.Range(11, 99).Select(tenths => tenths / 10.0), .. Enumerable.Range(11, 53).Select(order => (double)order), 128, 256, 512, 1024];
 

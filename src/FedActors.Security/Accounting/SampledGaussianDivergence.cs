@@ -1,7 +1,8 @@
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// Moments of the likelihood ratio f of the Poisson-sampled Gaussian mechanism under noise alone: log E[f^order].
+/// Computes log E[f^order], where f is the likelihood ratio of the Poisson-sampled Gaussian mechanism and the expectation is
+/// over the noise-only distribution.
 /// </summary>
 /// <remarks>
 /// I. Mironov, K. Talwar, L. Zhang, "Renyi differential privacy of the sampled Gaussian mechanism", 2019: with x from N(0,

@@ -1,6 +1,8 @@
 namespace FedActors.Security.Accounting;
 
-/// <summary>A pessimistic discretisation of the privacy loss distribution of one release, in both directions.</summary>
+/// <summary>
+/// A pessimistic discretisation of the privacy loss distribution of one release, both for adding and for removing a unit.
+/// </summary>
 /// <remarks>
 /// V. Doroshenko, B. Ghazi, P. Kamath, R. Kumar, P. Manurangsi, "Connect the dots: tighter discrete approximations of privacy
 /// loss distributions", PETS 2022. The mass of each cell is split between its two end points so that its probability is
@@ -9,7 +11,8 @@ namespace FedActors.Security.Accounting;
 /// </remarks>
 internal sealed class SampledGaussianLoss
 {
-    // Limits that keep exp(loss) times the other data set's probability from overflowing or losing precision.
+    // Limits that prevent overflow and loss of precision when exp(loss) is multiplied by a probability under the neighbouring
+    // data set.
     private const double LossMax = 300, OtherMin = 1e-290;
 
     private SampledGaussianLoss(int first, int cells)
@@ -22,10 +25,14 @@ internal sealed class SampledGaussianLoss
     /// <summary>The index of the first loss of <see cref="RemoveMass"/>: loss = index * interval.</summary>
     public int First { get; }
 
-    /// <summary>Masses at First, First + 1, ... under the mixture.</summary>
+    /// <summary>
+    /// The probability masses at grid indices First, First + 1, ... if the data set contains the unit (a Gaussian mixture).
+    /// </summary>
     public double[] RemoveMass { get; }
 
-    /// <summary>Masses at -First, -First - 1, ... under noise alone.</summary>
+    /// <summary>
+    /// The probability masses at grid indices -First, -First - 1, ... if the data set lacks the unit (noise only).
+    /// </summary>
     public double[] AddMass { get; }
 
     /// <summary>The probability mass that is treated as infinite loss in the remove direction.</summary>
@@ -62,8 +69,8 @@ internal sealed class SampledGaussianLoss
             double with = Edge.Between(left.With, left.WithTail, right.With, right.WithTail);
             double mixture = ((1 - q) * without) + (q * with);
 
-            // The mass moved to the upper end preserves the probability under the other data set: (P - exp(loss) Q) / (1 -
-            // exp(-interval)).
+            // Move this much of the cell's mass to its upper end, which preserves the probability under the neighbouring data
+            // set: (P - exp(loss) Q) / (1 - exp(-interval)).
             double up = IsFar(lower, without)
                 ? mixture
                 : Math.Clamp(((q * with) - ((Stable.ExpMinusOne(lower) + q) * without)) / widths, 0, mixture);
@@ -82,8 +89,8 @@ internal sealed class SampledGaussianLoss
     }
 
     /// <summary>
-    /// Whether the other data set's probability is outside the range of a double. If so, the cell's whole mass goes to its
-    /// upper end.
+    /// Whether the probability under the neighbouring data set is outside the range of a double. If so, the cell's whole mass
+    /// is assigned to its upper end.
     /// </summary>
     private static bool IsFar(double loss, double other) => loss > LossMax || other < OtherMin;
 
@@ -111,8 +118,8 @@ internal sealed class SampledGaussianLoss
     }
 
     /// <summary>
-    /// A cell boundary: its distance in standard deviations from the means without and with the unit, and the normal tail
-    /// probability beyond each.
+    /// A cell boundary. It stores its distance, in standard deviations, from the output's mean without the unit and with the
+    /// unit, and the normal tail probability beyond each distance.
     /// </summary>
     private readonly record struct Edge(double Without, double WithoutTail, double With, double WithTail)
     {
@@ -133,9 +140,15 @@ internal sealed class SampledGaussianLoss
 /// <summary>Which of two neighbouring data sets is the actual one. The guarantee must hold in both directions.</summary>
 internal enum LossDirection
 {
-    /// <summary>The data set that contains the unit. The loss is log f under the sampled mixture.</summary>
+    /// <summary>
+    /// The actual data set contains the unit. The loss is the log likelihood ratio, with outputs drawn from the sampled
+    /// mixture.
+    /// </summary>
     Remove = 0,
 
-    /// <summary>The data set without the unit. The loss is -log f under noise alone.</summary>
+    /// <summary>
+    /// The actual data set lacks the unit. The loss is the negative log likelihood ratio, with outputs drawn from the noise
+    /// alone.
+    /// </summary>
     Add,
 }

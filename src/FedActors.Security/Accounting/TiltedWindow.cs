@@ -11,7 +11,8 @@ internal sealed record TiltedWindow(LossDirection Direction, double Tilt, double
 
     private const int GoldenSteps = 24, Shifts = 44;
 
-    // The maximum tilt per unit of noise. Higher moments do not improve the bound and are slow to integrate.
+    // The maximum tilt, as a multiple of the noise multiplier. Higher moments do not improve the bound and are slow to
+    // integrate.
     private const double TiltPerNoiseMax = 400;
 
     public static TiltedWindow ForDelta(
@@ -20,14 +21,15 @@ internal sealed record TiltedWindow(LossDirection Direction, double Tilt, double
             releases, direction,
             Best(tilt => (Moment(releases, direction, tilt) - Math.Log(delta)) / tilt, Most(releases, interval)));
 
-    /// <summary>A bound on the untilted mass above the window.</summary>
+    /// <summary>An upper bound on the probability, without tilting, that the loss lies above the window.</summary>
     public double Above => Math.Exp(LogMoment - (Tilt * High) - LogOutside);
 
     public static TiltedWindow At(IReadOnlyList<SampledReleases> releases, LossDirection direction, double tilt)
     {
         double moment = Moment(releases, direction, tilt), high = double.PositiveInfinity, low = double.NegativeInfinity;
 
-        // Evaluate the Chernoff bound at many shifts on both sides. Each is valid, so take the tightest.
+        // Evaluate the Chernoff bound for both tails at many shifts of the tilt. Every shift gives a valid bound, so keep the
+        // tightest.
         double shift = 1.0 / 128;
         double most = TiltPerNoiseMax * releases.Min(release => release.Noise);
         for (int i = 0; i < Shifts && shift <= most; i++, shift *= 1.5)
@@ -43,12 +45,12 @@ internal sealed record TiltedWindow(LossDirection Direction, double Tilt, double
             }
         }
 
-        // Add a margin, because the discretised loss is slightly wider than the exact loss bounded above.
+        // Add a margin, because the bounds above apply to the exact loss and the discretised loss is slightly wider.
         double room = 0.02 * (high - low);
         return new TiltedWindow(direction, tilt, moment, low - room, high + room);
     }
 
-    /// <summary>Returns the largest tilt whose weight changes little within one grid cell.</summary>
+    /// <summary>Returns the largest tilt for which the weight exp(tilt * loss) changes little within one grid cell.</summary>
     private static double Most(IReadOnlyList<SampledReleases> releases, double interval) =>
         Math.Min(0.2 / interval, TiltPerNoiseMax * releases.Min(release => release.Noise));
 

@@ -1,8 +1,8 @@
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// The squared sensitivity of tree aggregation: the maximum sum, over all complete nodes, of one unit's squared participation
-/// counts.
+/// Computes the squared sensitivity of tree aggregation: the maximum, over one unit's participation patterns, of the sum of its
+/// squared participation counts in all complete tree nodes.
 /// </summary>
 /// <remarks>
 /// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021, appendix. A unit that

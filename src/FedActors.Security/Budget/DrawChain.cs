@@ -14,7 +14,7 @@ internal sealed class DrawChain
     /// <summary>
     /// Returns the outcome of appending the entry, or null if the caller must persist it and then call <see cref="Add"/>.
     /// </summary>
-    /// <param name="leads">Whether the entry's epoch holds the lease.</param>
+    /// <param name="leads">Whether the entry was written in the epoch that currently holds the lease.</param>
     public CommitOutcome? Judge(PrivacyDraw draw, bool leads)
     {
         IReadOnlyList<PrivacyDraw> draws = _populations.GetValueOrDefault(draw.Population) ?? [];

@@ -48,7 +48,7 @@ internal sealed class PrivacyLedger
             && draw.SamplingRate == _options.AccountedRate(_cohort);
         Count(draw);
 
-        // The cost of an expected entry was already computed when the previous entry was added.
+        // If this entry is the expected one, reuse the epsilon that was computed for it when the previous entry was added.
         Budget = Budget with { Epsilon = isForeseen ? Budget.EpsilonNext : EpsilonOf(_spent) };
         Budget = Budget with { EpsilonNext = EpsilonOf(WithNext()) };
     }

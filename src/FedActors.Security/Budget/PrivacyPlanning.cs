@@ -24,8 +24,8 @@ public static class PrivacyPlanning
     };
 
     /// <summary>
-    /// Returns the noise multiplier for the sum. It exceeds the run's multiplier if adaptive clipping spends part of the budget
-    /// on its count.
+    /// Returns the noise multiplier for the sum of updates. It exceeds the run's multiplier if adaptive clipping spends part of
+    /// the budget on counting unclipped updates.
     /// </summary>
     /// <remarks>z_delta = (z^-2 - (2 sigma_b)^-2)^(-1/2), Andrew et al. 2021, theorem 1.</remarks>
     public static double SumMultiplier(this ClientPrivacy privacy, int cohort) => privacy.AdaptiveClip.Enabled

@@ -36,7 +36,7 @@ internal sealed class AgreementKey : IDisposable
 
     public AgreementPoint Point { get; }
 
-    // Q is omitted so that the library derives the public point, which therefore always matches the private key.
+    // The public point Q is omitted from the parameters, so that the library derives it and it always matches the private key.
     private ECDiffieHellman Pair =>
         _pair ??= ECDiffieHellman.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = _secret });
 
@@ -72,8 +72,8 @@ internal sealed class AgreementKey : IDisposable
     public byte[] Agree(AgreementPoint other) => Pair.DeriveRawSecretAgreement(other.Key);
 
     /// <summary>
-    /// Computes the shared secret with each peer. The SIMD code computes four faster than the library computes one, because the
-    /// library revalidates each point three times.
+    /// Computes the shared secret with each peer. The SIMD code computes four secrets in less time than the .NET library needs
+    /// for one, because the library validates each point three times.
     /// </summary>
     public byte[][] Agree(IReadOnlyList<AgreementPoint> others)
     {

@@ -140,7 +140,7 @@ internal struct FieldLanes
             Array.Reverse(numbers[lane]);
             if (numbers[lane].AsSpan().SequenceEqual(Prime))
             {
-                // Zero is the only value that can be left unreduced, in which case it equals the prime.
+                // Only zero can remain unreduced, and it is then represented as the prime.
                 Array.Clear(numbers[lane]);
             }
         }

@@ -13,7 +13,8 @@ namespace FedActors.Security.Keys;
 /// </param>
 internal sealed class KnownAgreements(int keysPerCentre = 0)
 {
-    // Bounds the cache, because entries for crashed sites are never fetched.
+    // The maximum number of cache entries. A limit is needed because the entries for crashed sites are never fetched and
+    // removed.
     private const int PairsMax = 1 << 16;
 
     private readonly ConcurrentDictionary<(UInt128, UInt128), byte[]> _left = new();

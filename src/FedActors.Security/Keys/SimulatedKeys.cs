@@ -1,7 +1,8 @@
 namespace FedActors.Security.Keys;
 
 /// <summary>
-/// The deterministic random source of a simulated site. Keys generated from it cache their shared secrets for the peer.
+/// The deterministic random source of a simulated site. Keys generated from it cache each shared secret, so that the peer need
+/// not compute it again.
 /// </summary>
 internal sealed class SimulatedKeys(ulong seed, int incarnation, int site, KnownAgreements agreements)
     : SeededSecrets(seed, incarnation, site, RandomPurpose.Keys)

@@ -149,7 +149,7 @@ public abstract class CohortClient : IDisposable
     /// <returns>The digest that commits to this client's self-mask secret; all zeros if there is none.</returns>
     private protected abstract Sha256Digest MeetPeers(KeyAdvertisement[] peers, out SealedShare[] sealedShares);
 
-    /// <summary>Whether the given slot completed the sharing stage, as far as this client knows.</summary>
+    /// <summary>Whether the client in the given slot completed the sharing stage, as far as this client knows.</summary>
     private protected virtual bool HasSharedWith(int slot) => true;
 
     private protected abstract void RequireAsked(UnmaskRequest request);

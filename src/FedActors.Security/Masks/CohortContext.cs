@@ -54,7 +54,8 @@ internal readonly record struct CohortContext(Sha256Digest Setting, Sha256Digest
     }
 
     /// <summary>
-    /// Derives the key of the pairwise mask of two slots. The lower slot adds the mask and the higher slot subtracts it.
+    /// Derives the key of the pairwise mask between two clients. The client in the lower slot adds the mask, and the client in
+    /// the higher slot subtracts it.
     /// </summary>
     public byte[] PairKey(ReadOnlySpan<byte> agreement, int slot, int other) =>
         Key(agreement, KeyPurpose.PairMask, Math.Min(slot, other), Math.Max(slot, other));

@@ -9,8 +9,8 @@ namespace FedActors.Security.Masks;
 /// <remarks>
 /// J. Bell et al., "Secure single-server aggregation with (poly)logarithmic overhead", CCS 2020, section 4. Unlike in the
 /// paper, the permutation comes from a hash of all keys instead of the server's randomness. A server that controls some clients
-/// can still try different keys to obtain a favourable graph: 2^g tries cost g of the sigma bits of
-/// <see cref="GraphParameters"/>.
+/// can still try different keys to obtain a favourable graph: 2^g tries reduce the security parameter sigma of
+/// <see cref="GraphParameters"/> by g bits.
 /// </remarks>
 internal sealed class CohortGraph
 {

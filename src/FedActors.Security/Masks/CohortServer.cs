@@ -170,7 +170,8 @@ internal abstract class CohortServer
         int signers = Setting.SignersMin(Participants.Count);
         bool isOpenable = HasEnough;
 
-        // Do not request shares that cannot unmask the sum: a client reveals its shares at most twice per round.
+        // Abort if the signers' shares cannot unmask the sum. Requesting them would waste one of the two times per round that a
+        // client reveals shares.
         Close(SecAggStage.Signing, signatures.Length, signers, "survivors signed", () => SecAggRule.TooFew.Require(
             isOpenable,
             $"{signatures.Length} survivors signed in round {Setting.Round} attempt {Setting.Attempt}, but they do not hold "

@@ -16,7 +16,8 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
     /// <summary>The default correctness parameter.</summary>
     public const int EtaDefault = 30;
 
-    // The correctness parameter for key holders. It can be low, because a failed attempt reveals nothing and is retried.
+    // The correctness parameter for Paillier key holders. It can be low, because a failed attempt reveals nothing and is
+    // retried.
     private const int HolderEta = 10;
 
     /// <summary>
@@ -87,8 +88,8 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
 
     private static GraphParameters Complete(int cohort, double dropoutRate, double corruptionRate)
     {
-        // The complete graph involves no randomness. The threshold is a majority of the neighbours if a majority survives, and
-        // otherwise the number of survivors.
+        // The complete graph needs no probabilistic bound. Its threshold is a majority of the neighbours, or the number of
+        // survivors if fewer than a majority survive.
         int corrupt = Corrupt(cohort, corruptionRate), living = LivingOthers(cohort, dropoutRate);
         int least = Math.Max(2, corrupt + 1), majority = ((cohort - 1) / 2) + 1;
         if (least > living)

@@ -5,15 +5,16 @@ namespace FedActors.Core.SecureAggregation;
 /// </summary>
 public static class MaskPlanning
 {
-    // Noise exceeds this many standard deviations once in 10^15 draws. The sum then wraps around, which affects accuracy but
-    // not privacy.
+    // The headroom for noise, in standard deviations. Noise exceeds it once in 10^15 draws; the sum then wraps around, which
+    // affects accuracy but not privacy.
     private const double DeviationsMax = 8;
 
     /// <summary>Plans the masked task for one attempt.</summary>
     /// <param name="clip">The bound on an update's norm, and hence on each of its elements.</param>
     /// <param name="privacy">The differential privacy parameters of the sum; null for no noise.</param>
     /// <param name="finest">
-    /// The scale exponent that the round would have without masking. Encrypted sums use it too; masked sums use a smaller ring.
+    /// The scale exponent that the round would have without secure aggregation. Paillier sums use the same exponent; masked
+    /// sums use a smaller ring.
     /// </param>
     /// <param name="centres">
     /// The total number of site updates in the sum if the cohort contains regions; null for one update per slot.

@@ -3,21 +3,24 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// Encodes named metrics as small integers for secure aggregation. A hash of each name selects its slot, so sites need not
-/// agree on a list. Sites send the names unmasked, and the seed node recomputes the slots.
+/// Encodes named metrics as small integers for secure aggregation. A hash of each name selects the metric's slot in the vector,
+/// so sites need not agree on a list of metrics. Sites send the names unmasked, and the seed node recomputes the slots.
 /// </summary>
 internal static class MetricDigits
 {
     /// <summary>The number of slots for the metrics of one evaluation and one training.</summary>
     public const int SlotsMax = SecAggSetting.MetricSlotsMax;
 
-    /// <summary>A total over fewer sites is not published, because it would disclose too much about each site.</summary>
+    /// <summary>
+    /// The minimum number of sites in a published total. A total over fewer sites would disclose too much about each site.
+    /// </summary>
     public const int SitesMin = SecAggSetting.CohortMin;
 
     /// <summary>The number of elements in a slot: the digits of the total, followed by the digits of the count.</summary>
     public const int SlotLength = SecAggSetting.MetricSlotLength;
 
-    // Ten 12-bit digits cover 2^-56 to 2^64. Their sums fit a float32 for up to 4,096 sites, and a 32-bit ring for any cohort.
+    // Ten 12-bit digits cover magnitudes from 2^-56 to 2^64. The sum of a digit over all sites fits in a float32 for up to
+    // 4,096 sites, and in a 32-bit ring for any cohort.
     private const int Digits = SlotLength / 2, DigitBits = 12, FractionBits = 56;
 
     /// <summary>

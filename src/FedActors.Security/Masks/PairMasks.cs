@@ -2,8 +2,8 @@ namespace FedActors.Security.Masks;
 
 /// <summary>
 /// One site's pairwise masks in a fixed cohort. The site agrees on a secret with every other site once, and derives a mask from
-/// it for each round and query. The lower slot adds the mask and the higher slot subtracts it. No secret is shared or revealed,
-/// so only the sum of all answers can be recovered. Thread-safe.
+/// it for each round and query. In each pair, the site in the lower slot adds the mask and the other site subtracts it. No
+/// secret is shared or revealed, so only the sum of all answers can be recovered. Thread-safe.
 /// </summary>
 internal sealed class PairMasks : IDisposable
 {

@@ -103,7 +103,8 @@ internal sealed class SecAggClient(
                 _neighbours.GetValueOrDefault(slot)?.HasShares == true, $"Slot {Slot} holds no shares of slot {slot}.");
         }
 
-        // The signed list determines which of a neighbour's two secrets may be revealed, so the server never obtains both.
+        // The signed survivor list determines which of a neighbour's two secrets may be revealed, so the server never obtains
+        // both.
         HashSet<int> survivors = [.. Survivors];
         int wrong = request.Alive.Where(slot => !survivors.Contains(slot)).Concat(request.Dropped.Where(survivors.Contains)).FirstOrDefault(-1);
         SecAggRule.BothSecrets.Require(

@@ -3,8 +3,8 @@ namespace FedActors.Security.Noise;
 /// <summary>Adapts the clip bound towards a quantile of the update norms, using a noisy count of the unclipped updates.</summary>
 /// <remarks>
 /// G. Andrew, O. Thakkar, B. McMahan, S. Ramaswamy, "Differentially private learning with adaptive clipping", NeurIPS 2021,
-/// Algorithm 1. A bit is 1 if the update was not clipped, so the bound decreases when too many updates are within it. A round's
-/// noise is scaled by the bound used in that round, never by the next bound.
+/// Algorithm 1. Each update's indicator bit is 1 if the update was not clipped, so the bound decreases when too many updates
+/// are within it. A round's noise is scaled by the bound used in that round, never by the next bound.
 /// </remarks>
 internal static class AdaptiveClip
 {

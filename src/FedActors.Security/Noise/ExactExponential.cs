@@ -9,7 +9,8 @@ internal static class ExactExponential
 {
     private const int WordBits = 32;
 
-    // Each additional word leaves the comparison undecided with a probability of about 2^-31.
+    // The maximum number of random 32-bit words per comparison. Each additional word leaves the comparison undecided with a
+    // probability of about 2^-31.
     private const int WordsMax = 64;
 
     /// <summary>Continues a comparison that the first 32 bits of u did not decide.</summary>

@@ -1,8 +1,8 @@
 namespace FedActors.Security.Noise;
 
 /// <summary>
-/// Computes each client's share of the distributed noise in ring units, so that the minimum number of honest survivors adds the
-/// full noise. Colluders do not count, because they can subtract their own shares.
+/// Computes each client's share of the distributed noise in ring (fixed-point) units, such that the minimum number of honest
+/// survivors together add the full noise. Colluders do not count, because they can subtract their own shares.
 /// </summary>
 internal static class NoiseShare
 {

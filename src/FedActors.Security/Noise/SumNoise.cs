@@ -14,7 +14,9 @@ internal static class SumNoise
     // range.
     private const int NoiseBits = 22;
 
-    /// <summary>Returns the scale of a private round's sum, coarsened to the resolution of the noise.</summary>
+    /// <summary>
+    /// Returns the fixed-point scale of a differentially private round's sum, coarsened to match the magnitude of the noise.
+    /// </summary>
     public static FixedPointScale ScaleFor(RoundPrivacy privacy, FixedPointScale finest) =>
         finest.CoarsenedTo(NoiseBits - Math.ILogB(privacy.ClipNorm * privacy.SumMultiplier));
 
@@ -39,7 +41,9 @@ internal static class SumNoise
         sum.AddNoise(
             ring => DiscreteGaussian.ForStddev(StandardDeviation(privacy, sum.Scale, sum.Dimension), secrets).AddTo(ring));
 
-    /// <summary>Computes the next round's clip bound from a count to which the aggregator adds noise.</summary>
+    /// <summary>
+    /// Computes the next round's clip bound from the number of unclipped updates, to which the aggregator adds noise.
+    /// </summary>
     /// <param name="within">The number of updates in the sum that were within the bound.</param>
     /// <remarks>Each update counts +1/2 or -1/2 in units of 2^-16, so that the noise on the count is also an integer.</remarks>
     public static double NextClipNorm(
