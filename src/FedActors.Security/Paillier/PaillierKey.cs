@@ -25,7 +25,8 @@ internal sealed class PaillierKey
         BigInteger modulus = p * q;
         (_p, _q, _inverse) = (new Half(p, q), new Half(q, p), BigInteger.ModPow(q, p - 2, p));
 
-        // The negative of a square generates almost all numbers with Jacobi symbol 1. Its n-th power is an encryption of zero.
+        // Choose the blinding base as the negative of a random square, which generates almost all numbers with Jacobi symbol 1.
+        // Its n-th power is an encryption of zero.
         BigInteger root = BigInteger.Zero;
         while (root.IsZero)
         {

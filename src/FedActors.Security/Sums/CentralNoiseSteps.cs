@@ -5,7 +5,9 @@ namespace FedActors.Security.Sums;
 /// <param name="uploadsMin">The run's quorum.</param>
 internal sealed class CentralNoiseSteps(RoundMachine round, BudgetSteps budget, int cohort, int uploadsMin) : ISumSteps
 {
-    /// <summary>Secret sampling hides how many sites were selected, so tasks state the expected numbers.</summary>
+    /// <summary>
+    /// Tasks state the expected cohort and quorum, because the actual number of selected sites must stay secret.
+    /// </summary>
     public RunTerms Promise(RunTerms plain) => plain with { Cohort = cohort, UploadsMin = uploadsMin, Privacy = budget.Terms };
 
     /// <summary>Each attempt to close the round draws new noise, so charge the privacy budget first.</summary>

@@ -1,7 +1,8 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// Limits how often a site helps to unmask sums with the same update: two sums over different sites disclose their difference.
+/// Limits how often a site helps to unmask sums that contain the same update. Two such sums over different sets of sites would
+/// reveal the updates by which they differ.
 /// </summary>
 internal interface IRevealLimit
 {

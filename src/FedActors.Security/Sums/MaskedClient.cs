@@ -32,7 +32,8 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
     }
 
     /// <summary>
-    /// A new aggregator numbers attempts from 1 again and may resend an identical task, but it cannot use the earlier shares.
+    /// Whether the task begins a new attempt. A new aggregator restarts attempt numbers at 1 and may resend an identical task,
+    /// but it cannot use the earlier shares.
     /// </summary>
     public bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) => task.Masked is { } masked
         && (_part?.Key != task.Key || _part.Task.Masked != masked || (isFirstOfSession && _part.SentIn(SecAggStage.Sharing) is not null));
@@ -85,7 +86,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
             case ClientInput.MaskingFailed failed when client.IsAt(failed.Key, ClientPhase.Masking):
                 if (failed.IsSpoilt)
                 {
-                    // The update would fail in every later attempt, so discard it and train again.
+                    // Masking this update would also fail in every later attempt, so discard it and train again.
                     client.DropFinished();
                 }
 
@@ -137,7 +138,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         }
         else if (_pending is not null)
         {
-            // The aggregator will repeat the request.
+            // Another reply is still being computed. Ignore this request; the aggregator will repeat it.
         }
         else if (part.IsSlow(stage))
         {

@@ -52,7 +52,8 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     }
 
     /// <summary>
-    /// Resends the stage's request to clients that have not replied. A masked update is requested as long as its slot is open.
+    /// Resends the stage's request to clients that have not replied. In the masking stage, it is resent to every client whose
+    /// slot is still open.
     /// </summary>
     public void Resend()
     {
@@ -95,7 +96,7 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
 
     public void Abandon() => round.Emit(new RoundEffect.CancelTimer(RunTimer.Masking));
 
-    // Collecting the replies of a stage.
+    // The following methods collect the replies of a stage.
 
     private void OnReply(RoundInput.Replied input)
     {
@@ -152,14 +153,14 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     }
 
     /// <summary>
-    /// Whether to extend the stage past its timeout, up to the round's deadline. Sites unmask a round's sum at most twice, and
-    /// a failure at this stage would use up one of those attempts.
+    /// Whether to extend the stage past its timeout, up to the round's deadline. Sites help to unmask a round's sum at most
+    /// twice, and a failure at this stage would waste one of those two chances.
     /// </summary>
     private bool WaitsForMore() =>
         _stages is { IsBusy: false, HasEnough: false, Stage: SecAggStage.Signing or SecAggStage.Revealing, Expected.Count: > 0 }
         && Slots.Now - _stages.BeganAt < round.Setting.Options.Deadline;
 
-    // Transitions between stages.
+    // The following methods handle the transitions between stages.
 
     private void EndStageIfSettled()
     {
@@ -206,8 +207,9 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     }
 
     /// <summary>
-    /// Begins one of the last two stages. Distributed noise is charged just before shares are requested. Sites unmask a round's
-    /// sum at most twice, so the store must first confirm that this aggregator is still the leader.
+    /// Begins the signing or revealing stage. The privacy budget for distributed noise is charged just before shares are
+    /// requested. Sites help to unmask a round's sum at most twice, so the store must first confirm that this aggregator is
+    /// still the leader.
     /// </summary>
     private void BeginOpening()
     {
@@ -272,7 +274,9 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
         round.Emit(new RoundEffect.SetTimer(RunTimer.Resend, round.Setting.Options.ResendInterval));
     }
 
-    /// <summary>Without the client's secrets its update cannot be in the sum.</summary>
+    /// <summary>
+    /// Drops a client that missed a stage. Without the client's secrets, its update cannot be included in the sum.
+    /// </summary>
     private void MissStage(int slot, SlotOutcome outcome, string reason)
     {
         _stages.Forget(slot);

@@ -11,7 +11,8 @@ namespace FedActors.Security.Sums;
 internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISiteTrust? trust, Func<ClientId[], string?> admit)
     : ISumClient
 {
-    // Masking up to this many values inline is faster than dispatching to another thread.
+    // The maximum number of values that are masked on the calling thread. Up to this size, that is faster than dispatching to
+    // another thread.
     private const long InTurnMax = 1 << 15;
 
     private PairMasks? _masks;
@@ -29,7 +30,10 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
         : query.Keys is null || (query.Keys == _masks?.Keys && terms.Cohort == _masks.Sites) ? null
         : "the site does not have the keys that the task names";
 
-    /// <summary>A new aggregator numbers attempts from 1 again and cannot use its predecessor's list of keys.</summary>
+    /// <summary>
+    /// Whether the task begins a new attempt. A new aggregator restarts attempt numbers at 1 and cannot use its predecessor's
+    /// list of keys.
+    /// </summary>
     public bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) =>
         task.Query is { IsMasked: true, Keys: null }
             && (_masks?.Task != task.Key || (isFirstOfSession && _masks.List is not null));

@@ -5,7 +5,9 @@ namespace FedActors.Security.Sums;
 /// (<see cref="CentralNoiseSteps"/>), or masks with noise from the sites.
 /// </summary>
 /// <param name="CohortSize">The target number of updates per round.</param>
-/// <param name="ClipNorm">The run's bound on an update's norm. With privacy, each round's own bound replaces it.</param>
+/// <param name="ClipNorm">
+/// The run's bound on an update's norm. With differential privacy, each round's own bound replaces it.
+/// </param>
 internal sealed record SecureSum(
     string RunId, int CohortSize, int UploadsMin, double ClipNorm, ClientPrivacy? Privacy,
     SecAggOptions? Encryption) : ISumProtocol
@@ -64,8 +66,8 @@ internal sealed record SecureSum(
         return plan with
         {
             Slots = plan.Slots.Select(slot => slot.Local is { } sized ? slot with { Local = Clipped(sized) } : slot).ToArray(),
-            // Wait for every selected site. Closing the round after the first arrivals would change the sampling that the
-            // accountant assumes.
+            // Wait for every selected site. Closing the round after the first updates arrive would change the sampling that the
+            // privacy accountant assumes.
             UploadsWanted = plan.Slots.Count,
             UploadsMin = Math.Min(plan.UploadsMin, plan.Slots.Count),
             Scale = SumNoise.ScaleFor(privacy, plan.Scale),

@@ -1,6 +1,9 @@
 namespace FedActors.Security.Sums;
 
-/// <summary>The limits of protected sums: the privacy budget, the smallest cohort that can hide an update, and the reveal limit.</summary>
+/// <summary>
+/// The limits that apply to protected sums: the privacy budget, the smallest cohort that can hide an update, and how often a
+/// site helps to unmask the same update.
+/// </summary>
 internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
 {
     private readonly HashSet<ClientId> _atRevealLimit = [];

@@ -1,6 +1,9 @@
 namespace FedActors.Security.Sums;
 
-/// <summary>A site that is training for a masked model version, or has finished and is waiting for other sites.</summary>
+/// <summary>
+/// A site that is training for the next model version under asynchronous secure aggregation, or has finished and is waiting for
+/// other sites.
+/// </summary>
 /// <param name="Key">The site's task. Its round is the model version that the site trains from.</param>
 internal sealed record Trainee(ClientId Client, Incarnation Incarnation, TaskKey Key)
 {

@@ -1,10 +1,10 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// Tracks which sites are training for masked model versions and which have finished. Masks need a fixed cohort, but the
-/// updates in a buffer are not known in advance. Each site therefore keeps its update and reports completion, and the first K
-/// form the cohort of a masked round. An update counts once: a site that was counted or has declined is asked again only for a
-/// later version.
+/// Tracks which sites are training and which have finished, under asynchronous secure aggregation. Masks need a fixed cohort,
+/// but it is not known in advance which sites will fill the buffer. Each site therefore keeps its update and reports
+/// completion, and the first sites to fill the buffer form the cohort of a masked round. Each update counts once: a site that
+/// was counted or has declined is asked again only for a later model version.
 /// </summary>
 internal sealed class Trainees(RoundOptions options, VersionOptions versions)
 {
@@ -30,7 +30,9 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
     /// <summary>Whether any site has declined to train from the current version.</summary>
     public bool AnyDeclined => _declined.Count > 0;
 
-    /// <summary>The number of selection draws for the current version, excluding its cohorts.</summary>
+    /// <summary>
+    /// The number of times that sites have been selected for the current model version, not counting the formation of cohorts.
+    /// </summary>
     public int Draws => 1 + _asked;
 
     /// <summary>Records a round that a previous aggregator committed.</summary>
@@ -54,11 +56,11 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         }
     }
 
-    // Assigning tasks and tracking their progress.
+    // The following methods assign tasks and track their progress.
 
     /// <summary>
-    /// Returns the idle sites and the number of them to assign tasks to. The limit ensures that no more updates are trained
-    /// than the current and the next masked round can use.
+    /// Returns the idle sites, and how many of them should get a task. That number is limited so that no more updates are
+    /// trained than the current and the next masked round can use.
     /// </summary>
     public int[] Idle(Roster roster, out int wanted)
     {
@@ -217,11 +219,11 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         _declined.Remove(client);
     }
 
-    // Forming a cohort from the finished sites.
+    // The following methods form a cohort from the sites that have finished.
 
     /// <summary>
-    /// Whether a masked round can begin: with K finished sites, or with a quorum if no site is still training or the deadline
-    /// has passed.
+    /// Whether a masked round can begin. It needs enough finished sites to fill the buffer, or only a quorum if no site is
+    /// still training or the deadline has passed.
     /// </summary>
     public bool IsEnough(Instant now, Func<int, bool> canHide) =>
         Done >= versions.BufferSize || (Done >= options.UploadsMin && (AreAllDone || now >= _until) && canHide(Done));

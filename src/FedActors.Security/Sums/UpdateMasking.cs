@@ -1,7 +1,8 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// Encodes an update, adds the site's share of the noise, and masks or encrypts it. Takes one pass over the update per neighbour.
+/// Encodes an update, adds the site's share of the noise, and masks or encrypts the result. Masking takes one pass over the
+/// update for each neighbour.
 /// </summary>
 internal sealed record UpdateMasking(
     LocalUpdate.Ready Update, long Weight, CohortClient Client, ShareInbox Inbox, MaskedTask Task, ISecretRandomness Secrets)
@@ -67,7 +68,7 @@ internal sealed record UpdateMasking(
         RingNoise? noise = Task.NoiseDeviation is { } deviation ? NoiseShare.Draw(Task.Noise, deviation, Secrets) : null;
         for (int at = 0, first = setting.Elements - setting.Dimension - 1; at < setting.Dimension; at += LargeVectors.PieceValues)
         {
-            // Each piece ends with the weight, which the next piece overwrites.
+            // Encoding appends the weight to each piece; the next piece overwrites that weight.
             int count = Math.Min(LargeVectors.PieceValues, setting.Dimension - at);
             Span<byte> piece = encoding.BytesOf(ring, first + at, count + 1);
             if (Update.Note.Region is { } share)

@@ -19,11 +19,13 @@ internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?
         bool isQueueOpen = state.Queue.Status() is not null;
         RunRow[] rows = [.. catalog.Rows().Where(row => !RunCatalog.IsOfTotals(row.RunId))];
 
-        // Until a new leader opens the queue, the catalogue lists the run that it is about to resume as ended.
+        // Ignore the state of the run that a new leader is about to resume. Until the queue is open, the catalogue wrongly
+        // lists that run as ended.
         RunRow? resumed = isQueueOpen ? null : rows.LastOrDefault(row => row is { IsConcurrent: false, State: not "queued" });
         List<ListedRun> runs = [.. rows.Select(row => Listed(row.RunId, row == resumed ? null : row.State))];
 
-        // The run in the seed node's own file is stored only after the sites have agreed on their columns.
+        // Add the run from the seed node's own file if it is missing: it is stored only after the sites have agreed on their
+        // columns.
         if (state.Queue is { RunId: var own } queue && !runs.Exists(run => run.Run == own))
         {
             RunStatus? status = queue.Status();
@@ -37,7 +39,9 @@ internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?
         : catalog.Journal().Read(run, afterRound + 1, countMax)
             .Select(record => new ModelCommitted(run, record.Round.Value, $"{record.NextModel}"));
 
-    /// <summary>Reads the last round after the phase, so that an ended run is listed with all its rounds.</summary>
+    /// <summary>
+    /// Creates a list entry. The last round is read after the phase, so that an ended run is listed with all its rounds.
+    /// </summary>
     private ListedRun Listed(string run, string? phase) =>
         new(run, phase ?? "waiting", catalog.Store.LastEntry(run)?.Round.Value ?? 0);
 }

@@ -33,8 +33,8 @@ internal sealed class SeedHost : ILeadershipHost
     // Null in a warm-up rehearsal, because a process can host only one cluster member.
     private readonly SeedCluster? _cluster;
 
-    // The current term and a task that completes when the runs of all terms have finished their work. Only the leadership
-    // thread sets them.
+    // The current leadership term, and a task that completes when the runs of all terms have finished their work. Only the
+    // leadership thread sets them.
     private volatile LeaderTerm? _term;
     private volatile Task _ending = Task.CompletedTask;
     private volatile bool _isStopping;
@@ -211,7 +211,7 @@ internal sealed class SeedHost : ILeadershipHost
                 + "leader once the lease expires");
         }
 
-        // Leaving the cluster takes a while, so do it in parallel: nodes should not wait for it.
+        // Leave the cluster in parallel, because that is slow and nodes should not have to wait for it.
         var leaving = Task.Run(() => _cluster?.Leave());
 
         // Naming the successor lets nodes reconnect in time for the next round, without trying each seed node.

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Seed.Hosting;
 
-/// <summary>A seed node's web server, and the lanes (the run queue and concurrent runs) to which it routes nodes.</summary>
+/// <summary>A seed node's web server, which routes each node to the run queue or to a concurrent run.</summary>
 internal sealed class SeedNetwork : IDisposable
 {
     private readonly SeedServer _server;

@@ -28,8 +28,8 @@ internal static class TakeoverRehearsal
                 .. Enumerable.Range(0, Nodes).Select(node => new IssueOrder { Role = PeerRole.Node, Name = $"node-{node}" }),
             ]).Select(kit => Unpack(kit, directory))];
 
-            // The second leader resumes from the journal, as after a failover. Using few rounds avoids triggering tiered
-            // recompilation.
+            // The second leader resumes from the journal, as after a failover. Few rounds are used, so that the JIT compiler
+            // does not start tiered recompilation.
             Lead(directory, kits[1..], rounds: 2, stopping);
             Lead(directory, kits[1..], rounds: 3, stopping);
         }

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Lanes;
 
 /// <summary>
-/// Creates a seed node's lanes (one for the run queue and one for each concurrent run) and keeps their upload spools across
-/// leadership terms. Thread-safe.
+/// Creates a seed node's lanes (connection points for nodes): one for the run queue and one for each concurrent run. It keeps
+/// their upload spools across leadership terms. Thread-safe.
 /// </summary>
 internal sealed class LaneFactory
 {

@@ -59,7 +59,7 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         {
             IReadOnlyList<string> active = region is null ? _seed.Store.ConcurrentRuns.Active() : [];
 
-            // If a concurrent run is also the run in the seed node's own file, it is led as a queued run.
+            // Skip the run in the seed node's own file: it is led as a queued run even if it is also registered as concurrent.
             IEnumerable<string> names = active.Except(_concurrent.Keys).Where(name => name != _seed.Options.Federation.Name);
             PlannedRun[] due = [.. names.Select(_seed.Store.Runs.Find).OfType<RegisteredRun>().Select(planner.Started)];
             PlannedRun? next = _queue is null && region is null ? planner.NextInQueue() : null;
@@ -68,8 +68,8 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
                 lanes.KeepSpoolsOf([.. active, .. _concurrent.Keys]);
             }
 
-            // Open the runs in store order. Start resumed runs first, so that they keep their turn among the runs that share a
-            // privacy budget.
+            // Open the runs in store order, but start resumed runs first, so that they keep their place among the runs that
+            // share a privacy budget.
             List<(PlannedRun Plan, Lane Lane)> starting = [.. due.Select(plan => (plan, OpenLane(plan)))];
             starting.InsertRange(0, next is null ? [] : [(next, lanes.Queue)]);
             foreach ((PlannedRun plan, Lane lane) in starting.OrderBy(run => !run.Plan.HasBegun))
@@ -89,7 +89,7 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         }
         catch (StoreException)
         {
-            // An unresponsive store is reported by the lease renewal. The next pass retries.
+            // Ignore the error: the lease renewal reports an unresponsive store, and the next pass retries.
             return true;
         }
     }

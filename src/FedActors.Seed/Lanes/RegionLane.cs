@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Lanes;
 
 /// <summary>
-/// The run queue of a region, which takes part in the parent federation's runs in sequence. A region does not request a
-/// specific run, so it joins the parent's queued run or, if the parent's queue is idle, the oldest concurrent run.
+/// Leads a region's run queue, which takes part in the parent federation's runs one after another. A region does not request a
+/// specific run: it joins the parent's queued run or, if the parent's queue is idle, the oldest concurrent run.
 /// </summary>
 internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, StopRequest stop)
 {
@@ -39,7 +39,8 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         {
             RunBrief brief = await NextAsync(last?.Run.Name);
 
-            // If the parent run has ended, its last model arrives as soon as the region asks to join.
+            // If the region's last run has ended in the parent federation, rejoin that run first: the parent then immediately
+            // sends its final model.
             bool isToEnd = last is not null && await above.HasEndedAsync(last, brief, term.Over);
             string name = isToEnd ? last!.Run.Name : brief.Run;
             try
@@ -145,7 +146,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         }
         catch (IOException)
         {
-            // An unresponsive store is reported by the lease renewal and is not a reason to exit.
+            // Do not exit because of an unresponsive store; the lease renewal reports it.
             return true;
         }
     }

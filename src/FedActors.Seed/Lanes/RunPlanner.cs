@@ -64,7 +64,7 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
             started.Where(run => run.Wish != RunWish.Stop && !_passed.Contains(run.RunId)).Select(Started);
         foreach (PlannedRun run in _passed.Contains(Own.Name) ? waiting : waiting.Prepend(OwnRun()))
         {
-            // An unreadable run is returned too, because its failure has not been reported yet.
+            // Also return a run whose settings are unreadable, because its failure has not been reported yet.
             if (run.End is null or { Reason: RunEndReason.Failed })
             {
                 return run;
@@ -97,7 +97,7 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
         }
         catch (Exception error) when (error is MalformedInputException or HoconException)
         {
-            // The aggregator reports this error when it opens the run, as it does for changed settings.
+            // Ignore the error here: the aggregator reports it when it opens the run, as it does for changed settings.
         }
 
         return new PlannedRun(Own) { Task = ownTask };

@@ -21,7 +21,8 @@ internal interface ILeadershipHost
 /// </summary>
 internal sealed class LeadershipDriver : IDisposable
 {
-    // Only one lease claim is in flight at a time and leader notifications are rare, so a longer queue indicates a bug.
+    // The capacity of the input queue. Only one lease claim is in flight at a time and leader notifications are rare, so a
+    // longer queue indicates a bug.
     private const int WaitingMax = 4096;
 
     private readonly LeadershipMachine _machine;
@@ -89,7 +90,9 @@ internal sealed class LeadershipDriver : IDisposable
         }
     }
 
-    /// <summary>The driver's loop. Due timers come before inputs, so that the lease deadline is never delayed.</summary>
+    /// <summary>
+    /// The driver's loop. Expired timers are handled before inputs, so that the lease deadline is never delayed.
+    /// </summary>
     private void Run()
     {
         while (!_isClosed)

@@ -18,8 +18,8 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
     public LeakWatch? Leaks { get; init; }
 
     /// <summary>
-    /// Called when a site has evaluated a finished run's model. Completes after the report, or at once if a report is already
-    /// scheduled.
+    /// Called when a site has evaluated a finished run's model. The task completes after the metrics are logged and exported,
+    /// or immediately if that is already scheduled.
     /// </summary>
     public async Task HearAsync(string run)
     {
@@ -32,7 +32,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         Finish(run);
     }
 
-    /// <summary>Issues any scheduled report immediately. Called when all sites have evaluated the model.</summary>
+    /// <summary>Logs and exports any pending metrics immediately. Called when all sites have evaluated the model.</summary>
     public void Finish(string run)
     {
         if (Interlocked.Exchange(ref _isDue, 0) == 0)

@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Describes which committed models the store still has, for requests for a model that has been deleted.</summary>
+/// <summary>
+/// Describes which committed models the store still has. The text is used in the response to a request for a deleted model.
+/// </summary>
 internal static class KeptModels
 {
     // The number of most recent rounds to check.

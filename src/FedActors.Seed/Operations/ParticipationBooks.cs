@@ -10,9 +10,7 @@ internal sealed class ParticipationBooks(SeedState state, RunCatalog runs)
     public bool IsOpen(string run) =>
         state.Find(run) is { } led ? led.OpenlySampledRun == run : runs.Journal().Last(run)?.Privacy is null;
 
-    /// <summary>
-    /// Reads a run's participation records while they cannot change. The records are empty if site sampling is secret.
-    /// </summary>
+    /// <summary>Reads a run's participation records under a lock. The records are empty if site sampling is secret.</summary>
     public TResult Read<TResult>(string run, Func<ParticipationBook, TResult> read)
     {
         IRoundJournal journal = runs.Journal();

@@ -130,8 +130,8 @@ internal sealed class RunControl(
     }
 
     /// <summary>
-    /// Whether the request restarts a failed concurrent run. A failed queued run resumes when the leader restarts, but
-    /// restarting the leader for a concurrent run would disturb other runs.
+    /// Whether the request restarts a failed concurrent run. Only concurrent runs are restarted this way: a failed queued run
+    /// resumes when the leader is restarted, but restarting the leader would disturb other runs.
     /// </summary>
     private bool Restarts(RegisteredRun run, RunWish wish) =>
         wish == RunWish.Run && run.Wish != RunWish.Stop

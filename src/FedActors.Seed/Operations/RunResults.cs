@@ -113,8 +113,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             return false;
         }
 
-        // Reject reports for future rounds. A report is replaced only by a report for a later round, so such a report could
-        // never be replaced.
+        // Reject reports for future rounds. Only a report for a later round replaces a stored one, so a report for a future
+        // round would block all valid reports.
         RoundRecord? last = runs.Journal().Last(run);
         int committed = last?.Round.Value ?? 0;
         if (report.Round > committed)

@@ -6,7 +6,8 @@ namespace FedActors.Seed.Operations;
 /// </param>
 internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, ILogger log)
 {
-    // Queued and concurrent runs compete for the last free slot, and the store serialises only the starts of concurrent runs.
+    // Serialises all starts. Queued and concurrent runs compete for the last free slot, but the store serialises only the
+    // starts of concurrent runs.
     private readonly Lock _gate = new();
 
     /// <summary>Registers a run, or returns null if it is rejected.</summary>

@@ -70,8 +70,9 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
     }
 
     /// <summary>
-    /// Whether a blob is a computation's result or checkpoint, or the earlier trees that a computation continues from. Such
-    /// blobs describe the rows of other sites, and every site learns the result's digest from the commit message.
+    /// Whether a blob must be withheld from sites: a computation's result or checkpoint, or the earlier trees that a
+    /// computation continues from. Such blobs describe other sites' rows, and a site could request the result by the digest in
+    /// the commit message.
     /// </summary>
     public bool IsWithheldFromSites(Sha256Digest blob)
     {
@@ -87,8 +88,8 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
     }
 
     /// <summary>
-    /// Returns the newest run with results. The seed node's own run is stored only when it begins; until then it counts as
-    /// newer than the runs stored by earlier processes.
+    /// Returns the newest run with results. The run in the seed node's own file is stored only when it begins; until then it is
+    /// treated as newer than the runs stored by earlier processes.
     /// </summary>
     private string? Newest()
     {
@@ -107,7 +108,7 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             warnings.Add($"{StudyNumbers.Capitalised(notice)}.");
         }
 
-        // A finished run can be extended by more rounds, but its folds are not retrained.
+        // Warn if the run was extended by more rounds after it finished, because its cross-validation folds are not retrained.
         if (runs.Journal().Last(run)?.Round.Value is { } rounds && rounds > folds?.Run.RoundsMax)
         {
             warnings.Add($"The folds were trained for at most {folds.Run.RoundsMax} rounds and the model for {rounds}, so these "

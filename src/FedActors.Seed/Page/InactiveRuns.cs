@@ -23,7 +23,8 @@ internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
             return _last = Snapshot.Empty;
         }
 
-        // A run is stored when it begins. The key reflects this no later than the run's first committed round.
+        // The cache key changes no later than a run's first committed round, so it detects runs that were stored when they
+        // began.
         string key = string.Join('\n', [
             $"{status.Epoch}", .. active.Select(run => $"{run.RunId} {run.Phase == "ended"} {run.Committed > 0}"), .. queued]);
         return _last is var last && last.Key == key ? last : _last = Read(key, active, queued);
@@ -58,8 +59,8 @@ internal sealed class InactiveRuns(RunCatalog catalog, TimeProvider time)
         run.Resume(default, catalog.Journal().Last(known.RunId), known.Wish);
         if (!isWaiting)
         {
-            // The store records neither the failure of a queued training run nor the replacement of a run in a seed node's
-            // file.
+            // Fall back to "stopped": the store records neither that a queued training run failed nor that the run in a seed
+            // node's file was replaced.
             run.End(catalog.Store.ConcurrentRuns.EndOf(known.RunId)
                 ?? StoredEnds.Of(catalog.Store, known, options.Run, _clock.Now())
                 ?? StoredEnds.AtLastRound(catalog.Store, known.RunId, RunEndReason.Stopped, "it did not complete its rounds"));

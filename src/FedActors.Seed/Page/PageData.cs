@@ -31,16 +31,16 @@ internal sealed record PageData
     /// <summary>The runs that the viewer may select. A site sees only the active runs.</summary>
     public IReadOnlyList<PageRun> Runs { get; init; } = [];
 
-    /// <summary>The number of stored runs that are not in <see cref="Runs"/>. Operators only.</summary>
+    /// <summary>The number of stored runs that are not in <see cref="Runs"/>. Sent to operators only.</summary>
     public int MoreRuns { get; init; }
 
-    /// <summary>The queued runs, next one first. Operators only.</summary>
+    /// <summary>The queued runs, next one first. Sent to operators only.</summary>
     public IReadOnlyList<string> Queued { get; init; } = [];
 
     /// <summary>The conditions that need an operator's attention.</summary>
     public IReadOnlyList<PageAlarm> Alarms { get; init; } = [];
 
-    /// <summary>Recent log lines, newest last. Operators only.</summary>
+    /// <summary>Recent log lines, newest last. Sent to operators only.</summary>
     public IReadOnlyList<PageNews> News { get; init; } = [];
 
     /// <summary>The metrics available for the run, most relevant first.</summary>
@@ -56,13 +56,13 @@ internal sealed record PageData
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPooled { get; init; }
 
-    /// <summary>The reason why a metric of the last round is missing, or null. Operators only.</summary>
+    /// <summary>The reason why a metric of the last round is missing, or null. Sent to operators only.</summary>
     public string? MetricsProblem { get; init; }
 
     /// <summary>The number of sites whose test rows <see cref="Judged"/> covers; 0 if unknown.</summary>
     public int JudgedBy { get; init; }
 
-    /// <summary>The final score; null until the run has ended. Operators only.</summary>
+    /// <summary>The final score; null until the run has ended. Sent to operators only.</summary>
     public PageResult? Result { get; init; }
 
     /// <summary>Whether the sites' values of the chart's metric are approximate because histogram bins were merged.</summary>
@@ -92,10 +92,10 @@ internal sealed record PageData
     /// <summary>The rounds that the dashboard does not have yet.</summary>
     public required PageRounds Rounds { get; init; }
 
-    /// <summary>The site that delays the rounds, or null. Operators only.</summary>
+    /// <summary>The site that delays the rounds, or null. Sent to operators only.</summary>
     public PageDelay? Delay { get; init; }
 
-    /// <summary>The number of sites. Operators only.</summary>
+    /// <summary>The number of sites. Sent to operators only.</summary>
     public int SiteCount { get; init; }
 
     /// <summary>The number of sites that are disconnected or unresponsive.</summary>

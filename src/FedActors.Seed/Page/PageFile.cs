@@ -15,7 +15,8 @@ internal sealed record PageFile(byte[] Html, string Policy)
             .Replace("<style></style>", $"<style>{style}</style>", StringComparison.Ordinal)
             .Replace("<script></script>", $"<script>{script}</script>", StringComparison.Ordinal);
 
-        // The frame that shows a study's report inherits the content security policy.
+        // Also allow the study report's style sheet, because the frame that shows the report inherits this content security
+        // policy.
         return new PageFile(
             Encoding.UTF8.GetBytes(html),
             $"default-src 'none'; script-src {Hash(script)}; style-src {Hash(style)} {Hash(StudyStyle.Css)}; "

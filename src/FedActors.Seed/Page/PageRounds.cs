@@ -11,10 +11,10 @@ internal sealed record PageRounds
     /// <summary>Whether the parent run completed the round without this region. Null if the federation is not a region.</summary>
     public IReadOnlyList<bool>? Skipped { get; init; }
 
-    /// <summary>The number of selected sites. Operators only.</summary>
+    /// <summary>The number of selected sites in each round. Sent to operators only.</summary>
     public IReadOnlyList<int>? Asked { get; init; }
 
-    /// <summary>The number of counted updates. Operators only.</summary>
+    /// <summary>The number of counted updates in each round. Sent to operators only.</summary>
     public IReadOnlyList<int>? Counted { get; init; }
 
     /// <summary>The value of the chart's metric for each round in which it was measured. Null if the run has no metric.</summary>

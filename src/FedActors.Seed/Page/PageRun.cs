@@ -8,7 +8,7 @@ internal sealed record PageRun(
     /// <summary>Whether this is the queue's current run, which the dashboard shows by default.</summary>
     public bool IsCurrent { get; init; }
 
-    /// <summary>The time at which the run was stored. Operators only.</summary>
+    /// <summary>The time at which the run was stored. Sent to operators only.</summary>
     public DateTimeOffset? CreatedAt { get; init; }
 
     public static PageRun Of(RunStatus run) =>

@@ -108,7 +108,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // The leadership machine detects the store failure and raises an alarm.
+            // Return the last known data. The leadership state machine detects the store failure and raises an alarm.
             return Stale();
         }
     }
@@ -202,7 +202,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
 
         lock (_rounds)
         {
-            // The metric that selects the best model is in every round's record, including the rounds of earlier leaders.
+            // Read the run.best-by metric from the round records, which also cover the rounds of earlier leaders.
             return _rounds.IsBestBy(measure) ? _rounds.Judged(run, after.Round, measure) : _sites.Together(run, measure, after.Heard, look.Heard);
         }
     }

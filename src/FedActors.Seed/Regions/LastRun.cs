@@ -4,7 +4,7 @@ namespace FedActors.Seed.Regions;
 /// <param name="Rounds">The number of rounds that the region has committed.</param>
 internal sealed record LastRun(FederationOptions Run, int Rounds)
 {
-    /// <summary>The <c>RunBrief</c> that describes this run to the region's sites.</summary>
+    /// <summary>The announcement (<c>RunBrief</c>) that describes this run to the region's sites.</summary>
     public RunBrief Brief => new(Run.Name, RunStage.Train) { Schema = Run.Data.SchemaInForce, Model = ModelTerms.Of(Run.Model), Rounds = Run.Run.RoundsMax };
 
     /// <summary>
