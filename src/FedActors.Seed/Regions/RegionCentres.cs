@@ -25,8 +25,8 @@ internal static class RegionCentres
         : null;
 
     /// <summary>
-    /// Returns the <c>RunBrief</c> for sites with tables. These sites must wait until the parent run has a schema, because they
-    /// would otherwise match columns by position.
+    /// Returns the run announcement for the region's sites. Sites with tables must wait until the parent run has a schema,
+    /// because they would otherwise match columns by position.
     /// </summary>
     public static RunBrief ForCentres(RunBrief brief, FederationOptions own) => brief.Schema is not null || !own.SitesAgreeOnColumns ? brief : brief with
     {

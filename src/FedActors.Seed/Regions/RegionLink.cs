@@ -4,7 +4,7 @@ namespace FedActors.Seed.Regions;
 
 /// <summary>
 /// A region's connection to one parent run while this seed node leads the region. The parent treats the region as one site, and
-/// each training task as one round of the region.
+/// the region executes each training task as one of its own rounds.
 /// </summary>
 internal sealed class RegionLink : IAsyncDisposable
 {

@@ -88,9 +88,9 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         log.Event(LogLevel.Warning, "passed-over", $"skipping run {run}: {reason}", ("run", run), ("reason", reason));
     }
 
-    /// <summary>Waits for the next parent run that the region has to act on, and returns that run's <c>RunBrief</c>.</summary>
+    /// <summary>Waits for the next parent run that the region has to act on, and returns that run's announcement.</summary>
     /// <param name="last">
-    /// The name of the region's last run, whose end this method also reports. Null if the end is already known.
+    /// The name of the region's last run; this method also returns when that run ends. Null if its end is already known.
     /// </param>
     /// <param name="waits">Receives the reason for waiting, as a clause.</param>
     public async Task<RunBrief> NextAsync(string? last, Action<string> waits, CancellationToken cancellation)
@@ -130,8 +130,10 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         }
     }
 
-    /// <summary>Sends a message to the parent run, or waits for a <c>RunBrief</c> that is newer than the known version.</summary>
-    /// <returns>The parent's <c>RunBrief</c>, or null after a delay if no parent seed node responded.</returns>
+    /// <summary>
+    /// Sends a message to the parent run, or waits for a run announcement that is newer than the known version.
+    /// </summary>
+    /// <returns>The parent's run announcement, or null after a delay if no parent seed node responded.</returns>
     public async Task<RunBrief?> TryAskAsync(byte[]? telling, int known, Action<string>? waits, CancellationToken cancellation)
     {
         try
@@ -161,7 +163,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         return JsonSerializer.SerializeToUtf8Bytes(decision, AgreementJson.Default.SiteDecision);
     }
 
-    /// <summary>Whether the region's last run continued in the parent federation and has ended there.</summary>
+    /// <summary>Whether the region's last run was part of a parent run that has now ended.</summary>
     /// <param name="brief">The parent's description of its current run and step.</param>
     public async Task<bool> HasEndedAsync(LastRun last, RunBrief brief, CancellationToken cancellation)
     {

@@ -38,7 +38,7 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
             RunId = description.Run,
             Encryption = description.Protection.IsMasked ? new SecAggOptions { Kind = SecAggKind.Secagg } : null,
 
-            // Any site list was inherited from the parent's run file and names the parent's sites.
+            // Clear the site list: any list here was copied from the parent's run file and names the parent's sites.
             Sites = [],
             Receipts = trainsTrees && own.Run.Receipts != ReceiptDemand.Required
                 ? description.Protection.Receipts : own.Run.Receipts,
@@ -90,8 +90,8 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
     }
 
     /// <summary>
-    /// Returns the approval for the region's client. The client answers queries only for the announced set of sites, or for at
-    /// most one other set.
+    /// Returns the terms under which the region's client answers queries. It answers only for the announced set of sites, or
+    /// for at most one other set.
     /// </summary>
     public QuerySite Approved(IReadOnlyList<string> sites) => new(
         description.Protection.IsMasked,

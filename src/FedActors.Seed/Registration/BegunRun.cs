@@ -6,9 +6,9 @@ namespace FedActors.Seed.Registration;
 internal static class BegunRun
 {
     /// <summary>
-    /// Returns the options with which the run began, if the file differs only in its quorum or in defaults that a release has
-    /// changed. The file's quorum is then stored in the same way as an operator's change, so that it also applies to the other
-    /// seed nodes.
+    /// Returns the options with which the run began, if the file differs from them only in its quorum or in defaults that
+    /// changed between releases. The file's quorum is then stored like an operator's change, so that it also applies to the
+    /// other seed nodes.
     /// </summary>
     /// <returns>
     /// The run's original options if they can be restored; otherwise the file's options, which <see cref="RunInStore.Open"/>

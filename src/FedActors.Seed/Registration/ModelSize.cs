@@ -1,7 +1,8 @@
 namespace FedActors.Seed.Registration;
 
 /// <summary>
-/// Rejects a run whose model is too large for this seed node when the run is added, instead of in its first round.
+/// Rejects a run whose model is too large for this seed node. The check is made when the run is added, so that the run does not
+/// fail in its first round.
 /// </summary>
 internal static class ModelSize
 {
@@ -10,8 +11,8 @@ internal static class ModelSize
     {
         run.ForModel(task.Shape.Dimension);
 
-        // Count the model, the sum of updates (32 bits per value with secure aggregation, otherwise 64), and two copies of each
-        // server vector while a round closes.
+        // Estimate the memory per parameter: the model, the sum of updates (32 bits with secure aggregation, otherwise 64), and
+        // two copies of each of the strategy's state vectors while a round closes.
         long each = sizeof(float) * (1 + (run.Encryption is null ? 2L : 1) + (2 * task.Strategy.ServerVectors.Count));
         long needed = each * task.Shape.Dimension, available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         if (needed > available)

@@ -11,11 +11,11 @@ internal static class StartedRuns
     {
         FederationOptions options = Read(settings, "the run's configuration", blobs, (root, read) =>
         {
-            // The command sends an effective configuration, which includes the store's settings.
+            // The start command sends an effective configuration, so also accept the settings that occur only in stored runs.
             IneffectiveSetting[] ineffective = IneffectiveSettings.In(SettingPlace.Start | SettingPlace.Store, root, read);
 
-            // The effective configuration also includes each rule's attacker count, which is derived from the cohort and was
-            // not written by the user.
+            // Do not warn about each aggregation rule's attacker count: it is derived from the cohort and was not written by
+            // the user.
             log?.Warn(ineffective.Where(setting => !setting.Path.EndsWith(".attackers", StringComparison.Ordinal)));
         });
         string? flaw = options.Data.IsOfFiles
@@ -83,7 +83,8 @@ internal static class StartedRuns
     /// <summary>Returns the queued runs after the given one.</summary>
     public static IEnumerable<RegisteredRun> Behind(FederationStore store, string after)
     {
-        // The order of the two reads matters: a concurrent run that starts between them then appears only in the second list.
+        // Read all runs before the concurrent runs. A concurrent run that starts between the two reads then appears only in the
+        // second list and is not mistaken for a queued run.
         IReadOnlyList<RegisteredRun> all = store.Runs.All();
         IReadOnlySet<string> concurrent = store.ConcurrentRuns.All();
         return all.Skip(all.Index().FirstOrDefault(run => run.Item.RunId == after, (-1, null!)).Index + 1)

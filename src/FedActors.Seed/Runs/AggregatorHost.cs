@@ -5,8 +5,8 @@ namespace FedActors.Seed.Runs;
 /// <summary>Hosts one aggregator: its actor, its threads and its shutdown.</summary>
 internal sealed class AggregatorHost
 {
-    // The mailbox capacity allows many heartbeats from each of 11,000 nodes. A longer backlog means that the actor cannot keep
-    // up.
+    // The mailbox capacity, which is enough for many heartbeats from each of 11,000 nodes. A longer backlog means that the
+    // actor cannot keep up.
     private const int MailboxCapacity = 1 << 17;
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(30);
 
@@ -195,7 +195,7 @@ internal sealed class AggregatorHost
 
 internal sealed record AggregatorHostOptions
 {
-    /// <summary>The run's name, even while sub-runs with other names sum its columns or scores.</summary>
+    /// <summary>The name of the main run, even while a sub-run with another name sums its columns or scores.</summary>
     public required string Run { get; init; }
 
     public required FederationOptions Federation { get; init; }
@@ -258,6 +258,8 @@ internal sealed record AggregatorHostOptions
 
     public Action<Instant, RunEvent> Observe { get; init; } = (_, _) => { };
 
-    /// <summary>Called with the reason if the store shows that a newer epoch has a leader.</summary>
+    /// <summary>
+    /// Called with the reason if the store shows that this leader has been superseded by one with a newer epoch.
+    /// </summary>
     public required Action<Epoch, string> Fenced { get; init; }
 }

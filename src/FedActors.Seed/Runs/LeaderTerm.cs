@@ -20,7 +20,9 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     /// <summary>The active runs, in the order in which they began.</summary>
     public IReadOnlyList<RunScope> Runs => _gate.Read<RunScope[]>(() => [.. _runs]);
 
-    /// <summary>A lock for each set of columns that runs sum with secure aggregation, keyed by schema.</summary>
+    /// <summary>
+    /// One lock for each schema, so that runs with the same columns compute their secure column sums one at a time.
+    /// </summary>
     public ConcurrentDictionary<string, SemaphoreSlim> MaskedSums { get; } = new(StringComparer.Ordinal);
 
     /// <summary>

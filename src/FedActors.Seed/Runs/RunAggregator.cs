@@ -59,7 +59,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
         return started!;
     }
 
-    /// <summary>Checks now whether an operator has changed the run's desired state.</summary>
+    /// <summary>Checks immediately whether an operator has changed the run's desired state.</summary>
     public void LookForWish() => _gate.Read(() => _host)?.LookForWish();
 
     /// <summary>Stops the aggregator from sending anything further.</summary>

@@ -13,7 +13,8 @@ internal sealed class RunQuorum(RunScope run)
         RunOptions own = run.Options.Run;
         QuorumChange stored = run.Store.Quorums.Of(own.RunId);
 
-        // The settings of a run without rounds may have been corrected since the quorum change was accepted.
+        // Ignore a stored uploads-min that is no longer valid: the settings of a run without rounds may have been corrected
+        // since the change was accepted.
         QuorumChange change = stored.Validate(own) is null ? stored : stored with { UploadsMin = null };
         if (run.Lane.Progress.Change(own.RunId, change))
         {

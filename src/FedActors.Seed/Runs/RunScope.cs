@@ -14,7 +14,8 @@ internal sealed class RunScope
     private ClientId[] _evaluating = [];
 
     /// <summary>
-    /// Makes this the current run of the given <c>Lane</c>, and queues it behind earlier runs that share its privacy budget.
+    /// Makes this the current run of the given lane (the run queue or a concurrent run), and queues it behind earlier runs that
+    /// share its privacy budget.
     /// </summary>
     public RunScope(LeaderTerm term, Lane lane, PlannedRun plan)
     {
@@ -222,7 +223,7 @@ internal sealed class RunScope
             }
             catch (IOException)
             {
-                // An unresponsive store is reported by the lease renewal.
+                // Ignore the error: the lease renewal reports an unresponsive store.
             }
 
             await LeaderTerm.WaitAsync(changed, stopped.Token);
@@ -255,7 +256,7 @@ internal sealed class RunScope
         }
         catch (StoreException)
         {
-            // An unresponsive store is reported by the lease renewal. The next leader retries the run.
+            // Ignore the error: the lease renewal reports an unresponsive store, and the next leader retries the run.
         }
     }
 
@@ -275,6 +276,6 @@ internal sealed class RunScope
 /// </summary>
 internal sealed class RunAbandonedException(string reason) : Exception(reason)
 {
-    /// <summary>Whether the parent run has merely advanced, in which case this is not an error.</summary>
+    /// <summary>Whether the run was left only because the parent run has advanced, which is not an error.</summary>
     public bool IsOutdated { get; init; }
 }

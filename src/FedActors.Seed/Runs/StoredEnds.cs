@@ -39,7 +39,9 @@ internal static class StoredEnds
             ? new RunEnd(reason, last?.Round.Value ?? 0, last?.NextModel ?? known.InitialModel, detail) : null;
     }
 
-    /// <summary>Returns a run end that refers to the last committed round, or to round 0 if the store cannot be read.</summary>
+    /// <summary>
+    /// Returns an end-of-run result that refers to the last committed round, or to round 0 if the store cannot be read.
+    /// </summary>
     public static RunEnd AtLastRound(FederationStore store, string run, RunEndReason reason, string detail)
     {
         try

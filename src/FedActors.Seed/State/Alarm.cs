@@ -35,8 +35,8 @@ internal abstract record Alarm
     }
 
     /// <summary>
-    /// An alarm that the store rejects writes. A store on a full disk still serves reads and the lease is kept, so no other
-    /// alarm is raised.
+    /// An alarm that the store rejects writes. No other alarm covers this case, because a store on a full disk still serves
+    /// reads and the leader keeps its lease.
     /// </summary>
     /// <param name="Run">The name of a concurrent run, or null for the queue's run.</param>
     public sealed record StoreTrouble(int Round, string Reason, DateTimeOffset Since, string? Run = null) : Alarm

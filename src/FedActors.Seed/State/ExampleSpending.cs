@@ -11,8 +11,8 @@ internal sealed record PageSpending(string Site, int Updates, double Epsilon, do
 /// </summary>
 internal sealed class ExampleSpending(LocalTraining local, ExamplePrivacy privacy)
 {
-    // Privacy accounting takes milliseconds per site, so it is done only for the sites with the largest value of steps x
-    // (sampling rate)^2, which predicts epsilon.
+    // The number of sites for which epsilon is computed, which takes milliseconds per site. The sites with the largest value of
+    // steps x (sampling rate)^2 are chosen, because that value predicts epsilon.
     private const int AskedMax = 3;
 
     private readonly RdpAccountant _accountant = new();

@@ -7,12 +7,12 @@ namespace FedActors.Seed.State;
 /// <param name="Last">The number of recent rounds in which the site finished last.</param>
 internal sealed record PageDelay(int Client, double Seconds, double Share, int Rounds, int Last);
 
-/// <summary>Tracks which site finished last in recent rounds, and by how much. Not thread-safe.</summary>
+/// <summary>Tracks which site finished last in each recent round, and how long after the other sites. Not thread-safe.</summary>
 internal sealed class RoundWaits
 {
     private const int RoundsMax = 40, RecentRounds = 20, RoundsMin = 3;
 
-    // A smaller gap to the second-slowest site is treated as noise.
+    // The minimum gap between the slowest and the second-slowest site. A smaller gap is treated as noise.
     private const double LeadShareMin = 0.1, LeadSecondsMin = 0.05;
 
     private readonly SortedDictionary<int, Wait> _rounds = [];
@@ -54,8 +54,8 @@ internal sealed class RoundWaits
     }
 
     /// <summary>
-    /// Among the sites that usually finish last, returns the one that causes the most delay. Rounds are counted instead of
-    /// weighted by time, so that one slow start does not dominate.
+    /// Among the sites that usually finish last, returns the one that causes the most delay. "Usually" is based on the number
+    /// of rounds instead of their duration, so that one slow start does not dominate.
     /// </summary>
     private static PageDelay? UsuallyLast(Wait[] rounds) => rounds.Where(wait => wait.IsClear).CountBy(wait => wait.Client)
         .Where(site => IsUsual(site.Key, site.Value, rounds)).Select(site => DelayOf(site.Key, rounds)).MaxBy(delay => delay.Seconds);
@@ -75,8 +75,9 @@ internal sealed class RoundWaits
     }
 
     /// <summary>
-    /// Returns a site that is rarely selected or rarely slow but still causes a long delay: one second per round, or half of
-    /// the total time and at least ten seconds. Its delay must also be twice that of any other site.
+    /// Returns a site that causes a long total delay even though it is rarely selected or rarely slow. The delay must be one
+    /// second per round and a fifth of the total time, or ten seconds and half of the total time. It must also be twice that of
+    /// any other site.
     /// </summary>
     private static PageDelay? Costliest(Wait[] rounds)
     {

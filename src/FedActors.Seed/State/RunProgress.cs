@@ -86,7 +86,7 @@ internal sealed class RunProgress
     /// <summary>Whether the run is asynchronous, so that no site waits for another.</summary>
     public bool IsAsynchronous { get; private set; }
 
-    /// <summary>The run's name if its participation may be shown by site, or null if sampling is secret.</summary>
+    /// <summary>The run's name if it may be shown which sites took part, or null if sampling is secret.</summary>
     public string? OpenlySampledRun => _privacy?.Mechanism == PrivacyMechanism.Central ? null : _runId;
 
     /// <param name="isStudy">Whether the run computes analyses.</param>
@@ -246,7 +246,7 @@ internal sealed class RunProgress
                 case RunEvent.Resumed: (_phase, _wish, _notice) = ("waiting", "run", null); break;
             }
 
-            // The run reports only once that it is waiting, so recount the sites as they join and leave.
+            // The aggregator reports the waiting state only once, so recount the sites as they join and leave.
             if (_phase == "waiting" && _needed is { } needed && happened is RunEvent.MemberJoined or RunEvent.MemberLeft or RunEvent.MemberUnfit or RunEvent.MemberDescribed or RunEvent.MemberEmpty)
             {
                 _notice = Missing(_known.Count(client => client.Value.IsMember && LackOf(client.Key) is null), needed);
@@ -338,7 +338,9 @@ internal sealed class RunProgress
 
     private string? LackOf(ClientId client) => _unfit.GetValueOrDefault(client) ?? _empty.GetValueOrDefault(client);
 
-    /// <summary>Extends the notice with a node that is connected but cannot take part, if there is one.</summary>
+    /// <summary>
+    /// Extends the notice about missing nodes to name a node that is connected but cannot take part, if there is one.
+    /// </summary>
     private RunNotice WhyMissing(RunNotice missing, IReadOnlyList<NodeObjection> objections, Func<ClientId, string?>? nameOf) =>
         objections.Where(objection => objection.RunId == _runId).ToArray() is [var first, ..] refusing ? new RunNotice.ModelRefused(missing.Cause, refusing.Length, first.Name, first.Reason)
         : _unfit.Keys.Union(_empty.Keys).ToArray() is [var site, ..] lacking ? new RunNotice.NodesUnfit(missing.Cause, lacking.Length, nameOf?.Invoke(site) ?? $"{site}", LackOf(site)!)

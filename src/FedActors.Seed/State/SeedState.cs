@@ -6,7 +6,7 @@ namespace FedActors.Seed.State;
 /// </summary>
 internal sealed class SeedState : IDisposable
 {
-    // A few ended runs are kept, because sites still evaluate their last models and operators read the results.
+    // The number of ended runs to keep. Sites may still be evaluating their last models, and operators may read their results.
     private const int EndedKeptMax = 8;
 
     private readonly Lock _gate = new();

@@ -29,7 +29,9 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>Whether any site of the current run has merged histogram bins in its scores.</summary>
+    /// <summary>
+    /// Whether any site of the current run has merged the histogram bins of its scores, which makes the metrics approximate.
+    /// </summary>
     public bool HasMergedScores { get; private set; }
 
     /// <summary>Switches to the given run, clearing the history if it is a different one.</summary>
@@ -51,7 +53,7 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>Records an event. Call this only for runs whose participation may be shown by site.</summary>
+    /// <summary>Records a run event. Call this only if it may be shown which sites took part in the run.</summary>
     public void Hear(string run, Instant now, RunEvent happened)
     {
         lock (_gate)

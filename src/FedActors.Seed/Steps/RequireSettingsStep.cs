@@ -1,7 +1,8 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Stops an analysis run before any site is contacted if it began with settings that differ from this seed node's file.
+/// Stops an analysis run, before any site is contacted, if the run began with settings that differ from those in this seed
+/// node's file.
 /// </summary>
 internal sealed class RequireSettingsStep : IRunStep
 {

@@ -6,8 +6,8 @@ namespace FedActors.Seed.Steps;
 /// </summary>
 internal sealed class ScoreStep : IRunStep
 {
-    // Evaluating a million rows takes seconds. Once a quorum has reported, the remaining sites get only the same time again,
-    // because they may have exited when the run ended.
+    // The timeouts for the sites' evaluations; a million rows take seconds. Once a quorum has reported, the wait is extended
+    // only by the time spent so far, because the remaining sites may have exited when the run ended.
     private static readonly TimeSpan EvaluateMax = TimeSpan.FromMinutes(1), ReturnMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan OthersMin = TimeSpan.FromSeconds(3), AddMax = TimeSpan.FromSeconds(30);
 
@@ -40,8 +40,8 @@ internal sealed class ScoreStep : IRunStep
 
     private static async Task ScoreAsync(RunScope run, RoundRecord last, CancellationToken cancellation)
     {
-        // A node whose script has its own data does not poll for the run's steps, but it supports this round if it has metrics
-        // for secure aggregation.
+        // A node whose script loads its own data does not poll for the run's steps, but it can still take part if the run sums
+        // script metrics.
         ClientId[] connected = [.. run.Lane.Connected];
         ClientId[] sites = [.. connected.Where(site => last.Metrics.TestedSites is not null || run.Lane.Tables.IsAsking(site))];
         if (connected.Length > 0 && sites.Length == 0)

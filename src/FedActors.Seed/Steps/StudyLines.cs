@@ -29,7 +29,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
         switch (happened)
         {
             case RunEvent.WaitingForMembers { Missing: { } missing } when _purpose is null:
-                // The sites are connecting for this leader's first round.
+                // This is not a failure: the sites are still connecting for this leader's first round.
                 string names = string.Join(", ", cohort.NamesOf(missing));
                 run.Log.Event(LogLevel.Information, "connecting", $"waiting for {names} to connect", ("sites", names));
                 break;

@@ -63,9 +63,9 @@ internal sealed class SumColumnsStep : IRunStep
     }
 
     /// <summary>
-    /// Returns the column totals from secure aggregation. Sites unmask at most two sums that start from the same model. Runs
-    /// with the same columns therefore take turns, and if the first round shows that the tables are unchanged, the second
-    /// round's result is reused from the store.
+    /// Returns the column totals from secure aggregation. Sites help to unmask at most two sums that start from the same model,
+    /// so runs with the same columns compute their sums one at a time. If the first round shows that the tables are unchanged,
+    /// the second round's result is reused from the store.
     /// </summary>
     private static async Task<ModelVector> MaskedTotalsAsync(
         RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
@@ -128,7 +128,7 @@ internal sealed class SumColumnsStep : IRunStep
             cancellation.ThrowIfCancellationRequested();
         }
 
-        // Nodes of earlier releases report that they refuse a run only when they receive a task.
+        // Also check for refusals by policy, because nodes of earlier releases report them only when they receive a task.
         bool isDone = ending is { IsCompletedSuccessfully: true, Result.Reason: RunEndReason.RoundsDone };
         if (!isDone && (byPolicy is not null || !tables.AllGiveSums(giving)))
         {

@@ -12,7 +12,7 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
     public static FederationOptions OptionsOf(RunScope run) =>
         run.Columns is { } agreed ? run.Options with { Data = run.Options.Data with { AgreedSchema = agreed.Schema } } : run.Options;
 
-    /// <summary>Returns the <c>RunBrief</c> that nodes need in order to train with these options.</summary>
+    /// <summary>Returns the step announcement that nodes need in order to train with these options.</summary>
     public static RunBrief BriefOf(RunScope run, FederationOptions options) => new(options.Name, RunStage.Train)
     {
         Schema = run.Columns is null ? options.Data.Schema : run.Columns.Schema,
@@ -55,7 +55,8 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             return await run.Aggregator.Start(options).Result.WaitAsync(cancellation);
         }
 
-        // The parent's RunBrief does not list the tensors, so a mismatch is detected only by the link to the parent.
+        // The parent's run announcement does not list the tensors, so a model mismatch is detected only after connecting to the
+        // parent.
         var bridge = new RegionBridge();
         AggregatorHost host = run.Aggregator.Start(options with { Above = bridge, Asking = run.Plan.Asking });
         await using RegionLink link = above.Join(

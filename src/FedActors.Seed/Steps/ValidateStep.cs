@@ -94,7 +94,8 @@ internal sealed class ValidateStep : IRunStep
             return;
         }
 
-        // A site that joined while the folds were being trained describes its table only now.
+        // Wait for as many sites as trained the last fold. A site that joined during that training describes its table only
+        // now.
         RoundRecord trained = run.Store.LastEntry(ValidationRuns.Fold(main, models.Folds.Count - 1).Name)!.Open(run.Store.Name);
         int needed = Math.Max(trained.Accepted.DistinctBy(update => update.Client).Count(), QuorumChange.MaskedMin(main.Run));
         FixedCohort cohort = FixedCohort.Find(run.Store, scores.Name, scores.Configuration)
@@ -131,7 +132,7 @@ internal sealed class ValidateStep : IRunStep
     private static async Task<RunEnd> LeadAsync(
         RunScope run, AggregatorHostOptions options, RunBrief brief, string step, CancellationToken cancellation)
     {
-        // A node that does not poll for the run's steps is unaware of folds and would train on all its rows.
+        // Refuse nodes that do not poll for the run's steps: they are unaware of folds and would train on all their rows.
         var unaware = new Refusal(Reasons.ColumnsFirst, "the sites are cross-validating the model first; connect again.",
             Retryable: true, RetryAfterMilliseconds: 300);
         run.Log.Event(LogLevel.Information, "validation", $"run {run.Name}: {step}", ("run", run.Name));

@@ -7,7 +7,7 @@ internal sealed class SiteDecisions(TimeProvider time)
 {
     private const int NamedMax = 5, ReasonLengthMax = 400;
 
-    // Nodes repeat their decision twice a second.
+    // The time after which a silent node's decision is dropped. Nodes repeat their decision twice a second.
     private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();

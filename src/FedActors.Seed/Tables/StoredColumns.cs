@@ -44,8 +44,8 @@ internal static class StoredColumns
     public static bool IsRepeated(FederationOptions sums, IReadOnlyList<RegisteredRun> known) => Alike(sums, known).Any();
 
     /// <summary>
-    /// Returns the totals of an earlier run whose first round gave the same sums, which shows that the tables are unchanged.
-    /// Reuse is necessary because sites unmask at most two sums that start from the same model.
+    /// Returns the column totals of an earlier run whose first round gave the same sums, which shows that the tables are
+    /// unchanged. The totals must be reused because sites help to unmask at most two sums that start from the same model.
     /// </summary>
     public static ModelVector? SumsBefore(FederationOptions sums, Sha256Digest first, IReadOnlyList<RegisteredRun> known, FederationStore store) =>
         Alike(sums, known).Where(run => RecordOf(store, run.RunId, 1)?.NextModel == first).Select(run => SumsOf(store, run)).FirstOrDefault(vector => vector is not null);

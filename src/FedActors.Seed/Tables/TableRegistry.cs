@@ -1,9 +1,9 @@
 namespace FedActors.Seed.Tables;
 
 /// <summary>
-/// Collects the sites' table descriptions and serves the current run's <c>RunBrief</c>. A node that already has the latest
-/// version long-polls for the next one. A description is valid for one run and one node process, because the next process may
-/// have a different file. Thread-safe.
+/// Collects the sites' table descriptions and announces the current step of the run (<c>RunBrief</c>). A node that already has
+/// the latest announcement long-polls for the next one. A description is valid for one run and one node process, because a
+/// restarted node may have a different file. Thread-safe.
 /// </summary>
 /// <param name="notLeading">Returns the refusal to send if this seed node is not the leader; null while it leads.</param>
 internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time) : ITableRegistry
@@ -122,12 +122,12 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     private bool IsOpen => _brief is null or { Stage: RunStage.Wait or RunStage.Ended };
 
     /// <summary>
-    /// Announces that a <c>RunBrief</c> will be published shortly. Until then, nodes wait instead of being redirected to other
-    /// seed nodes.
+    /// Indicates that a step announcement will be published shortly. Until then, nodes wait instead of being redirected to
+    /// other seed nodes.
     /// </summary>
     public void ExpectBrief() => _gate.Read(() => _isBriefExpected = true);
 
-    /// <summary>Publishes a <c>RunBrief</c> to the nodes. Pass null if this seed node is not the leader.</summary>
+    /// <summary>Announces a step of the run to the nodes. Pass null if this seed node is not the leader.</summary>
     public void Tell(RunBrief? brief)
     {
         TaskCompletionSource news;
@@ -202,8 +202,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
             Heard?.Invoke();
 
-            // Answer without registering the node as polling: nodes without a table also send decisions, and the run does not
-            // wait for them at its end.
+            // Answer without registering the node as polling. Nodes without a table also send decisions, and the run must not
+            // wait for their evaluations when it ends.
             return Answer(present);
         }
 
@@ -257,7 +257,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
         if (said is null && after < 0)
         {
-            // A node that has not received any RunBrief has just started, possibly with a different table or settings.
+            // A node that has not received any step announcement has just started, possibly with a different table or settings.
             Forget(client);
         }
 
