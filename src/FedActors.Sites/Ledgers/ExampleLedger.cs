@@ -80,7 +80,10 @@ internal sealed class ExampleLedger
         }
     }
 
-    /// <summary>Adds a use to the counts, which are keyed by the privacy event of a single step or a single noise tree.</summary>
+    /// <summary>
+    /// Adds a use of the examples to the counts, which are keyed by the privacy event of a single step or a single DP-FTRL
+    /// noise tree.
+    /// </summary>
     private static void Add(Dictionary<PrivacyEvent, long> steps, PrivacyEvent use)
     {
         (PrivacyEvent kind, long count) = use switch
@@ -91,7 +94,8 @@ internal sealed class ExampleLedger
         };
         long sum = checked(steps.GetValueOrDefault(kind) + count);
 
-        // Noise trees of one kind are reported to the accountant as a number of restarts, which is a 32-bit integer.
+        // The number of noise trees of one kind must fit in 32 bits, because the accountant receives it as an integer number of
+        // restarts.
         steps[kind] = kind is PrivacyEvent.Tree && sum > int.MaxValue ? throw new OverflowException(
             "the number of noise trees of one kind exceeds the 32-bit limit") : sum;
     }

@@ -35,8 +35,8 @@ internal sealed class RowHistory(string directory, int cellMin)
 
     /// <summary>
     /// Returns the rows that a run may use, or null if its filter must be refused. If an earlier run had the same filter and
-    /// only the data changed, a few rows are withheld instead. New rows are withheld until there are enough of them, and
-    /// additional rows are withheld if some rows were removed or edited.
+    /// only the data changed, the run is not refused, but some rows are withheld: new rows until there are enough of them, and
+    /// further rows if a few were removed or edited.
     /// </summary>
     /// <param name="filter">The canonical text of the run's filter; null for all rows.</param>
     /// <param name="ignores">
@@ -47,7 +47,7 @@ internal sealed class RowHistory(string directory, int cellMin)
         ulong[] rows = [.. fingerprints.Order()];
         if (rows.Length < cellMin)
         {
-            // Without a filter, too few rows only means that the site is small. The site may train, but discloses no
+            // Without a filter, a small row count means only that the site is small. The site may train, but discloses no
             // statistics.
             return filter is null ? rows : null;
         }
@@ -91,9 +91,10 @@ internal sealed class RowHistory(string directory, int cellMin)
     }
 
     /// <summary>
-    /// Returns and durably records the column statistics that may be disclosed for these rows. Even very different row sets can
-    /// differ in only a few values of a sparse column. So can identical rows if a run treats some values as missing. For such a
-    /// column, the previously disclosed statistics are repeated, so that the difference is zero.
+    /// Returns and durably records the column statistics that may be disclosed for these rows. In a sparse column, even very
+    /// different row sets can differ in only a few values. Identical row sets can also differ in this way if a run treats some
+    /// values as missing. For such a column, the previously disclosed statistics are returned again, so that their difference
+    /// reveals nothing.
     /// </summary>
     public TableProfile Steady(ulong[] fingerprints, TableProfile profile)
     {
@@ -150,12 +151,13 @@ internal sealed class RowHistory(string directory, int cellMin)
     private IEnumerable<Answer> Near(ulong[] rows, Answer[] answers) => answers.Where(answer => Math.Abs(answer.Count - rows.Length) < cellMin);
 
     /// <summary>
-    /// Whether the rows differ by only a few rows from an earlier answer, or from the sum or difference of two earlier answers.
+    /// Whether this row set differs by only a few rows from the rows of an earlier answer, or from the sum or difference of two
+    /// earlier answers.
     /// </summary>
     private bool IsolatesFew(ulong[] rows, Answer[] earlier)
     {
-        // Each row contributes at most 2 to the size difference, so the sizes rule out almost all pairs without reading their
-        // files.
+        // Compare the sizes first, which rules out almost all pairs without reading their files. Each differing row changes the
+        // size difference by at most 2.
         bool IsClose(long size) => Math.Abs(size) < 2L * cellMin;
         bool LeavesFew(ulong[] whole, ulong[] part, ulong[] otherPart) => SmallCells.IsSmall(CountLeft(whole, part, otherPart), cellMin);
         Answer[] distinct = [.. earlier.DistinctBy(answer => answer.Rows)];

@@ -1,13 +1,14 @@
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
-/// Records the studies answered on a data set. It refuses a study whose difference from an earlier one would reveal a few rows,
-/// or the masked contribution of one or two sites. All runs on the data set share one thread-safe instance.
+/// Records the studies (runs of analyses) that were answered on a data set. It refuses a study if subtracting an earlier
+/// study's result would reveal a few rows, or the masked contribution of one or two sites. All runs on the data set share one
+/// thread-safe instance.
 /// </summary>
 /// <remarks>
-/// Studies with different columns have different complete rows, and <see cref="RowHistory"/> would withhold rows whenever those
-/// sets differ only slightly at this site. That is unnecessary if the seed node sees only sums over all sites and the sums
-/// differ by enough rows, so such studies are compared by their total row counts instead.
+/// Studies with different columns have different sets of complete rows. <see cref="RowHistory"/> would withhold rows whenever
+/// those sets differ only slightly at this site. That is unnecessary if the seed node sees only sums over all sites and those
+/// sums differ by enough rows, so such studies are compared by their total row counts instead.
 /// </remarks>
 internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
 {
@@ -101,8 +102,8 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
         AnsweredStudy[] earlier = [.. All.Where(each => each.Rows == answered)];
         if (answered == study.Rows)
         {
-            // Previously answered rows are always allowed again, so the earlier answer counts only if it disclosed at least as
-            // much as this study would.
+            // RowHistory always allows previously answered rows again, so let it see the earlier answer only if that answer
+            // disclosed at least as much as this study would.
             bool wasDisclosed = earlier.Any(each => each.Total is not null && (each.IsBySite || !study.IsBySite));
             return !trustsTotals || !(wasDisclosed || WasTrainedOn(answered));
         }

@@ -77,8 +77,8 @@ internal sealed class Approvals(string state)
         using FileStream turn = TakeLock();
         using FileStream file = JsonLines.OpenForAppend(_decisions.FullName);
 
-        // Warm up the serialiser before taking the timestamp. Its first call is so slow that the node could answer several
-        // rounds in the meantime.
+        // Warm up the serialiser before taking the timestamp. The first call is so slow that the node could answer several
+        // rounds between the timestamp and the write.
         LineOf(decision);
         decision = decision with { Time = at ?? DateTimeOffset.UtcNow };
         file.Write(LineOf(decision));

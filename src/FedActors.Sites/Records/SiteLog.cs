@@ -8,7 +8,7 @@ internal sealed class SiteLog : IDisposable
 {
     private const string FileName = "site-log.jsonl";
 
-    // Round entries that arrive within this interval after a write are buffered.
+    // Log entries about rounds are buffered if they arrive within this interval after a write.
     private const int BurstMilliseconds = 100;
 
     private readonly Lock _gate = new();

@@ -1,8 +1,8 @@
 namespace FedActors.Sites.Terms;
 
 /// <summary>
-/// A node's report that it has evaluated the final model of a run with secure aggregation. It contains only the shape of the
-/// scores that can be summed, not their values.
+/// A node's report that it has evaluated the final model of a run with secure aggregation. It contains only the dimensions of
+/// the scores that the node can contribute to the sum, not their values.
 /// </summary>
 /// <param name="Classes">
 /// The number of classes that the model predicts; 0 for regression, or if the node has no test examples.

@@ -38,7 +38,7 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     public IReadOnlyList<string>? Sites { get; init; }
 
     /// <summary>
-    /// With <see cref="RunStage.Compute"/>, from a region: the region's place in the parent run. Otherwise null.
+    /// With <see cref="RunStage.Compute"/> in a region: the region's name and the sites of the parent run. Otherwise null.
     /// </summary>
     public RegionPlacement? Region { get; init; }
 
@@ -58,6 +58,6 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     public bool IsRefused { get; init; }
 }
 
-/// <summary>A region's place in the parent run's study. The region's sites answer under the region's name.</summary>
+/// <summary>A region's identity within the parent run's study. The region's sites answer under the region's name.</summary>
 /// <param name="Sites">The sites of the parent study, including the region.</param>
 internal sealed record RegionPlacement(string Name, IReadOnlyList<string> Sites);

@@ -45,8 +45,8 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
     {
         if (Privacy is { } promised)
         {
-            // Compare only the privacy terms. An adaptive clipping bound changes every round, and a private round may select
-            // fewer sites than the quorum.
+            // Compare the privacy terms except the clip bound, which changes every round if it is adaptive. The quorum is not
+            // checked, because a private round may select fewer sites.
             return terms.Privacy is { } given && given with { ClipNorm = promised.ClipNorm } == promised ? null
                 : "its differential privacy settings differ from the run's description";
         }
@@ -66,14 +66,15 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
 
         try
         {
-            // An evaluation uses all available sites, so it guarantees only the protection of its smallest possible round.
+            // An evaluation run uses however many sites are available, so it can guarantee only its minimum number of sites.
             int cohort = run.IsEvaluation ? Math.Max(run.MembersMin, run.UploadsMin) : run.Versions?.BufferSize ?? run.CohortSize;
             return MaskPlan.Of((encryption with { Dimension = 1 }).TaskFor(
                 run.RunId, new RoundNumber(1), 1, default, cohort, Math.Min(run.UploadsMin, cohort), clip: 1, privacy: null).Setting);
         }
         catch (ArgumentException)
         {
-            // Sites still validate the secure aggregation parameters of each task.
+            // The round cannot be planned. Omitting the plan is safe, because sites still validate the secure aggregation
+            // parameters of each task.
             return null;
         }
     }

@@ -19,7 +19,8 @@ internal sealed record ScriptInputs(JsonElement Settings, IReadOnlyList<string> 
 
     /// <summary>Returns a refusal for the first input that the site's policy does not allow, or null if it allows all.</summary>
     /// <remarks>
-    /// A string can name a file, a host or code to load, so a policy entry with only a name allows only numbers and Booleans.
+    /// A string value can name a file, a host or code to load. A policy entry that gives only a setting's name therefore allows
+    /// only numbers and Booleans as its value.
     /// </remarks>
     public PolicyRefusal? Judge(SitePolicy policy, string run)
     {

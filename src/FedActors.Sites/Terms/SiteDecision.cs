@@ -18,7 +18,8 @@ internal sealed record SiteDecision
     public bool? HasOwnData { get; init; }
 
     /// <summary>
-    /// The site's <c>cell-min</c>. In a run with folds, a site that does not describe its table sends only this field.
+    /// The site's disclosure threshold (<c>cell-min</c>). In a cross-validated run, a site that does not describe its table
+    /// sends only this field.
     /// </summary>
     public int? Threshold { get; init; }
 }

@@ -22,8 +22,8 @@ internal static class StudyPolicy
             return new PolicyRefusal(rule, $"run {run.Run}: {problem}");
         }
 
-        // An empty run history is sufficient: only a privacy budget would read it, and any policy with a budget has already
-        // rejected this run above.
+        // An empty run history is sufficient here. Only the privacy budget check reads the history, and a policy with a budget
+        // has already rejected this run above.
         refusal ??= ForQueries(rules.Policy) is { } policy ? run.Protection.Judge(policy, run.Run, new SiteMemory(() => default))
             : null;
         forOperator = refusal is null ? null : $"policy: {refusal.Rule}";
