@@ -10,7 +10,10 @@ internal sealed class ParticipationBooks(SeedState state, RunCatalog runs)
     public bool IsOpen(string run) =>
         state.Find(run) is { } led ? led.OpenlySampledRun == run : runs.Journal().Last(run)?.Privacy is null;
 
-    /// <summary>Reads a run's participation records under a lock. The records are empty if site sampling is secret.</summary>
+    /// <summary>
+    /// Passes a run's participation records to the callback; they do not change during the call. The records are empty if site
+    /// sampling is secret.
+    /// </summary>
     public TResult Read<TResult>(string run, Func<ParticipationBook, TResult> read)
     {
         IRoundJournal journal = runs.Journal();
