@@ -75,7 +75,12 @@ class NamedMetricsTests(InFolder):
         odd = '[{"dice": 0.5, "auc": "high"}, {"dice": float("nan")}, {"dice": 0.5, "iou": 0.1}, {"dice": 0.5}][number - 1]'
         Path("train.py").write_text(SCRIPT.replace('"bad": BAD}', f'"num_examples": 9, **{odd}}}'), "utf-8")
         said = command("run", "run.conf", "--out", "odd", "--set", "run.best-by=nope", "--set", "run.best-direction=max")
-        for cause in ('"auc" of evaluate is a str', '"dice" of evaluate is not a finite', '"iou" is from 1 of 4', "nope has"):
+        for cause in (
+            '"auc" of evaluate is a str',
+            '"dice" of evaluate is not a finite',
+            '"iou" is reported by only 1 of 4',
+            "nope has",
+        ):
             self.assertIn(cause, said)
 
     def test_a_seed_sees_the_totals_of_masked_sites_round_by_round(self):

@@ -69,16 +69,16 @@ internal abstract record RunNotice
 
     public sealed record QuorumMissing(int Able, int Needed) : RunNotice
     {
-        public override string Cause => $"waiting for nodes: a round needs the updates of {Needed} (run.uploads-min), and "
-            + $"{Able} can deliver";
+        public override string Cause => $"waiting for nodes: a round needs {Needed} updates (run.uploads-min), and only {Able} "
+            + "can be delivered";
 
         public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
     public sealed record MasksNeedMore(int Able, int Needed) : RunNotice
     {
-        public override string Cause => $"waiting for nodes: masked updates need {Needed} sites (aggregation.encryption), and "
-            + $"{Able} can take part";
+        public override string Cause => $"waiting for nodes: secure aggregation needs {Needed} sites (aggregation.encryption), "
+            + $"and {Able} can take part";
 
         public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
@@ -124,7 +124,8 @@ internal abstract record RunNotice
     public sealed record TablesMissing(int Here, int Needed, bool IsQuorum, IReadOnlyList<string> Misfits) : RunNotice
     {
         public override string Cause => $"waiting for nodes to describe their tables: {Here} of {Needed} have done so"
-            + (IsQuorum ? $", and a round needs the updates of {Needed} (run.uploads-min)" : "") + string.Concat(Misfits.Select(each => $". {each}"));
+            + (IsQuorum ? $", and a round needs {Needed} updates (run.uploads-min)" : "")
+            + string.Concat(Misfits.Select(each => $". {each}"));
 
         public override string Next => Misfits.Count > 0 ? "fix those tables and restart their "
             + "nodes" : $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
@@ -149,7 +150,7 @@ internal abstract record RunNotice
             + "every query";
 
         public override string Next =>
-            (IsFixed ? "start the missing nodes, and the run continues where it is"
+            (IsFixed ? "start the missing nodes; the run then resumes"
                 : "ask each of these sites to accept the run, or to start its node if the node is down; `fedactors stop --yes` "
                     + "ends the run")
             + (Sites.Count == All ? "" : $". `fedactors resume {string.Join(' ', Sites.Select(site => $"--without {site}"))}` starts it again "
@@ -208,9 +209,9 @@ internal abstract record RunNotice
     {
         public override string Cause => $"computing the sites' column sums has failed: {Reason.TrimEnd('.')}";
 
-        public override string Next => "fix that at the site; `policy: runs` means that its node.policy.runs lacks this run's "
-            + "name. The step is retried for two minutes. After that, the sites agree again if one has refused; otherwise each "
-            + "scales numbers by its own rows";
+        public override string Next => "fix the problem at the site; `policy: runs` means that its node.policy.runs lacks this "
+            + "run's name. The step is retried for two minutes. After that, if a site has refused, the sites agree on their "
+            + "columns again; otherwise each site scales numeric columns using only its own rows";
     }
 
     public sealed record AggregatorRestarts(string Reason) : RunNotice
@@ -280,7 +281,8 @@ internal abstract record RunNotice
         public override string Next => IsStudy && IsFailure
             ? $"c{StudyAgain[1..^1]}" + (End.Detail.Contains("refused the query", StringComparison.Ordinal)
                 ? ". If the site keeps refusing, `fedactors resume --without SITE` starts the run again without it" : "")
-            : IsStudy ? $"{(End.Reason == RunEndReason.TargetReached ? "`fedactors results` shows them, " : "")}`fedactors start FILE.conf` begins the next run"
+            : IsStudy ? (End.Reason == RunEndReason.TargetReached ? "`fedactors results` shows the results, " : "")
+                + "`fedactors start FILE.conf` begins the next run"
             : $"`fedactors model export` fetches its model, `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
 
         /// <summary>Returns a sentence on how to continue an ended run, or null if it cannot be continued.</summary>

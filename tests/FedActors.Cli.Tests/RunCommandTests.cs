@@ -266,7 +266,7 @@ public sealed class RunCommandTests : IDisposable
         Assert.Equal((0, ""), (run.Code, run.Errors));
         using JsonDocument json = JsonDocument.Parse(run.Output);
         Assert.Equal((11, 1), (json.RootElement.GetProperty("seed").GetInt32(), json.RootElement.GetProperty("rounds").GetInt32()));
-        Assert.Equal("the one round is committed", json.RootElement.GetProperty("endDetail").GetString());
+        Assert.Equal("the only round is committed", json.RootElement.GetProperty("endDetail").GetString());
     }
 
     [Fact]

@@ -144,7 +144,7 @@ public sealed class ApprovalClusterTests
         File.AppendAllLines(file, Enumerable.Range(81, 9).Select(Row));
         Assert.Equal(70, RowsOf("fourth", 4));
         Start("fifth", "data.where=\"age > 20\"");
-        AwaitDetail(kit, "node-0 declines the run: the run selects too few rows at that site, or its rows differ by too few");
+        AwaitDetail(kit, "node-0 declines the run: the run selects too few rows at that site, or the selection is too similar");
         Assert.True(node.IsRunning);
 
         // The site repeats its decision until it learns of the next run, for which it reports no decision.

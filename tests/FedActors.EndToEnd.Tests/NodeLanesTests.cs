@@ -26,7 +26,7 @@ public sealed class NodeLanesTests
         slow.AwaitCall();
 
         StartNow(cluster, "quick", $"{OnTables}, data.set = patients");
-        node.Until("columns", line => Of("quick")(line) && line.GetProperty("text").GetString()!.Contains("are added up", StringComparison.Ordinal));
+        node.Until("columns", line => Of("quick")(line) && line.GetProperty("text").GetString()!.Contains("have been combined", StringComparison.Ordinal));
         node.Until(slots == 1 ? "training-waits" : "run-ended", Of("quick"));
         Assert.Equal(slots == 1 ? 0 : 3, Updates(cluster, "quick"));
 

@@ -92,7 +92,7 @@ public sealed partial class PageTests
         using HttpResponseMessage waiting = await browser.GetAsync(page.Link, Stop);
         Assert.Equal((HttpStatusCode.BadGateway, "text/html"), (waiting.StatusCode, waiting.Content.Headers.ContentType?.MediaType));
         string text = await waiting.Content.ReadAsStringAsync(Stop);
-        Assert.All(["http-equiv=\"refresh\"", $"nothing listens at localhost:{cluster.Port()}"], words => Assert.Contains(words, text, StringComparison.Ordinal));
+        Assert.All(["http-equiv=\"refresh\"", $"nothing is listening at localhost:{cluster.Port()}"], words => Assert.Contains(words, text, StringComparison.Ordinal));
 
         cluster.Seed().Until("serving");
         Assert.Contains("<title>FedActors</title>", await browser.GetStringAsync(waiting.RequestMessage!.RequestUri, Stop), StringComparison.Ordinal);

@@ -96,7 +96,7 @@ public sealed class SiteStudyClusterTests
         Assert.True(node.HasSaid("computing"));
 
         RestartDuringRun(() => EditRow(study, site: 0, cells => cells[0] = "101"));
-        Assert.Contains("its rows have changed since the run began", study.End(), StringComparison.Ordinal);
+        Assert.Contains("the site's rows have changed since the run began", study.End(), StringComparison.Ordinal);
     }
 
     private static StudyCluster WithTables(ClusterShape? shape = null)

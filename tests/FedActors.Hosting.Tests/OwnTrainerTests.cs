@@ -56,7 +56,7 @@ public sealed partial class OwnTrainerTests
         await federation.SeedAsync(_ => { });
         await federation.WebAsync("anna", 0, new Throwing(), Declared);
         await federation.SaysAsync("trainer is not an IPrivateTrainer");
-        Assert.DoesNotContain(federation.Said, said => said.Contains("are recorded", StringComparison.Ordinal) || said.Contains("Jane Doe", StringComparison.Ordinal));
+        Assert.DoesNotContain(federation.Said, said => said.Contains("were recorded", StringComparison.Ordinal) || said.Contains("Jane Doe", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed partial class OwnTrainerTests
         using var browser = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
         JsonElement spent = JsonDocument.Parse(await browser.GetStringAsync("/training/v1/page", Cancellation)).RootElement.GetProperty("spent");
         Assert.Equal(("anna", 3), (spent.GetProperty("site").GetString(), spent.GetProperty("updates").GetInt32()));
-        Assert.Contains(federation.Said, said => said.Contains(FormattableString.Invariant($"of round 3 are recorded: epsilon {spent.GetProperty("epsilon").GetDouble():0.###} "), StringComparison.Ordinal));
+        Assert.Contains(federation.Said, said => said.Contains(FormattableString.Invariant($"were recorded for round 3: epsilon {spent.GetProperty("epsilon").GetDouble():0.###} "), StringComparison.Ordinal));
     }
 
     [GeneratedRegex("accuracy ([0-9.]+) %")]

@@ -85,7 +85,7 @@ public sealed class ProgramTests
         WebApplication app = await federation.WebAsync("anna", 0, new Constant(done.Task), "data { source = declared, declared { features = 2, classes = 2 } }", ("Logging:LogLevel:Default", "Debug"));
         await federation.SaysAsync("training begins");
         await seed.StopAsync(Cancellation);
-        await federation.SaysAsync("nothing listens");
+        await federation.SaysAsync("nothing is listening");
 
         done.SetResult();
         await federation.SaysAsync("training has ended");

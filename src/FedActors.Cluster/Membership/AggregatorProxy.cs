@@ -120,10 +120,11 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
 
     private TimeoutException NoAnswer()
     {
-        string seed =
-            _seed() is { } known ? $"the last known leader was {known.Host}" : "this member has never been connected to one";
+        string seed = _seed() is { } known
+            ? $"the last known leader was {known.Host}"
+            : "this member has never been connected to a leader";
         double seconds = (PendingQuestion.AttemptsMax * TickInterval).TotalSeconds;
-        return new TimeoutException($"No leading seed node has responded for {seconds:0} s; {seed}.");
+        return new TimeoutException($"No leader has responded for {seconds:0} s; {seed}.");
     }
 
     private sealed class Tick : INoSerializationVerificationNeeded, IDeadLetterSuppression

@@ -267,8 +267,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
     private async Task StartAnewAsync()
     {
-        say($"the cluster does not know {port.Self} any more: it was unreachable for too long, or the seed nodes have "
-            + "restarted; rejoining");
+        say($"{port.Self} is no longer a cluster member: it was unreachable for too long, or the seed nodes have restarted; "
+            + "rejoining");
         await EndAsync();
         _system = await StartAsync();
     }

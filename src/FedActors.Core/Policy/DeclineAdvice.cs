@@ -6,8 +6,8 @@ namespace FedActors.Core.Policy;
 /// </summary>
 internal static class DeclineAdvice
 {
-    private const string Chain = "The nodes remember rounds of this run that this store does not have. If the run was "
-        + "restarted on purpose, give it another name, or delete the file memory.json in each node's state";
+    private const string Chain = "The nodes have records of rounds of this run that are missing from this store. If the run "
+        + "was restarted on purpose, give it another name, or delete the file memory.json in each node's state";
 
     /// <summary>
     /// Appends advice to the reason for a failed round, if the cause is a site policy rule that has a known fix.

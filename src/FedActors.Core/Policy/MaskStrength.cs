@@ -27,13 +27,15 @@ public sealed record MaskStrength
         int colluders = GraphParameters.Corrupt(setting.CohortMax, CollusionMin);
         if (setting.ColludersMax < colluders)
         {
-            return ($"its masks withstand {setting.ColludersMax} colluders among {setting.CohortMax}", $"{colluders} or more");
+            return ($"its secure aggregation withstands only {setting.ColludersMax} colluding sites out of "
+                + $"{setting.CohortMax}", $"{colluders} or more");
         }
 
         if (setting.IsMasked && !new GraphParameters(setting.Degree, setting.Threshold).Withstands(setting.CohortMax, CollusionMin))
         {
-            return ($"{colluders} colluders among {setting.CohortMax} could hold {setting.Threshold} shares of a secret, or surround this site, with {setting.Degree} neighbours",
-                $"a chance below 2^-{GraphParameters.SigmaDefault}");
+            return ($"with {setting.Degree} neighbours per site, {colluders} colluders among {setting.CohortMax} sites could "
+                + $"hold {setting.Threshold} shares of a secret or surround this site",
+                $"only a probability below 2^-{GraphParameters.SigmaDefault}");
         }
 
         if (setting.IsMasked && setting.Degree < Math.Min(NeighboursMin, setting.CohortMax - 1))

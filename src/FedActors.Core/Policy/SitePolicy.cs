@@ -146,7 +146,7 @@ public sealed record SitePolicy
         {
             // The run claims that the sites add the noise, but this site is not asked to add any.
             return Refusal("privacy-required", terms, "it claims distributed noise, but this task requests none",
-                "only tasks that make it add its share of the noise");
+                "only tasks that require the site to add its share of the noise");
         }
 
         if (!(EpsilonMax is not { } epsilon || privacy?.EpsilonMax <= epsilon))
@@ -163,7 +163,8 @@ public sealed record SitePolicy
 
         if (!(ClipMax is not { } clip || task.Local.ClipNorm <= clip))
         {
-            return Refusal("clip-max", terms, $"updates are clipped to {(task.Local.ClipNorm is { } bound ? $"{bound:R}" : "nothing")}", $"at most {ClipMax}");
+            return Refusal("clip-max", terms, "updates are "
+                + $"{(task.Local.ClipNorm is { } bound ? $"clipped to {bound:R}" : "not clipped")}", $"at most {ClipMax}");
         }
 
         return NoiseMin is not { } noise || multiplier >= noise ? null : Refusal("noise-min", terms, $"its noise multiplier is {multiplier:R}", $"at least {noise:R}");

@@ -103,7 +103,7 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         if (!memory.Begin(run, task.TrainedFor, perDay, task.TrainedFrom, task.After is not null))
         {
             return new PolicyRefusal(
-                "rounds-per-day", $"run {run}: today's {perDay} rounds are used up, or could not be counted");
+                "rounds-per-day", $"run {run}: today's limit of {perDay} rounds is reached, or the round could not be recorded");
         }
 
         // Record the commit again, because the earlier call has no effect if the site has only just joined the run.

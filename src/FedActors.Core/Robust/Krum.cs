@@ -39,7 +39,8 @@ internal sealed record MultiKrum(int Attackers, int? Chosen = null) : IRobustRul
 
     public int UpdatesMin => Math.Max(Krum.UpdatesFor(Attackers), (Chosen ?? 1) + Attackers + 2);
 
-    public string UpdatesMinReason => $"2f + 3 for f = {Attackers}{(Chosen is null ? "" : $", and f + 2 more than the {Chosen} chosen ones")}";
+    public string UpdatesMinReason => "2f + 3 for f = "
+        + $"{Attackers}{(Chosen is null ? "" : $", and at least f + 2 updates besides the {Chosen} that are selected")}";
 
     public void Combine(KeptUpdates updates, double[] aggregate)
     {

@@ -27,9 +27,9 @@ internal static class QuorumLimits
             not { } => null,
             { } same when same == run.UploadsMin => null,
             _ when run.Encryption is not null || run.Privacy is not null =>
-                $"run.uploads-min = {run.UploadsMin} is part of what "
-                + $"{(run.Encryption is null ? "privacy.mechanism" : "aggregation.encryption")} "
-                + "promises the sites, and cannot change during the run",
+                $"run.uploads-min = {run.UploadsMin} is part of the guarantee that "
+                + $"{(run.Encryption is null ? "privacy.mechanism" : "aggregation.encryption")} gives the sites, and cannot "
+                + "change during the run",
             { } many when many > run.QuorumMax =>
                 $"a round has at most {run.QuorumMax} updates, so run.uploads-min cannot be {many}",
             { } few when run.Rule is { } rule && few < rule.UpdatesMin =>

@@ -210,7 +210,8 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         Require(Privacy is null || Late == LateUpdatePolicy.Refuse, "late", Late,
             "refuse if privacy is on: a site may count only once in a sum");
         Require(Encryption is null || ClipNorm > 0, "clip-norm", "none",
-            "a bound if updates are masked: masked values cannot be checked, so the ring is sized for clipped ones");
+            "a positive number if updates are masked: masked values cannot be checked, so secure aggregation relies on "
+            + "clipping to avoid overflow");
         Require(Encryption is null || Late == LateUpdatePolicy.Refuse, "late", Late,
             "refuse if updates are masked: masks are valid for only one round");
         Require(Encryption is null || Privacy?.Mechanism != PrivacyMechanism.Central, "privacy.mechanism", "central",

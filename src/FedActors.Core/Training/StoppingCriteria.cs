@@ -9,7 +9,7 @@ internal static class StoppingCriteria
         RoundMetrics metrics = record.Metrics;
         if (options.IsEvaluation)
         {
-            return (RunEndReason.RoundsDone, "nothing was trained, the model is only evaluated");
+            return (RunEndReason.RoundsDone, "nothing was trained; the model was only evaluated");
         }
 
         if (options.TargetAccuracy is { } accuracy && metrics.EvaluatedAccuracy >= accuracy)
@@ -31,7 +31,10 @@ internal static class StoppingCriteria
         if (options.Patience > 0 && record.Best is { } best && best.Goal == options.Goal && record.Round.Value - best.Round.Value >= options.Patience)
         {
             return (RunEndReason.NoImprovement,
-                $"{best.Goal.Name} has not improved for {record.Round.Value - best.Round.Value} rounds: the model of round {best.Round} is the best, with {best.Value:0.####}{(metrics.EvaluatedLoss is null && metrics.Named.ValueOf(best.Goal.Name) is null ? " as the median of the sites" : "")}");
+                $"{best.Goal.Name} has not improved for {record.Round.Value - best.Round.Value} rounds: the model of round "
+                + $"{best.Round} is the best, with {best.Value:0.####}"
+                + (metrics.EvaluatedLoss is null && metrics.Named.ValueOf(best.Goal.Name) is null
+                    ? " (median across sites)" : ""));
         }
 
         return null;

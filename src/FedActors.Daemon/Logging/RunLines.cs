@@ -70,7 +70,9 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
             case RunEvent.SlotEnded ended: OnSlotEnded(now, ended); break;
             case RunEvent.RoundCommitted committed: OnCommitted(now, committed.Record); break;
             case RunEvent.RoundFailed failed:
-                Say((failed.Round, failed.Reason) == _failure ? LogLevel.Debug : LogLevel.Warning, "round-failed", $"round {failed.Round}, attempt {failed.Attempt} failed and is tried again: {DeclineAdvice.Explain(failed.Reason)}",
+                Say((failed.Round, failed.Reason) == _failure ? LogLevel.Debug : LogLevel.Warning, "round-failed",
+                    $"round {failed.Round}, attempt {failed.Attempt} failed and will be retried: "
+                    + $"{DeclineAdvice.Explain(failed.Reason)}",
                     ("round", failed.Round.Value), ("attempt", failed.Attempt), ("reason", failed.Reason));
                 _failure = (failed.Round, failed.Reason);
                 _declined.Clear();
@@ -102,7 +104,8 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
         string detail = ended.Detail is { Length: > 0 } given ? $": {given}" : "";
         int? unsaid = ended.Outcome is SlotOutcome.Refused or SlotOutcome.Declined ? News(now, $"{site} {outcome}{detail}") : null;
         Say(unsaid is null ? LogLevel.Debug : LogLevel.Warning, "slot-ended",
-            $"round {ended.Key.Round}: {site} {outcome}{detail}{(unsaid > 0 ? $", as {Figures.Count(unsaid.Value, "time")} before" : "")}",
+            $"round {ended.Key.Round}: {site} "
+            + $"{outcome}{detail}{(unsaid > 0 ? $" (repeated {Figures.Count(unsaid.Value, "time")})" : "")}",
             ("round", ended.Key.Round.Value), ("site", site), ("outcome", OutcomeText.Key(ended.Outcome)), ("detail", ended.Detail));
     }
 

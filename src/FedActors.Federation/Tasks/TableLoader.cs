@@ -72,8 +72,8 @@ internal static class TableLoader
     }
 
     private static IEnumerable<string> OfGroups(Table table, TableRows rows, int[] test) => rows.Groups is { } groups
-        ? [$"rows of one \"{table.Options.Group}\" stay together: {test.DistinctBy(row => groups[row]).Count()} of "
-            + $"{groups.Max() + 1} are held out for testing, with {Figures.Count(test.Length, "row")}"]
+        ? [$"rows with the same \"{table.Options.Group}\" stay together: {test.DistinctBy(row => groups[row]).Count()} of "
+            + $"{groups.Max() + 1} groups are held out for testing, with {Figures.Count(test.Length, "row")}"]
         : table.Profile.Columns.Where(column => column is { RepeatsPersons: true, PassedOver: not null }).Take(1).Select(column =>
             $"several rows have the same \"{column.Name}\": the model is tested on people that it was trained on, and may look "
             + $"better than it would be for new people. data.csv.group = \"{column.Name}\" keeps their rows together");

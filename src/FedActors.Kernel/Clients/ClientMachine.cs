@@ -399,8 +399,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         EndTask(answer.Outcome, answer.Detail ?? answer.Outcome switch
         {
             UpdateAnswer.RefusedLate => "its round had closed",
-            UpdateAnswer.RefusedSecond => "another update for the same task is counted",
-            UpdateAnswer.RefusedUnknownTask => "the aggregator no longer expects it",
+            UpdateAnswer.RefusedSecond => "another update for the same task was already counted",
+            UpdateAnswer.RefusedUnknownTask => "the aggregator no longer expects this update",
             UpdateAnswer.RefusedInvalid => "no reason was given",
             _ => "",
         });

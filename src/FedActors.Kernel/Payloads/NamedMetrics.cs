@@ -52,7 +52,7 @@ internal static class NamedMetrics
     {
         NamedMetric[][] tested = [.. sites.Select(site => site.Tested().ToArray()).Where(site => site.Length > 0)];
         string[] partial = [.. tested.SelectMany(site => site).CountBy(metric => metric.Name).Where(name => name.Value < tested.Length)
-            .Take(3).Select(name => $"\"{name.Key}\" is from {name.Value} of {tested.Length} sites")];
+            .Take(3).Select(name => $"\"{name.Key}\" is reported by only {name.Value} of {tested.Length} sites")];
         return partial.Length == 0 ? null
             : $"The metric {string.Join(", ", partial)}. Return it from every site's evaluate, and allow it in node.policy.";
     }

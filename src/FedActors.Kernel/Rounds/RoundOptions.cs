@@ -214,11 +214,11 @@ public record RoundOptions
         if (Versions is { } versions)
         {
             Require(versions.Validate() is null, "mode", versions.Validate() ?? "", "settings within their range");
-            Require(UploadsMin <= versions.BufferSize, "uploads-min", UploadsMin, $"1 to the buffer of {versions.BufferSize}");
-            Require(OverSelection == 1, "over-selection", OverSelection, "1 without rounds: every selected site's update is "
-                + "used");
+            Require(UploadsMin <= versions.BufferSize, "uploads-min", UploadsMin, $"1 to the buffer size {versions.BufferSize}");
+            Require(OverSelection == 1, "over-selection", OverSelection, "1 in an asynchronous run: every selected site's "
+                + "update is used");
             Require(Late == LateUpdatePolicy.Refuse, "late", Late,
-                "refuse without rounds: no update is late, and staleness determines its weight");
+                "refuse in an asynchronous run: no update is late, and staleness determines its weight");
             Require(!AdaptiveDeadline.Enabled, "adaptive-deadline", "enabled", "none in an asynchronous run: sites have no deadline");
         }
 

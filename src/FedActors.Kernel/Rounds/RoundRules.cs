@@ -43,5 +43,5 @@ internal class RoundRules(RoundOptions options)
     public virtual (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record) =>
         record.Round.Value < options.RoundsMax ? null
         : (RunEndReason.RoundsDone,
-            options.RoundsMax == 1 ? "the one round is committed" : $"all {options.RoundsMax} rounds are committed");
+            options.RoundsMax == 1 ? "the only round is committed" : $"all {options.RoundsMax} rounds are committed");
 }

@@ -452,7 +452,8 @@ public sealed class RunMachine
     {
         if (Attempt >= Options.AttemptsMax)
         {
-            Stop(RunEndReason.Failed, $"round {failed} failed {Attempt} times in a row; {_limits.FailureAdvice}last: {reason}");
+            Stop(RunEndReason.Failed, $"round {failed} failed {Attempt} times in a row; {_limits.FailureAdvice}last failure: "
+                + $"{reason}");
             return;
         }
 

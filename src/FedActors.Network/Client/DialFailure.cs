@@ -29,7 +29,7 @@ internal static class DialFailure
         {
             return socket.SocketErrorCode switch
             {
-                SocketError.ConnectionRefused => $"nothing listens at {at}: the seed node is not running there, or it uses "
+                SocketError.ConnectionRefused => $"nothing is listening at {at}: the seed node is not running there, or it uses "
                     + "another port.",
                 SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain =>
                     $"the host name '{at[..at.LastIndexOf(':')]}' cannot be resolved; check the list of seed nodes and the DNS "

@@ -45,7 +45,7 @@ internal sealed class LinkWords(TimeProvider time)
             case LinkEvent.Refused { Refusal.Reason: Reasons.NotLeader } moved: return new LinkLine(Detail, "redirected", $"{Address(moved.Seed)}: {moved.Refusal.Detail}");
             case LinkEvent.Refused { Refusal.Reason: Reasons.RunEnded } ended: return OfEnd(ended.Refusal.Detail, $"the run has ended: {ended.Refusal.Detail.TrimEnd('.')}. Waiting for the next one.");
             case LinkEvent.Refused { Refusal.Reason: Reasons.ScoresFirst } scored: return OfEnd(scored.Refusal.Detail,
-                "the run has ended. Its sites now sum the test scores of the last model.");
+                "the run has ended. The sites are now summing the test scores of the last model.");
             case LinkEvent.Refused refused: return OfTrouble(Address(refused.Seed), refused.Refusal.Detail, refused.Refusal.Reason, Advice(refused.Refusal));
             default: return null;
         }

@@ -3,7 +3,7 @@ namespace FedActors.Network.Client;
 /// <summary>Compares the model described in a seed node's welcome message with the model that a node can train.</summary>
 internal static class WelcomeShape
 {
-    public const string OtherRest = "the node's model has other values in the tensors that the run does not train";
+    public const string OtherRest = "the node's model has different values in the tensors that the run does not train";
 
     /// <summary>Returns the reason why the models do not match, or null if they do.</summary>
     /// <param name="terms">
@@ -35,8 +35,9 @@ internal static class WelcomeShape
 
         if (terms.Outline is { } expected && ShapeOutline.DigestOf(run) != expected.Digest)
         {
-            return $"run '{terms.RunId}' trains other tensors than this node, which is set up for {Short(own ?? run)}. There "
-                + "are too many to list here; compare with the output of \"fedactors model show\" for the run's first model.";
+            return $"run '{terms.RunId}' trains different tensors from this node, which is set up for {Short(own ?? run)}. "
+                + "There are too many to list here; compare with the output of \"fedactors model show\" for the run's first "
+                + "model.";
         }
 
         // A strategy can add its own shared tensors. The node trains only the model's tensors, but its update includes the
@@ -77,7 +78,8 @@ internal static class WelcomeShape
         string[] here = Listed(own), there = Listed(SharedLayout.ModelOf(run));
         int same = here.AsSpan().CommonPrefixLength(there);
         return same == here.Length && same == there.Length ? OtherRest
-            : $"the node's model has other tensors: {here.ElementAtOrDefault(same) ?? "none"} where the run has {there.ElementAtOrDefault(same) ?? "none"}";
+            : $"the node's model has other tensors: {here.ElementAtOrDefault(same) ?? "none"} where the run has "
+                + $"{there.ElementAtOrDefault(same) ?? "none"}";
 
         static string[] Listed(ModelShape shape) => [.. shape.Tensors.Select(tensor => $"{tensor.Name}[{string.Join('x', tensor.Dimensions)}]")];
     }

@@ -134,7 +134,8 @@ internal static class IssueRules
         }
     }
 
-    private static string Kept(IssuedCertificate certificate) => certificate.Number is { } number ? $"it keeps the number {number}" : "it keeps its name";
+    private static string Kept(IssuedCertificate certificate) =>
+        certificate.Number is { } number ? $"the site keeps the number {number}" : "the name stays the same";
 }
 
 internal static partial class HostName

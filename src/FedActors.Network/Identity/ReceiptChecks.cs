@@ -44,8 +44,8 @@ internal sealed class ReceiptChecks
             Finding("proof", receipt.IsIncluded, $"it is receipt {receipt.Index + 1} of {receipt.Count} of round {receipt.Round}", "the proof does not lead to the round's root"),
             Certificate("seed-certificate", receipt.Certificate, PeerRole.Seed, _ => null),
             Finding("countersignature", CertificateSignature.Verifies(receipt.Certificate, receipt.Text(), receipt.Signature),
-                $"the seed node signed that the record of round {receipt.Round} has the hash {receipt.Record.Short} and covers "
-                + $"these {receipt.Count} receipts",
+                $"the seed node's signature confirms that the record of round {receipt.Round} has the hash "
+                + $"{receipt.Record.Short} and covers these {receipt.Count} receipts",
                     "the countersignature is not the seed node's, or the receipt was changed"),
         ];
         if (record is not null)

@@ -76,7 +76,8 @@ internal sealed class AdminEndpoint(ISeedView view)
         IQueryCollection query = context.Request.Query;
         return Number(query["from"], 1, 1, int.MaxValue) is { } from && Number(query["count"], 100, 1, RoundsMax) is { } count
             ? await Ask(context, () => view.Rounds(RunOf(context), from, count), AdminJson.Default.IReadOnlyListRoundRow)
-            : Malformed($"The parameter from must be a round number of 1 or more, and count must be from 1 to {RoundsMax}.");
+            : Malformed("The parameter \"from\" must be a round number of 1 or more, and \"count\" must be from 1 to "
+                + $"{RoundsMax}.");
     }
 
     internal async Task<Problem?> Model(HttpContext context)

@@ -126,12 +126,12 @@ internal sealed class AssignedTasks
         return order < 0 ? Stale(key, open)
             : order > 0 ? new Problem(409, Reasons.FutureRound, string.Create(CultureInfo.InvariantCulture,
                 $"The update is for {key}; the open round is {open.Round}, attempt {open.Attempt}."), Retryable: true)
-            : new Problem(403, Reasons.NotSelected, $"{client} was not asked for {key}.", Retryable: false);
+            : new Problem(403, Reasons.NotSelected, $"{client} was not assigned the task for {key}.", Retryable: false);
     }
 
     private static Problem Void(ClientId client, TaskKey key) => new(
-        410, Reasons.StaleRound, $"This aggregator has not asked {client} for {key}. Tasks from a previous aggregator are void, "
-            + "and are sent again if still needed.", Retryable: false);
+        410, Reasons.StaleRound, $"This aggregator has not assigned {client} the task for {key}. Tasks from a previous "
+            + "aggregator are void, and are sent again if still needed.", Retryable: false);
 
     private static Problem Stale(TaskKey key, (int Round, int Attempt) open) => new(
         410, Reasons.StaleRound, $"The update is for {key}, which accepts no more updates; the open round is {open.Round}, "

@@ -87,7 +87,8 @@ internal sealed class SeedServer : IAsyncDisposable
         PartFromSeeds();
         _options.Lanes.StepDown(new Refusal(
             Reasons.ShuttingDown, "this seed node is stopping; "
-                + $"{(successor is null ? "another one takes over" : $"{successor} leads now")}.", Retryable: true, Leader: successor));
+                + $"{(successor is null ? "another one will take over" : $"{successor} is now the leader")}.",
+            Retryable: true, Leader: successor));
         _options.Cluster.PartFromNodes();
         await _app.StopAsync(cancellation);
     }

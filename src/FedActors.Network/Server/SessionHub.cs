@@ -136,7 +136,8 @@ internal sealed class SessionHub : IClientLinks
         {
             Tasks.Begin(terms.StalenessMax);
             Spool.Form = new UpdateForm(terms.Shape, terms.Compression, _limits.UpdateHeadBytesMax, terms.IsMasked, terms.IsEncrypted);
-        }, new Refusal(Reasons.NotLeader, $"epoch {terms.Welcome.Epoch} begins; connect again.", Retryable: true));
+        }, new Refusal(Reasons.NotLeader, $"a new leadership epoch ({terms.Welcome.Epoch}) has begun; connect "
+            + "again.", Retryable: true));
     }
 
     /// <summary>

@@ -106,7 +106,7 @@ internal sealed class RunData : IDisposable
             && request with { Set = null, Shuffled = null } != data.RequestForSites with { Set = null, Shuffled = null })
         {
             const string Problem =
-                "the run selects rows or columns, but the site's data are not a table of its own";
+                "the run selects rows or columns, but the site does not have its own table";
             throw new DataRequestException("data.source",
                 $"{Problem}. Use source = csv or sql with centres = 1, or remove the selection from the run.", Problem);
         }

@@ -10,7 +10,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     // The same message is used if the filter selects no rows, too few rows, or rows too similar to an earlier selection.
     // Distinguishing these cases would disclose information about a few rows.
     private const string FilterRefused =
-        "the run selects too few rows at that site, or its rows differ by too few from those of an earlier run "
+        "the run selects too few rows at that site, or the selection is too similar to that of an earlier run "
         + "(node.policy.cell-min); change data.where";
 
     private StudyReview? _study;
@@ -165,7 +165,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
                 : $"the complete rows differ by fewer than {cellMin} from those of an earlier run";
             log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: {cause} "
                 + "(node.policy.cell-min), and the difference between the two runs would reveal them"
-                + (data.Study is null ? ". They are used once more rows have changed" : ""));
+                + (data.Study is null ? ". They will be used when more rows have changed" : ""));
         }
 
         data.Keep(usable);

@@ -45,7 +45,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     {
         if (hasTrainer || !RunData.FollowsSchema(options) || !options.Federation.Data.IsTable)
         {
-            const string Problem = "analyses need a table, but the site's data are not a table of its own";
+            const string Problem = "analyses need a table, but the site does not have its own table";
             throw new DataRequestException("data.source", $"{Problem}. Use source = csv or sql with centres = 1.", Problem);
         }
 

@@ -22,7 +22,8 @@ internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
                 || (first.Run, first.Masked) != (answer.Run, answer.Masked))
             {
                 Close();
-                string summary = $"{answer.Summary}; up to {AnswersMax - 1} more histograms follow without entries";
+                string summary = $"{answer.Summary}; up to {AnswersMax - 1} more histograms follow and are not logged "
+                    + "individually";
                 if (!write(answer with { Summary = summary }))
                 {
                     return false;

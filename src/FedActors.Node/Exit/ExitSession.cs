@@ -71,7 +71,7 @@ internal sealed class ExitSession(
         }
         else
         {
-            replyTo.Tell(new ClientInput.UploadFailed(key, "the site does not release the update"));
+            replyTo.Tell(new ClientInput.UploadFailed(key, "the site has withheld the update"));
         }
     }
 

@@ -83,8 +83,8 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
         if (history.RowsOf(entry.Run) != entry.Rows)
         {
             throw new QueryRefusedException(
-                "its rows have changed since the run began, or its node.state was lost, so its answers "
-                + "would not fit the earlier ones. Start the study again under another name");
+                "the site's rows have changed since the run began, or its node.state was lost, so its answers would be "
+                + "inconsistent with the earlier ones. Start the study again under another name");
         }
 
         if (!history.TrySum(entry, _study.Table.Fingerprints, incomplete))

@@ -188,8 +188,8 @@ internal static class NodeProgram
         foreach (NamedDataSet set in options.DataSets
             .Where(set => set.Data.Source == DataSource.Csv && !Path.Exists(set.Data.Csv.PathIn(null))))
         {
-            log.Event(LogLevel.Warning, "data", $"data set {set.Name}: there is no file {set.Data.Csv.PathIn(null)}; runs that "
-                + "use it are declined until the file exists");
+            log.Event(LogLevel.Warning, "data", $"data set {set.Name}: the file {set.Data.Csv.PathIn(null)} does not exist; "
+                + "runs that use it are declined until it is created");
         }
 
         DataOptions data = options.Federation.Data;

@@ -39,7 +39,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         for (Refresh(); Ends() is [_, ..] ends; Refresh())
         {
             queue.Log.Event(LogLevel.Information, "runs-left",
-                $"the node exits after finishing {Figures.Count(ends.Length, "concurrent run")}");
+                $"the node will exit after finishing {Figures.Count(ends.Length, "concurrent run")}");
             if (Task.WaitAny(queue.Process.Requested, Task.WhenAll(ends)) == 0)
             {
                 return;

@@ -9,8 +9,8 @@ internal static class LaneFailure
     public static void LogAndRest(NodeContext node, string reason, CancellationToken stopping)
     {
         node.Log.Event(LogLevel.Error, "run-trouble",
-            $"this node has left {(node.Lane.IsQueue ? "the queue's" : "the")} run: {reason.TrimEnd('.')}. "
-            + $"It tries again in {Rest.TotalSeconds} s, and stays in its other runs", ("reason", reason));
+            $"this node has left {(node.Lane.IsQueue ? "the queue's" : "the")} run: {reason.TrimEnd('.')}. It will try again in "
+            + $"{Rest.TotalSeconds} s, and stays in its other runs", ("reason", reason));
         stopping.WaitHandle.WaitOne(Rest);
     }
 }

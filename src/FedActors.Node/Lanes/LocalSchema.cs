@@ -49,7 +49,7 @@ internal static class LocalSchema
         if (table is not null && schema is null)
         {
             log.Event(LogLevel.Information, "columns",
-                "the run has no schema: columns are matched by position and scaled by this node's own rows");
+                "the run has no schema: columns are matched by position and scaled using only this node's rows");
         }
         else if (table is not null && brief.IsUnscaled)
         {

@@ -46,7 +46,8 @@ internal sealed class RunFollower(
             when (error.Problem.Reason == Reasons.NotFound && node is { Lane.IsQueue: true, Options.HasDefaultDataSet: true })
         {
             _log.Event(LogLevel.Warning, "columns",
-                "the seed nodes run an earlier release: this node's columns are matched by position and scaled by its own rows");
+                "the seed nodes run an earlier release: this node's columns are matched by position and scaled using only its "
+                + "own rows");
             return SessionFollower.Run(node, admission, node.TaskFor(node.Options));
         }
         finally
@@ -173,7 +174,7 @@ internal sealed class RunFollower(
                 return part.IsAccepted ? Next(brief) : Now();
             case RunStage.Compute when _bystanderOf != brief.Run:
                 _bystanderOf = brief.Run;
-                _exit.Warn("passed-over", $"run {part.Run} has begun without this site, and its sites cannot change");
+                _exit.Warn("passed-over", $"run {part.Run} has begun without this site, and no site can join it later");
                 break;
         }
 
@@ -284,8 +285,8 @@ internal sealed class RunFollower(
         {
             _hasSummed = false;
             _log.Event(LogLevel.Information, "columns", brief.IsUnscaled
-                ? "the columns could not be added up: numbers are scaled by this node's own rows"
-                : "the columns of all sites are added up; the run begins");
+                ? "the column statistics could not be combined: numeric columns are scaled using only this node's rows"
+                : "the column statistics of all sites have been combined; the run begins");
         }
 
         // Generated data, partitioned data and the data of a host program's trainer are the same in every run.

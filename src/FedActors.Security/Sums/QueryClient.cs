@@ -26,7 +26,8 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
         : !isMasked ? null
         : secrets is null || trust is null ? $"{QueryWork.Refused}the site has no identity to sign its key with"
         : terms.Cohort is < SecAggSetting.CohortMin or > SecAggSetting.CohortEnd || (uint)task.Key.Slot >= terms.Cohort
-            ? $"{QueryWork.Refused}masks need {SecAggSetting.CohortMin} to {SecAggSetting.CohortEnd} sites, including this one"
+            ? $"{QueryWork.Refused}secure aggregation needs {SecAggSetting.CohortMin} to {SecAggSetting.CohortEnd} sites, "
+                + "including this one"
         : query.Keys is null || (query.Keys == _masks?.Keys && terms.Cohort == _masks.Sites) ? null
         : "the site does not have the keys that the task names";
 

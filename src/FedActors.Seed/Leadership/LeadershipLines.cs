@@ -14,8 +14,8 @@ internal static class LeadershipLines
                     + $"{down.Reason}", ("epoch", down.Epoch.Value), ("reason", down.Reason));
                 break;
             case LeadershipEvent.Followed followed:
-                log.Event(LogLevel.Information, "follows", $"seed {followed.Leader.Name} leads at {followed.Address}, epoch "
-                    + $"{followed.Epoch}; this one stands by",
+                log.Event(LogLevel.Information, "follows", $"seed node {followed.Leader.Name} is the leader at "
+                    + $"{followed.Address}, epoch {followed.Epoch}; this seed node is a standby",
                     ("leader", followed.Leader.Name), ("address", followed.Address), ("epoch", followed.Epoch.Value));
                 break;
             case LeadershipEvent.LeaderLost lost:

@@ -35,7 +35,9 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
             return null;
         }
 
-        string when = isConcurrent ? "it runs now, concurrently with the others" : "it begins when the runs ahead of it have ended";
+        string when = isConcurrent
+            ? "it is now running concurrently with the other runs"
+            : "it will begin when the runs ahead of it have ended";
         log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.RunId}; {when}", ("run", run.RunId),
             ("by", by));
         return RunCatalog.RowOf(runs.Find(run.RunId)!, committed: 0) with
@@ -89,7 +91,7 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
     private Problem? ProblemOf(StartOutcome outcome, string run) => outcome switch
     {
         StartOutcome.NameTaken =>
-            Problems.BadSettings($"the run: there is already a run named {run}; give this one another name."),
+            Problems.BadSettings($"a run named {run} already exists; give this one another name."),
         StartOutcome.TooMany => TooMany(run),
         _ => null,
     };

@@ -145,7 +145,7 @@ internal sealed class RunScope
         Lane.Progress.Exports.End(end, trees);
         string rounds = end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ";
         string made = Options.Study is null ? $"; {rounds}model {end.Model}"
-            : end.Reason == RunEndReason.TargetReached ? "; `fedactors results` shows them" : "";
+            : end.Reason == RunEndReason.TargetReached ? "; `fedactors results` shows the results" : "";
         Log.Event(isFailed ? LogLevel.Error : LogLevel.Information, "run-ended",
             $"the run {(isFailed ? "has failed" : "has ended")}: {end.Detail.TrimEnd('.')}{made}",
             ("rounds", end.CommittedRounds), ("model", (trees?.Model ?? end.Model).ToString()), ("reason", end.Reason.ToString()),

@@ -113,8 +113,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         string[] silent = [.. sites.Where(site => site.HasTable).Select(site => site.Site)];
         run.Log.Event(silent.Length > 0 ? LogLevel.Warning : LogLevel.Information, "columns", silent.Length > 0
             ? $"{string.Join(", ", silent)}: the site's policy does not disclose column names, so columns are matched by "
-                + "position as in data.declared, and each site scales them by its own rows. A wrong column order cannot be "
-                + "detected. Add columns and column-sums to node.policy.metrics, or set data.schema in the run file"
+                + "position as in data.declared, and each site scales them using only its own rows. A wrong column order "
+                + "cannot be detected. Add columns and column-sums to node.policy.metrics, or set data.schema in the run file"
             : "no site has a table; inputs are matched by position, as in data.declared");
         return new AgreedColumns(null);
     }
@@ -134,10 +134,10 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         }
 
         string cause = giving.Length == 0 ? "no site discloses column sums"
-            : "too few sites disclose column sums to mask them";
+            : "too few sites disclose column sums for secure aggregation";
         run.Log.Event(LogLevel.Warning, "columns",
-            $"{cause}: each site scales numbers by its own rows, which makes the model worse if the sites differ. A site "
-            + "discloses column sums if it has at least node.policy.cell-min rows and allows column-sums in "
+            $"{cause}: each site scales numeric columns using only its own rows, which makes the model worse if the sites "
+            + "differ. A site discloses column sums if it has at least node.policy.cell-min rows and allows column-sums in "
             + "node.policy.metrics. Otherwise set data.schema with means and deviations.");
         return AgreedColumns.Unscaled(draft);
     }
@@ -166,7 +166,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         {
             run.Log.Event(LogLevel.Warning, "columns",
                 $"{others}: the node runs an earlier release or has no table. Such nodes match columns by position and scale "
-                + "them by their own rows; upgrade them, or make sure that their columns are in this order: "
+                + "them using only their own rows; upgrade them, or make sure that their columns are in this order: "
                     + string.Join(", ", schema.FeatureNames.Take(50)),
                 ("nodes", others));
         }

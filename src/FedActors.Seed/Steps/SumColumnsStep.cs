@@ -30,7 +30,8 @@ internal sealed class SumColumnsStep : IRunStep
             catch (Exception error) when (!cancellation.IsCancellationRequested)
             {
                 run.Log.Event(LogLevel.Error, "columns",
-                    $"the columns cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numbers by its own rows.",
+                    $"the columns cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numeric columns using only "
+                    + "its own rows.",
                     ("reason", error.Message));
                 run.Columns = AgreedColumns.Unscaled(draft);
             }
@@ -54,10 +55,10 @@ internal sealed class SumColumnsStep : IRunStep
             : MaskedTotalsAsync(run, sums, draft, giving, cancellation));
         FederationStatistics found = FederationStatistics.Of(new ColumnLayout(draft), totals.Values, cellMin);
         int counted = StoredColumns.SitesOf(run.Store, sums.Run.RunId);
-        string sites = counted < wanted ? $"{counted} of {wanted} sites are counted, because the others were late"
-            : "all sites are counted";
+        string sites = counted < wanted ? $"{counted} of {wanted} sites (the others were late)" : "all sites";
         run.Log.Event(counted < wanted ? LogLevel.Warning : LogLevel.Information, "columns",
-            $"{found.Rows} rows of {sites}; numbers are scaled by their means and deviations", ("rows", found.Rows),
+            $"the column statistics cover {found.Rows} rows from {sites}; numeric columns are scaled by the pooled means and "
+            + "standard deviations", ("rows", found.Rows),
             ("run", sums.Name));
         return found.Complete(draft.Schema);
     }

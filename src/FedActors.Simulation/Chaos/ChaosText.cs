@@ -22,8 +22,8 @@ internal static class ChaosText
             .. runs,
             $"  network: latency {cluster.Network.Latency.TotalMilliseconds:0.#} ms, loss {cluster.Network.Loss:0.00}, " +
                 $"duplication {cluster.Network.Duplication:0.00}, reordering {cluster.Network.Reorder:0.00}",
-            $"  machines: {cluster.Devices.Compute.Median:0} examples/s {cluster.Devices.Compute.Distribution}, " +
-                $"vanishing {cluster.Vanish.Probability:0.00}; journal: outcomes unknown {cluster.Journal.UnknownShare:0.00}",
+            $"  machines: {cluster.Devices.Compute.Median:0} examples/s {cluster.Devices.Compute.Distribution}, dropout rate "
+            + $"{cluster.Vanish.Probability:0.00}; journal: share of unknown outcomes {cluster.Journal.UnknownShare:0.00}",
             $"  store: latency {cluster.Store.Latency.TotalMilliseconds:0.#} ms, late {cluster.Store.LateShare:0.00}, clock x "
             + $"{cluster.Store.ClockRate:0.00}; seed nodes' clocks: offset {cluster.Clocks.OffsetMax.TotalSeconds:0} s, drift "
             + $"{cluster.Clocks.DriftMax:0.00}; lease {cluster.Leadership.TimeToLive.TotalSeconds:0.0} s",

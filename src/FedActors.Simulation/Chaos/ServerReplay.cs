@@ -80,8 +80,8 @@ internal sealed class CentreReplay(SimulatedRun run)
             memory.Settle(record.Round);
             if (made is not LocalUpdate.Ready ready || ready.Note.Body != update.Body)
             {
-                return $"round {record.Round}: {update.Client} sent {update.Body.Short}; a site that keeps state only for "
-                    + $"counted updates sends {(made as LocalUpdate.Ready)?.Note.Body.Short ?? "nothing"}";
+                return $"round {record.Round}: {update.Client} sent {update.Body.Short}; replaying the site with only its "
+                    + $"counted updates gives {(made as LocalUpdate.Ready)?.Note.Body.Short ?? "nothing"}";
             }
         }
 

@@ -53,7 +53,7 @@ internal sealed record ScriptedFault
     {
         (string? setting, string reason) = fault switch
         {
-            { Run: not null } when !fault.Kind.StrikesRun() => ("run", "affects no single run"),
+            { Run: not null } when !fault.Kind.StrikesRun() => ("run", "does not apply to a specific run"),
             { Region: not null } when fault.Kind.StrikesRun() => ("region", "affects a whole run"),
             _ when fault.Kind.IsFinal() && entry.HasValue("duration") => ("duration", "ends its run permanently"),
             _ => (null, ""),
@@ -80,11 +80,12 @@ internal sealed record ScriptedFault
 
         if (!fault.Kind.StrikesCentre() && (names || shares))
         {
-            throw entry.Error(names ? "centre" : "share", $"a fault of kind {kind} affects no single site; remove this setting.");
+            throw entry.Error(names ? "centre" : "share", $"a fault of kind {kind} does not apply to specific sites; remove "
+                + "this setting.");
         }
 
         return fault.Kind.StrikesSeed() || !seed
             ? fault
-            : throw entry.Error("seed", $"a fault of kind {kind} affects no numbered seed node; remove this setting.");
+            : throw entry.Error("seed", $"a fault of kind {kind} does not apply to a specific seed node; remove this setting.");
     }
 }

@@ -95,9 +95,9 @@ internal sealed class RunRecorder
         }
 
         int members = _run.Leader?.Machine.Roster.Count ?? 0, needed = Math.Max(_run.Options.MembersMin, _run.Options.UploadsMin);
-        string cause = _run.DesiredState == RunWish.Pause ? "it is still paused"
-            : _run.WaitsFor is { } holder ? $"it is waiting for run {holder.RunId}, which has the same privacy population"
-            : $"{members} members, {needed} needed to start a round";
+        string cause = _run.DesiredState == RunWish.Pause ? "the run is still paused"
+            : _run.WaitsFor is { } holder ? $"waiting for run {holder.RunId}, which has the same privacy population"
+            : $"the run has {members} members and needs {needed} to start a round";
         return new RunEnd(
             RunEndReason.Failed, committed.Count,
                 model, $"stuck: no round has been committed since second {_progressAt / 1e6:0.#} of the run; {cause}");

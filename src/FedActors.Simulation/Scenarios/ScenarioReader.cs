@@ -110,7 +110,7 @@ internal static class ScenarioReader
             : cluster.OnDemand ? "membership.on-demand = true keeps no state of sites between tasks, but a region must know "
                 + "its sites; remove one of the two settings"
             : cluster.Regions > Math.Min(centres, cluster.Run.CohortSize) ? "each region needs at least one selected site, and "
-                + $"run.cohort = {cluster.Run.CohortSize} of {centres} sites; use fewer regions or a larger cohort"
+                + $"run.cohort selects {cluster.Run.CohortSize} of {centres} sites; use fewer regions or a larger cohort"
             : RegionOptions.ValidateSums(cluster.Run);
         if (flaw is not null)
         {

@@ -63,9 +63,9 @@ internal static class SimulatedQueries
     private static RunEnd EndEarly(SimulatedRun run, IReadOnlyList<ClientId> missing, bool isInterrupted)
     {
         int rounds = run.Journal.LastRound;
-        string cause = run.DesiredState == RunWish.Pause ? "it is still paused"
+        string cause = run.DesiredState == RunWish.Pause ? "the run is still paused"
             : missing.Count == 0 ? "sites keep dropping out before all have answered"
-            : $"it is waiting for {string.Join(", ", missing.Select(site => run.Options.Queries!.NameOf(site.Value)))}";
+            : $"still waiting for {string.Join(", ", missing.Select(site => run.Options.Queries!.NameOf(site.Value)))}";
         return isInterrupted
             ? new RunEnd(RunEndReason.Stopped, rounds, default, $"stopped on request after {rounds} committed rounds")
             : new RunEnd(RunEndReason.Failed, rounds, default,

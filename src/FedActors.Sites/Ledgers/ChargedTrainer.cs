@@ -46,7 +46,7 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
             return Refused(task, refusal);
         }
 
-        report($"{steps} private steps of round {task.Round} are recorded: {Standing(privacy)}");
+        report($"{steps} differentially private training steps were recorded for round {task.Round}: {Standing(privacy)}");
         return inner.Train(task, model, update, cancellation);
     }
 

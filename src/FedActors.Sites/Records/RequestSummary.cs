@@ -92,7 +92,7 @@ internal static class RequestSummary
         yield return protection.IsMasked
             ? $"updates are masked, so the seed node sees only sums over {sitesMin} or more sites"
             : "updates are not masked, so the seed node sees this site's own update";
-        yield return $"a round asks {Figures.Count(protection.Cohort, "site")} and needs at least {sitesMin}";
+        yield return $"each round selects {Figures.Count(protection.Cohort, "site")} and needs at least {sitesMin}";
         if (protection.ClipNorm is { } bound)
         {
             yield return $"updates are clipped to a norm of {bound}";

@@ -24,13 +24,13 @@ internal static class StudyRequestSummary
         }
 
         IReadOnlyList<string>? sites = request.Description.Sites;
-        yield return ("Sites", sites is null ? $"{request.Description.Protection.UploadsMin} or more that accept the run"
+        yield return ("Sites", sites is null ? $"{request.Description.Protection.UploadsMin} or more sites that accept the run"
             : string.Join(", ", sites));
         if (request.Study?.EarlierSites is { } earlier && sites?.SequenceEqual(earlier) != true)
         {
             yield return ("Caution",
                 $"an earlier masked study of these rows had the sites {string.Join(", ", earlier)}. If this run adds or omits "
-                + "one or two sites, the difference reveals their contribution. Approving the run allows that");
+                + "one or two sites, the difference reveals their contribution. Approving the run accepts that risk");
         }
     }
 

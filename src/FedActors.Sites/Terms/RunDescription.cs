@@ -83,7 +83,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
         if (Study is not null)
         {
             return task.Query is null ? "it asks for training in a run of analyses"
-                : terms.UploadsMin < Protection.UploadsMin ? $"its sum may have as few as {terms.UploadsMin} sites" : null;
+                : terms.UploadsMin < Protection.UploadsMin ? $"its sum may cover as few as {terms.UploadsMin} sites" : null;
         }
 
         return terms.RunId == Run || ValidationRuns.Of(terms.RunId)?.Fold is not null
@@ -112,7 +112,7 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
     public string? Violation(ClientMessage.TrainTask task)
     {
         LocalTraining local = task.Local;
-        return task.Key.Round.Value > Rounds ? $"it is round {task.Key.Round} of a run of {Rounds} rounds"
+        return task.Key.Round.Value > Rounds ? $"it is for round {task.Key.Round}, but the run has only {Rounds} rounds"
             : IsEvaluation && !EvaluationOnly.IsAskedBy(local) ? "it asks for training in a run that only evaluates"
             : local.Strategy is { } strategy && strategy.Name != Strategy ? $"it uses the strategy {strategy.Name}"
             : local.GradientOnly != SendsGradients ? $"it asks for {(local.GradientOnly ? "a gradient" : "local training")}"

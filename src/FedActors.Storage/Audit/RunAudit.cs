@@ -71,8 +71,8 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
 
         notes.Require(
             terms.TryGetValue(entry.Epoch.Value, out LeaseTerm? term) && term.Holder == entry.Holder, runId, entry.Round,
-            $"the round was committed by {entry.Holder} at epoch {entry.Epoch}, which {(term is null ? "nobody" : term.Holder)} "
-            + $"held.");
+            $"the round was committed by {entry.Holder} at epoch {entry.Epoch}, but that epoch's lease was held by "
+            + $"{(term is null ? "nobody" : term.Holder)}.");
     }
 
     private void CheckColumns(JournalEntry entry, RoundRecord record) => notes.Require(

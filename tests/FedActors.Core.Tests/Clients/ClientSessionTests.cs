@@ -102,8 +102,8 @@ public sealed class ClientSessionTests : ClientMachineCase
 
     [Theory]
     [InlineData(UpdateAnswer.RefusedLate, "its round had closed")]
-    [InlineData(UpdateAnswer.RefusedSecond, "another update for the same task is counted")]
-    [InlineData(UpdateAnswer.RefusedUnknownTask, "the aggregator no longer expects it")]
+    [InlineData(UpdateAnswer.RefusedSecond, "another update for the same task was already counted")]
+    [InlineData(UpdateAnswer.RefusedUnknownTask, "the aggregator no longer expects this update")]
     public void Refusal_without_a_reason_is_told_in_words(UpdateAnswer answer, string words)
     {
         Step(new ClientInput.FromAggregator(TaskOf(1)));

@@ -85,7 +85,7 @@ public sealed class QueryClientTests : IDisposable
 
         Assert.Contains("has approved masked answers", DeclineOf(task with { Query = task.Query! with { IsMasked = false } }));
         Assert.Contains("the task is not a query", DeclineOf(task with { Query = null }));
-        Assert.Contains("masks need 3", DeclineOf(TaskOf("run", slot: 0, sites: 2)));
+        Assert.Contains("secure aggregation needs 3", DeclineOf(TaskOf("run", slot: 0, sites: 2)));
         Assert.Equal("policy: cohort-min", DeclineOf(task, new SitePolicy { Runs = ["*"], CohortMin = 5 }));
         Assert.Null(DeclineOf(task, new SitePolicy { Runs = ["*"], CohortMin = 4, EncryptionRequired = true, Dimensions = [7] }));
     }

@@ -42,7 +42,7 @@ public sealed class BestModelTests
         }
 
         run.Completes().ExpectEnd(RunEndReason.NoImprovement, next);
-        Assert.EndsWith("the model of round 2 is the best, with 0.9 as the median of the sites", run.End.Detail, StringComparison.Ordinal);
+        Assert.EndsWith("the model of round 2 is the best, with 0.9 (median across sites)", run.End.Detail, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -120,7 +120,7 @@ public sealed class HostLogTests
         Assert.Collection(
             lines,
             line => Assert.EndsWith("warning: round 1: site-2 declined: policy: cohort-min", line, StringComparison.Ordinal),
-            line => Assert.EndsWith("warning: round 101: site-2 declined: policy: cohort-min, as 99 times before", line, StringComparison.Ordinal));
+            line => Assert.EndsWith("warning: round 101: site-2 declined: policy: cohort-min (repeated 99 times)", line, StringComparison.Ordinal));
     }
 
     [Theory]

@@ -18,7 +18,7 @@ public sealed class GroupedRowsTests
 
         ExampleSet[] sets = [examples.Test, .. examples.Train, .. examples.LocalTest];
         Assert.Equal((240, 60), (sets.Sum(set => set.Count), sets.Sum(set => set.Features.ToArray().Distinct().Count())));
-        Assert.Contains("rows of one \"Patient ID\" stay together: 15 of 60 are held out for testing, with 60 rows", examples.Notes);
+        Assert.Contains("rows with the same \"Patient ID\" stay together: 15 of 60 groups are held out for testing, with 60 rows", examples.Notes);
     }
 
     [Fact]

@@ -88,7 +88,7 @@ public sealed class AddressTests : IAsyncDisposable
         _bench.Resolve = (name, _) => Task.FromResult<IPAddress[]>(name == "empty.example" ? [] : [IPAddress.Loopback, IPAddress.Loopback]);
         Link($"https://empty.example:{port}", $"https://localhost:{port}");
         Assert.Contains("cannot be resolved", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
-        Assert.Contains("nothing listens", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
+        Assert.Contains("nothing is listening", (await _bench.NextAsync<LinkEvent.Failed>()).Reason, StringComparison.Ordinal);
     }
 
     [Fact]

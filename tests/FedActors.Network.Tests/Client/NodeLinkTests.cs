@@ -229,7 +229,7 @@ public sealed class NodeLinkTests : IAsyncDisposable
         var proxy = new FaultyProxy(seed.Port);
         await proxy.DisposeAsync();
         _bench.Link($"https://localhost:{proxy.Port}", "https://no-such-host.invalid:1");
-        Assert.Contains("nothing listens", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
+        Assert.Contains("nothing is listening", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
         Assert.Contains("cannot be resolved", (await _bench.NextAsync<LinkEvent.Failed>()).Reason);
     }
 

@@ -47,7 +47,7 @@ public sealed class SeedClientTests : IAsyncDisposable
         await closed.DisposeAsync();
         var client = new SeedClient(_transport, [$"https://localhost:{closed.Port}"]);
         var error = await Assert.ThrowsAsync<NoSeedException>(() => client.StatusAsync(TestContext.Current.CancellationToken));
-        Assert.Contains("nothing listens", error.Message, StringComparison.Ordinal);
+        Assert.Contains("nothing is listening", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class HandOverTests
         seed.Ask();
         Assert.IsType<ClientMessage.TrainTask>(await node.Next());
         await seed.Server.StopAsync(cancellation: TestContext.Current.CancellationToken);
-        Assert.Contains("another one takes over", (await node.Refusal()).Detail, StringComparison.Ordinal);
+        Assert.Contains("another one will take over", (await node.Refusal()).Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -66,8 +66,8 @@ public sealed class FewerSitesTests : IDisposable
 
     [Theory]
     [InlineData("run.uploads-min = 6", 5, null, "add --uploads-min 5")]
-    [InlineData($"{Masked}, run.uploads-min = 6", 5, 5, "aggregation.encryption promises the sites")]
-    [InlineData("privacy.mechanism = central, run.uploads-min = 6", 5, 5, "privacy.mechanism promises the sites")]
+    [InlineData($"{Masked}, run.uploads-min = 6", 5, 5, "aggregation.encryption gives the sites")]
+    [InlineData("privacy.mechanism = central, run.uploads-min = 6", 5, 5, "privacy.mechanism gives the sites")]
     [InlineData(Masked, 1, null, "secure aggregation (aggregation.encryption) requires")]
     [InlineData("aggregation.rule = krum", 4, 4, "needs 5 updates")]
     [InlineData("", null, 7, "at most 6 updates")]

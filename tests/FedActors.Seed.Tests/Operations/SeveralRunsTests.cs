@@ -90,7 +90,7 @@ public sealed class SeveralRunsTests : IDisposable
     public void A_name_is_given_once(string name, bool now)
     {
         Lead("a");
-        Assert.Contains($"there is already a run named {name}", Start(name, now)!.Detail, StringComparison.Ordinal);
+        Assert.Contains($"a run named {name} already exists", Start(name, now)!.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -117,7 +117,7 @@ public sealed class ConcurrentScenarioTests : IDisposable
     [InlineData("concurrent.runs = [{ name = a }], cluster.regions = 2", "cluster.regions")]
     [InlineData("concurrent.runs = [{ name = a }], membership.on-demand = true", "membership.on-demand")]
     [InlineData("concurrent.runs = [{ name = a }], faults.script = [{ kind = run-stop, run = b }]", "the runs are long, a")]
-    [InlineData("faults.script = [{ kind = storm, run = long }]", "affects no single run")]
+    [InlineData("faults.script = [{ kind = storm, run = long }]", "does not apply to a specific run")]
     [InlineData("faults.script = [{ kind = run-stop, duration = 1 s }]", "ends its run")]
     public void Bad_input_is_refused_with_its_line_and_reason(string settings, string reason)
     {
