@@ -45,9 +45,9 @@ internal static class DataSetSettings
             + "other rules decide.")
         .Set("permissions", PermissionList, o => PermissionNames.Of(o.Permissions),
             (o, v) => o with { Permissions = PermissionNames.Parse(v) },
-            "Allows analyses to compute results in which thresholds and masks do not protect individual rows or sites: "
-            + $"{PermissionNames.Explained}. This setting also applies without a policy. Rule: permissions. See "
-            + "docs/ANALYSES.md.")
+            "Allows analyses to compute results in which disclosure thresholds and secure aggregation do not protect "
+            + $"individual rows or sites: {PermissionNames.Explained}. This setting also applies without a policy. Rule: "
+            + "permissions. See docs/ANALYSES.md.")
         .With(PolicySettings.Section, o => o.Policy ?? new SitePolicy(), (o, v) => o.Policy is null ? o : o with { Policy = v })
             .In(SettingScope.When("node.policy.enabled = true", use => use.Root.Bool("node.policy.enabled", true)));
 

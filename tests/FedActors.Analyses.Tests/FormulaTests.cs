@@ -41,7 +41,7 @@ public sealed class FormulaTests
     [InlineData("y ~ x + yaer", 9, "Did you mean \"year\"?")]
     [InlineData("y ~ x^2", 6, "I(x^2)")]
     [InlineData("y ~ a/b", 6, "a + a:b")]
-    [InlineData("y ~ x + (1 | site)", 12, "random effects")]
+    [InlineData("y ~ x + (1 | site)", 12, "Random effects are not supported")]
     [InlineData("y ~ poly(x, 2)", 5, "poly() is not supported")]
     [InlineData("y ~ log(z, 2)", 5, "one argument")]
     [InlineData("y ~ I(x > 0)", 9, "operator >")]

@@ -35,7 +35,7 @@ public sealed class ValidationDisclosureTests
         AnalysisResult result = (Masked with { Table = table, Formula = "y ~ x + ward", IsMasked = false }).Run();
 
         Assert.Equal((3, null), (result.Terms!.Count, result.Validation));
-        Assert.Contains(result.Warnings!, warning => warning.Contains("would reveal them", StringComparison.Ordinal));
+        Assert.Contains(result.Warnings!, warning => warning.Contains("would reveal those rows", StringComparison.Ordinal));
     }
 
     [Fact]

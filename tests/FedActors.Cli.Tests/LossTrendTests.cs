@@ -5,7 +5,7 @@ namespace FedActors.Cli.Tests;
 public sealed class LossTrendTests
 {
     [Theory]
-    [InlineData(0.9, "still fell")]
+    [InlineData(0.9, "still falling")]
     [InlineData(1.0, null)]
     [InlineData(1.3, "lower training.learning-rate")]
     public void Losses_tell_what_would_help(double factor, string? expected)

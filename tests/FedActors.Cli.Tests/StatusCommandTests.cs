@@ -63,7 +63,7 @@ public sealed class StatusCommandTests
         Assert.Contains("cluster: 2 seed nodes up, 1 site up, 1 site away; the aggregator is at seed-1", StatusCommand.Lines(status, Now));
         Assert.Equal("seed nodes: seed-1 up, leads and has the aggregator; seed-2 up", ClusterText.Seeds(status));
         Assert.Null(ClusterText.Seeds(Leading));
-        Assert.Equal("in no run yet: wien away", ClusterText.Newcomers(status, ["lyon"]));
+        Assert.Equal("not yet in any run: wien away", ClusterText.Newcomers(status, ["lyon"]));
         Assert.Null(ClusterText.Newcomers(status, ["lyon", "wien"]));
     }
 

@@ -10,12 +10,14 @@ internal sealed class CoxMethod : IPredictiveMethod
 
     public IReadOnlyList<AnalysisSetting> Settings { get; } =
     [
-        new("formula", "Such as Surv(time, event) ~ age + treatment + strata(sex)."),
-        new("event", "The value of the event column that is the event, unless it is 1, yes or true."),
+        new("formula", "The model in R's notation, such as Surv(time, event) ~ age + treatment + strata(sex)."),
+        new("event", "The value in the event column that means that the event occurred. It is not needed if that value is 1, "
+            + "yes or true."),
         new("ties", "How tied event times are handled: efron (the default) or breslow."),
         new("baseline",
-            "site (the default) stratifies by site. common shares the baseline hazard; it needs grid and the sites' permission."),
-        new("grid", "Times are rounded up to multiples of this width."),
+            "Whether each site has its own baseline hazard (site, the default) or all sites share one (common). A common "
+            + "baseline needs the grid setting and the sites' permission (event-times)."),
+        new("grid", "The interval width of the time grid. Times are rounded up to multiples of this width."),
     ];
 
     public AnalysisNeeds Needs(AnalysisSettings settings)

@@ -77,8 +77,9 @@ internal static class CoxResult
 
         if (NamesOf("separation") is { Length: > 0 } infinite)
         {
-            yield return $"Monotone likelihood: no finite estimate exists for {infinite}, so there is no interval either. "
-                + "This happens if a level has no events, or a term predicts their order. Merge levels or remove the term.";
+            yield return $"Monotone likelihood: no finite estimate exists for {infinite}, so there is no interval either. This "
+                + "happens if a level has no events, or if a term perfectly predicts the order of the events. Merge levels or "
+                + "remove the term.";
         }
 
         if (!state.Fit!.HasConverged)

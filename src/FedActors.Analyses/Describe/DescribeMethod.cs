@@ -7,8 +7,10 @@ internal sealed class DescribeMethod : IAnalysisMethod
 
     public IReadOnlyList<AnalysisSetting> Settings { get; } =
     [
-        new("columns", "The columns to describe. By default those of the other analyses, or all if there is no other."),
-        new("by", "A column, or site. Each of its levels is described beside all rows."),
+        new("columns", "The columns to describe. The default is the columns that the run's other analyses use, or all columns "
+            + "if there is no other analysis."),
+        new("by", "The column that divides the rows into groups, or the word site to group by site. The table shows each group "
+            + "and the total."),
     ];
 
     public AnalysisNeeds Needs(AnalysisSettings settings)

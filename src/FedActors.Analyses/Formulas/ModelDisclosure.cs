@@ -30,7 +30,7 @@ internal static class ModelDisclosure
         {
             TermCells? rare = TermCells.Of(frame)
                 .Find(term => term.HasFew(term.Count(data), data.CellMin) || term.IsNearlyConstant(data));
-            string? problem = rare is not null ? $"{rare.Name} sets fewer rows apart than node.policy.cell-min = {data.CellMin}"
+            string? problem = rare is not null ? $"{rare.Name} singles out fewer rows than node.policy.cell-min = {data.CellMin}"
                 : Design.ColumnsOf(frame, levels).Count * RowsPerCoefficientMin > data.Rows
                 ? $"it has fewer than {RowsPerCoefficientMin} rows for each coefficient" : null;
             if (problem is not null)
@@ -59,7 +59,7 @@ internal static class ModelDisclosure
         {
             if (term.HasFew(counts[..term.Length], frame.Study.CellMin))
             {
-                throw new AnalysisException($"over all sites, {term.Name} sets fewer rows apart than the sites' cell-min of "
+                throw new AnalysisException($"over all sites, {term.Name} singles out fewer rows than the sites' cell-min of "
                     + $"{frame.Study.CellMin}. Merge rare values, remove the term, or add sites.") { Setting = "formula" };
             }
 

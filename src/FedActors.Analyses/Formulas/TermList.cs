@@ -65,7 +65,7 @@ internal sealed class TermList
             throw node.Error($"the operator {node.Text} is not supported among terms. " + node.Text switch
             {
                 "/" or "%in%" => "For nesting, write a + a:b; to divide, write I(x/10).",
-                "|" or "||" => "There are no random effects; add site as a term for an intercept for each site.",
+                "|" or "||" => "Random effects are not supported; to give each site its own intercept, add site as a term.",
                 _ => "Use +, -, : and *.",
             });
         }

@@ -85,8 +85,8 @@ internal static class Transform
         "scale" => "Write the centre and scale as numbers: I((x - 50)/10).",
         "cbind" => "Give one row for each observation, with one outcome column.",
         "ln" => "Write log().",
-        _ => $"Use {string.Join(", ", Functions)}, I, factor, relevel or offset, or add a computed column to the tables. "
-            + "Write a column's name that has spaces or signs in `backquotes`.",
+        _ => $"Use {string.Join(", ", Functions)}, I, factor, relevel or offset, or add a computed column to the tables. If a "
+            + "column name contains spaces or symbols, put it in `backquotes`.",
     };
 
     private static string? ProblemOf(FormulaNode node) => node.Kind switch
@@ -101,8 +101,9 @@ internal static class Transform
             $"an exponent must be a number from -{ExponentMax} to {ExponentMax}.",
         NodeKind.Operator when !node.IsOperator("+", "-", "*", "/", "^") =>
             $"the operator {node.Text} is not supported in this position. Add a computed column to the tables.",
-        NodeKind.Text => $"expected a column, found the text \"{node.Text}\". Write a column's name bare or in `backquotes`.",
-        NodeKind.Dot => "the dot stands for all other columns, and only among the terms after ~.",
+        NodeKind.Text => $"expected a column, found the text \"{node.Text}\". Write a column name without quotes or in "
+            + "`backquotes`.",
+        NodeKind.Dot => "the dot stands for all other columns, and is allowed only as a term after ~.",
         _ => null,
     };
 }

@@ -10,12 +10,13 @@ internal sealed class GlmMethod : IPredictiveMethod
     public IReadOnlyList<AnalysisSetting> Settings { get; } =
     [
         new("formula", "The model in R's notation, such as \"disease ~ age + sex + age:sex\"."),
-        new("family", "binomial (logistic regression), gaussian (linear regression) or poisson (counts and rates)."),
-        new("event", "The value of a binomial outcome that is the event. The default is 1, yes, "
-            + "or else the second of two words."),
+        new("family", "The outcome's distribution: binomial (logistic regression), gaussian (linear regression) or poisson "
+            + "(counts and rates)."),
+        new("event", "The outcome value that counts as the event, for family = binomial. The default is 1 or yes, or the "
+            + "second level if the outcome has two other text values."),
         new("robust", "Whether standard errors are robust (sandwich, HC0). The default is false."),
-        new("ridge", "Adds this multiple of the sum of squared coefficients, without the intercept, to the deviance. "
-            + "The default is 0."),
+        new("ridge", "The strength of the ridge (L2) penalty. The sum of squared coefficients, excluding the intercept, is "
+            + "multiplied by this value and added to the deviance. The default is 0."),
     ];
 
     public AnalysisNeeds Needs(AnalysisSettings settings)

@@ -14,7 +14,8 @@ internal sealed record GlmOptions(Formula Formula, Family Family, string? Event,
         return options.Ridge is < 0 or > 1e30
             ? throw new AnalysisException($"expected a number from 0 to 1e30, found {options.Ridge}.") { Setting = "ridge" }
             : options.Event is not null && options.Family != Family.Binomial
-            ? throw new AnalysisException($"it applies to family = binomial, not {name}. Remove it.") { Setting = "event" }
+            ? throw new AnalysisException(
+                $"this setting applies only to family = binomial, not {name}. Remove it.") { Setting = "event" }
             : options;
     }
 

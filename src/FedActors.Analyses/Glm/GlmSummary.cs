@@ -115,7 +115,7 @@ internal sealed class GlmSummary
         $"Generalised linear model ({_options.Family.Name} family, {_options.Family.LinkName} link), "
         + "fitted to the complete rows of all sites by maximum likelihood"
         + (_options.Ridge > 0 ? $" with a ridge penalty of {_options.Ridge} on the unstandardised coefficients" : "")
-        + $". Intervals (95 %) and p-values are Wald's, from {(IsLinear ? "Student's t" : "the normal distribution")}"
+        + $". Wald intervals (95 %) and p-values are based on {(IsLinear ? "Student's t" : "the normal distribution")}"
         + (_options.IsRobust ? " and robust (HC0) standard errors." : ".");
 
     private IEnumerable<string> Warnings(List<TermEstimate> terms)
@@ -123,8 +123,8 @@ internal sealed class GlmSummary
         string NamesOf(string note) => string.Join(", ", terms.Where(term => term.Note == note).Select(term => term.Name));
         if (NamesOf("collinear") is { Length: > 0 } collinear)
         {
-            yield return $"Collinearity: no estimate for {collinear}. "
-                + "A term is dropped if it is constant or follows from earlier terms.";
+            yield return $"Collinearity: no estimate for {collinear}. A term is dropped if it is constant or a linear "
+                + "combination of earlier terms.";
         }
 
         if (Fit.Divergence is { } direction)

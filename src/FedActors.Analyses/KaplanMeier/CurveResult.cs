@@ -62,9 +62,9 @@ internal sealed class CurveResult
         double[] ticks = Ticks(curves.Select(curve => curve.Points.LastOrDefault()?.Time ?? 0).DefaultIfEmpty().Max());
         string test = !HasTest ? "" : " Groups are compared by the log-rank test"
             + (_plan.Strata is null ? "." : $", stratified by {_plan.Strata.Names}.");
-        string steps = _plan.CellMin == 1 ? "" : $" For disclosure control, each step of a curve covers at least {_plan.CellMin} "
-            + $"events, and curves and medians end where fewer than {_plan.CellMin} rows are at risk. "
-            + "The values at the steps are exact; between steps a curve is drawn too high.";
+        string steps = _plan.CellMin == 1 ? "" : " For disclosure control, each step of a curve covers at least "
+            + $"{_plan.CellMin} events, and curves and medians end where fewer than {_plan.CellMin} rows are at risk. The "
+            + "values at the steps are exact; between steps a curve overestimates survival.";
         return new AnalysisResult(
             _plan.Groups.Columns.Count == 0 ? "Kaplan-Meier curve" : $"Kaplan-Meier curves by {_plan.Groups.Names}")
         {
@@ -133,8 +133,8 @@ internal sealed class CurveResult
 
         if (_plan.Grid is null)
         {
-            yield return $"No grid was stated, so times are rounded up to multiples of {_grid.Width}. "
-                + "This moves the medians and the test; set grid to choose the width.";
+            yield return $"No grid was stated, so times are rounded up to multiples of {_grid.Width}. This affects the medians "
+                + "and the log-rank test; set grid to choose the width.";
         }
 
         if (_plan.Times.Where(time => _grid.TimeOf((long)_grid.IntervalOf(time)) != time).ToList() is { Count: > 0 } between)

@@ -10,10 +10,13 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
 
     public IReadOnlyList<AnalysisSetting> Settings { get; } =
     [
-        new("formula", "Surv(time, event) ~ group, or ~ 1 for one curve. strata() stratifies the log-rank test."),
-        new("event", "The value of the event column that is the event, unless it is 1, yes or true."),
+        new("formula", "The formula: Surv(time, event) ~ group for one curve per group, or Surv(time, event) ~ 1 for a single "
+            + "curve. A strata() term stratifies the log-rank test."),
+        new("event", "The value in the event column that means that the event occurred. It is not needed if that value is 1, "
+            + "yes or true."),
         new("grid",
-            "Times are rounded up to multiples of this width. By default a round number of at least a tenth of the mean time."),
+            "The interval width of the time grid. Times are rounded up to multiples of this width. The default is a round "
+            + "number that is at least a tenth of the mean follow-up time."),
         new("times", "The times at which survival is tabulated."),
         new("interval", "The scale of the confidence intervals: log (the default) or log-log."),
     ];

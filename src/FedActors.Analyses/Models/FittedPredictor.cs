@@ -53,7 +53,7 @@ internal sealed class FittedPredictor : IPredictor
     public IReadOnlyList<string> Warnings =>
     [
         .. _model.Result.Terms!.Where(term => term.Note == "separation").Take(1)
-            .Select(_ => "the model was fitted under separation, so its most extreme predictions are too certain"),
+            .Select(_ => "the model was fitted to data with separation, so its most extreme predictions are overconfident"),
         .. _model.Design.Columns.Select(OtherUnit).OfType<string>(),
     ];
 
@@ -102,7 +102,7 @@ internal sealed class FittedPredictor : IPredictor
         string[] words = !encoder.Column.HasCategories ? [] : [.. (encoder.Profile?.Categories ?? []).Select(word => word.Value)
             .Where(word => encoder.Rank(word) == ColumnEncoder.Unknown).Take(WordsNamedMax).Select(Cells.Shorten)];
         return words.Length == 0 ? []
-            : [$"{encoder.Column.Name} has values that the model does not know. If it knows them by other words, "
+            : [$"{encoder.Column.Name} has values that the model does not know. If the model uses other names for them, "
             + ColumnAdvice.HowToMap(encoder.Column.Name, words, encoder.Column.Categories)];
     }
 

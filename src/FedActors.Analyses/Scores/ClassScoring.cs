@@ -131,7 +131,8 @@ internal sealed class ClassScoring(PredictionTarget target, int cellMin, Func<IS
         scores = scores with
         {
             Auc = table.Auc(), CalibrationSlope = state.Fits[0].Result, CalibrationIntercept = state.Fits[1].Result,
-            Note = state.Fits[0].Result is null ? "The predictions are constant or separate the classes: no calibration slope."
+            Note = state.Fits[0].Result is null ? "The calibration slope cannot be estimated, because the predictions are "
+                + "constant or separate the classes perfectly."
                 : null,
         };
         return HeldOutScoring.Result(

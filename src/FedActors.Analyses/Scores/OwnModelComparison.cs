@@ -8,7 +8,7 @@ namespace FedActors.Analyses.Scores;
 /// </summary>
 internal static class OwnModelComparison
 {
-    private const string Title = "The federated model against this site's own";
+    private const string Title = "The federated model compared with this site's own model";
 
     /// <summary>
     /// Computes the comparison and stores it at the site. This method must not throw, because a failure would be visible
@@ -39,8 +39,8 @@ internal static class OwnModelComparison
         catch (Exception error) when (error is not OperationCanceledException)
         {
             result = Without(
-                "A model cannot be fitted to this site's rows alone, so only the federated model is available for them. "
-                + $"The fit without one of the folds says: {error.Message}");
+                "A model cannot be fitted to this site's rows alone, so only the federated model is available for them. The "
+                + $"fit for one of the folds failed: {error.Message}");
         }
 
         try
@@ -89,7 +89,7 @@ internal static class OwnModelComparison
 
     private static string Verdict(List<int> signs) => (signs.Contains(1), signs.Contains(-1)) switch
     {
-        (true, false) => "The federated model predicts this site's rows better than a model of its own.",
+        (true, false) => "The federated model predicts this site's rows better than the site's own model.",
         (false, true) => "This site's own model predicts its rows better than the federated model.",
         (true, true) => "Each model is better by one score and worse by another.",
         _ => "Neither model is clearly better on this site's rows.",

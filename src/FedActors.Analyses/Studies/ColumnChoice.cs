@@ -46,7 +46,8 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
 
     /// <summary>A column that is constant at this site is still a feature, because its value may differ between sites.</summary>
     private string? WhyNoFeature(ColumnProfile column) =>
-        StudyNeeds.IsSite(column.Name) ? "that name stands for the site of a row. To use it, rename it with data.csv.spellings"
+        StudyNeeds.IsSite(column.Name) ? "that name is reserved for the site that a row belongs to. To use the column, rename "
+            + "it with data.csv.spellings"
         : StudyNeeds.For(plan.Levels, column.Name) is not null
             || (column.IsConstant && !Identifiers.TellWhose(column.Name, column.Categories)) ? null : column.PassedOver;
 
@@ -60,7 +61,7 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
         string? whole = offered.FirstOrDefault(column => column.Split(' ', '-', '+', '/', ':', '*', '(').Contains(name));
         near = near.Length == 0 && whole is not null ? $" For the column \"{whole}\", write `{whole}` in backquotes." : near;
         string problem = table.Profile.Find(name) is not null
-            ? "which the settings of data exclude (ignored, columns, key or group). Remove it there."
+            ? "which the data settings exclude (ignored, columns, key or group). Remove it from that setting."
             : $"and there is no such column.{near} The table has {Cells.List(offered)}.";
         return new DataRequestException(
             table.Profile.Source, $"the analysis names \"{name}\", {problem}",

@@ -104,7 +104,7 @@ internal static class ParticipantCount
                 + $"(node.policy.cell-min). The named levels are {(levels.Count == 0 ? "none" : Cells.List(levels))}. Declare all levels in the run's file, as in "
                 + $"{(study.Label is null ? "analysis" : "model.trees")}.levels {{ \"{column.Name}\" = [...] }}, or select the "
                 + "rows with data.where."
-            : $"the column \"{column.Name}\" holds {(column.IsDate ? "dates" : "numbers")}, but a site has a few values of another kind in it. "
-                + "`fedactors data show FILE` shows each site how it is read.");
+            : $"the column \"{column.Name}\" holds {(column.IsDate ? "dates" : "numbers")}, but a site has a few values of "
+                + "another kind in it. Each site can check how the column is read with `fedactors data show FILE`.");
     }
 }

@@ -38,8 +38,9 @@ internal static class StudyNeeds
     public static IAnalysisMethod MethodOf(AnalysisSpec analysis, MethodCatalogue methods)
     {
         IReadOnlyList<string> kinds = methods.Kinds;
-        return methods.Find(analysis.Kind) ?? throw new AnalysisException($"the method \"{analysis.Kind}\" is not installed here."
-            + $"{(Wording.Nearest(analysis.Kind, kinds) is { } near ? $" Is it \"{near}\"?" : "")} Installed are {string.Join(", ", kinds)}.")
+        return methods.Find(analysis.Kind) ?? throw new AnalysisException($"the method \"{analysis.Kind}\" is not installed "
+            + $"here.{(Wording.Nearest(analysis.Kind, kinds) is { } near ? $" Is it \"{near}\"?" : "")} Installed methods: "
+            + $"{string.Join(", ", kinds)}.")
         {
             Setting = "kind",
         };

@@ -43,6 +43,6 @@ internal sealed record TimeGrid(double Width)
     public int Intervals(double bound, int countsEach) =>
         IntervalOf(bound) + 1 is var intervals && intervals * countsEach <= CountsMax
         ? (int)intervals : throw new AnalysisException(
-            $"a grid of {Width} up to {bound} takes {intervals * countsEach:F0} counts; the limit is {CountsMax}. "
+            $"a grid of width {Width} up to time {bound} needs {intervals * countsEach:F0} counts; the limit is {CountsMax}. "
             + "Use a wider grid, or fewer groups or strata.") { Setting = "grid" };
 }

@@ -81,8 +81,8 @@ internal static class TreeResult
             options.Decreasing.Count == 0 ? null
                 : $"The prediction never rises as one of these features rises: {string.Join(", ", options.Decreasing)}.",
             options.BestBy is not { } metric ? null
-                : $"Training stopped after {Trees(outcome.Trained)}; the model keeps the number "
-                + $"with the best {metric} on the test rows, so its test scores are slightly optimistic.",
+                : $"Training stopped after {Trees(outcome.Trained)}; the model keeps the number of trees that gave the best "
+                    + $"{metric} on the test rows, so its test scores are slightly optimistic.",
         ];
         return string.Join(' ', sentences.OfType<string>());
     }
@@ -119,8 +119,8 @@ internal static class TreeResult
 
         if ((test?.Auc ?? test?.R2)?.Estimate >= LeakScoreMin && training.Importance is [{ Share: >= LeakShareMin } first, _, ..])
         {
-            yield return $"The test scores are nearly perfect and rest on the column \"{first.Feature}\". If it is known only "
-                + "after the outcome, add it to data.ignored.";
+            yield return $"The test scores are nearly perfect and depend mainly on the column \"{first.Feature}\". If it is "
+                + "known only after the outcome, add it to data.ignored.";
         }
     }
 }

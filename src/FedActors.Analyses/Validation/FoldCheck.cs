@@ -55,8 +55,8 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
     {
         long[] rows = total.Integers("rows");
         string? obstacle = total.Integers(SmallCells)[0] > 0
-            ? "at a site, a fold has fewer rows than node.policy.cell-min, in all or of a class or category, "
-                + "and the fits with and without the fold would reveal them. Use fewer folds"
+            ? "at a site, a fold has fewer rows than node.policy.cell-min, either in total or for one class or level, and "
+                + "comparing the fits with and without the fold would reveal those rows. Use fewer folds"
                 + (study.IsMasked ? "" : ", or secure aggregation, which needs three sites")
             : total.Integers(SingleFold)[0] > 0 || (study.IsMasked && total.Integers("sites").Contains(1))
             ? "a fold coincides with rows of a single site, whose sums would be revealed despite secure aggregation. Use folds "

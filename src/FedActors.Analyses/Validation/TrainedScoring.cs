@@ -13,7 +13,7 @@ internal sealed record TrainedScoringQuery(IReadOnlyList<string> Sites, int Cell
 internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldModels models, IReadOnlyList<string> notes)
     : IQuerySource
 {
-    private const string Basis = "The folds divide the training rows; test rows are in none.";
+    private const string Basis = "The folds contain only training rows, not test rows.";
 
     private readonly HeldOutScoring _scoring = new(target, study, _ => throw new InvariantBrokenException(
         "The seed node has no rows."));
@@ -55,8 +55,9 @@ internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldM
         var model = new AnalysisResult("The trained model")
         {
             Name = "model", Kind = "model", Validation = [result],
-            Method = "The model was trained in rounds on the sites' rows, once without each fold. This report's statements "
-                + "about sums and secure aggregation apply to the scores; model updates follow the run's own settings.",
+            Method = "The model was trained in rounds on the sites' rows, once for each fold with that fold held out. This "
+                + "report's statements about sums and secure aggregation apply to the scores; model updates follow the run's "
+                + "own settings.",
         };
         return JsonSerializer.SerializeToUtf8Bytes(
             new StudyResult(study, new Participants(result.All.Rows ?? 0, null), [model]) { IsOfTraining = true },

@@ -57,7 +57,7 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
             open.Subset(scheme.RowsOf(data, fold, false)));
         if (fit.Terms?.Any(term => term.Note == "separation") == true)
         {
-            warnings.Add("The site's own model has separation: its rows are too few or too uniform to estimate every term.");
+            warnings.Add("The site's own model shows separation: its rows are too few or too uniform to estimate every term.");
         }
 
         JsonElement model =

@@ -38,7 +38,8 @@ internal static class ChaosCommand
 
             if (parsed.GetValue(runs) > ConcurrentWorlds.RunsMax)
             {
-                throw new UsageException($"--runs is {parsed.GetValue(runs)}; a world has 1 to {ConcurrentWorlds.RunsMax} runs.");
+                throw new UsageException($"--runs is {parsed.GetValue(runs)}; a simulation has 1 to {ConcurrentWorlds.RunsMax} "
+                    + "runs.");
             }
 
             if (parsed.GetValue(analyses) && parsed.GetValue(runs) is not null)
@@ -58,7 +59,8 @@ internal static class ChaosCommand
         string[] sameRuns = computes ? ["--analyses"] : runs is null ? [] : ["--runs", $"{runs}"];
         string Replay(ulong seed, params string[] more) => CommandText.Of(["chaos", "--seed", $"{seed}", .. more, .. sameRuns]);
         stop.SayGoodbye = () => screen.SayAfterAll(
-            $"stopped; {done} of {count} seeds were run. To resume: {Replay(first + (ulong)done, "--seeds", $"{count - done}")}");
+            $"stopped; {done} of {count} simulations were run. To resume: "
+            + $"{Replay(first + (ulong)done, "--seeds", $"{count - done}")}");
         long began = Stopwatch.GetTimestamp();
         double Wall() => Stopwatch.GetElapsedTime(began).TotalSeconds;
         int stride = Math.Max(1, count / 20);

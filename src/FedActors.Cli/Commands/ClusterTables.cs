@@ -94,7 +94,7 @@ internal static class ClusterTables
                     $"{row.Dropouts}", Figures.Epsilon(row.Epsilon), $"{(row.ClosedAt - row.StartedAt).TotalSeconds:0.000}", $"{row.Epoch}", row.Model[..Math.Min(12, row.Model.Length)]]);
             }
 
-            table.WriteOr($"run {name} has no committed round from {first} on");
+            table.WriteOr($"run {name} has no committed round numbered {first} or higher");
         });
     }
 

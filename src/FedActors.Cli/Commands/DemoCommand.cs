@@ -80,8 +80,8 @@ internal static class DemoCommand
         foreach (string line in (string[])
             [
                 "",
-                $"demo: {board.Studies.Sum(study => study.Round)} rounds are committed in two runs, and none was lost when a "
-                + $"node and the leader were killed; it took {Figures.Seconds(took.TotalSeconds)}",
+                $"demo: {board.Studies.Sum(study => study.Round)} rounds were committed in two runs, and none was lost when a "
+                + $"node and the leader were killed; the demo took {Figures.Seconds(took.TotalSeconds)}",
                 .. board.Studies.Select(study => $"run {study.Name}: {study.Round} rounds, {study.RoundsAfterKill} of them "
                     + $"after both kills; accuracy {Figures.Percent(study.Accuracy)}, loss {Figures.Loss(study.Loss)}"),
                 .. board.Sites.Select(site => $"  {site.Name}: {site.Examples} examples, {site.Counted} updates "

@@ -156,7 +156,7 @@ internal static class KitCommands
         [
             $"{Who(kit.Entry)} of '{kit.Federation}': kit in {to}, valid until {kit.Entry.NotAfter:u}.",
             kit.Key is null ? $"The key stays where the request was created: copy the files in {to} to the key's directory." :
-                $"{SiteKit.KeyFile} in the kit is secret: move the directory to its machine, and keep no copy.",
+                $"{SiteKit.KeyFile} in the kit is secret: move the directory to the machine that will use it, and keep no copy.",
             .. order.Role == PeerRole.Operator ? Array.Empty<string>()
                 : [$"Start there{(needs.Length == 0 ? "" : $", once {string.Join(" and ", needs)}")}: {CommandText.Of(JsonAnswer.Word(kit.Entry.Role), "--kit", to)}"],
         ]);

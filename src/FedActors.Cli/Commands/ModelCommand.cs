@@ -113,8 +113,8 @@ internal static class ModelFirstCommand
     public static Command Build()
     {
         Argument<string> configuration = Options.ConfigurationFile("FILE.conf");
-        Option<string> to = Options.Required("--to", "FILE", "The file to write. Name it in model.from in the seed nodes' "
-            + "configuration.");
+        Option<string> to = Options.Required("--to", "FILE", "The file to write. Set model.from to this file in the seed "
+            + "nodes' configuration.");
         return new DocumentedCommand("first", "Write the initial model of a run that your script trains. Seed nodes load the "
             + "model from this file.",
             "fedactors model first node.conf --to first.safetensors")

@@ -15,9 +15,9 @@ internal static class ModelExportCommand
         Option<int?> round = new("--round") { Description = "The round whose model to export; 0 is the initial model. Only "
             + "recent models are kept. Default: the best round with run.best-by, otherwise the last.", HelpName = "N" };
         Option<string> to = Options.Required("--to", "FILE", "The file to write, or the folder with --format peft.");
-        Option<string?> format = Options.Text("--format", "FORMAT", "safetensors; onnx, which takes a table's raw columns as "
-            + "inputs; xgboost, XGBoost's JSON for boosted trees; or peft, for the adapter of a peft model. Default: from the "
-            + "file extension.");
+        Option<string?> format = Options.Text("--format", "FORMAT", "The output format: safetensors; onnx, which takes a "
+            + "table's raw columns as inputs; xgboost, XGBoost's JSON for boosted trees; or peft, for the adapter of a peft "
+            + "model. Default: from the file extension.");
         format.AcceptOnlyFromAmong(Safetensors, Onnx, XGBoost, Peft);
         return new DocumentedCommand("export", "Export a committed model from a running cluster, or convert a model file. An "
             + "interrupted download resumes.",
@@ -233,7 +233,9 @@ internal static class ModelExportCommand
         Console.Out.WriteLine(Screen.Printable($"{file}: {run}{new FileInfo(file).Length} bytes, {place.Digest}"));
         if (place is { BestBy: { } by, LastRound: { } last })
         {
-            Console.Out.WriteLine($"It is the run's best by {by} ({place.Value:0.####}{(place.IsPooled == true ? " over the sites' test data" : place.IsMedian == true ? " as the median of the sites, on their test rows" : " on the seed's test rows")}) of {Figures.Count(last, "round")}; --round {last} fetches the last one.");
+            Console.Out.WriteLine($"This model is the run's best by {by} "
+                + $"({place.Value:0.####}{(place.IsPooled == true ? " over the sites' test data" : place.IsMedian == true ? " as the median of the sites, on their test rows" : " on the seed node's test rows")}) "
+                + $"of {Figures.Count(last, "round")}; --round {last} fetches the last one.");
         }
 
         Console.Out.WriteLine(next ?? (isOnnx ? "Use it: docs/PREDICTIONS.md has an example in "

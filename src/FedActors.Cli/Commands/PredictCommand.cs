@@ -21,8 +21,8 @@ internal static class PredictCommand
             + "configuration that it was trained with.");
         Option<string[]> at = Options.Several("--time", "TIME", "For a Cox model with a common baseline: also output the "
             + "survival probability at this time.");
-        Option<bool> explain = Options.Flag("--explain", "For boosted trees: also output each row's main reasons for each outcome, "
-            + "and the SHAP value of every column.");
+        Option<bool> explain = Options.Flag("--explain", "For boosted trees: also output the columns that contribute most to "
+            + "each outcome in each row, and the SHAP value of every column.");
         return new DocumentedCommand("predict", "Predict a class or value for each row of a table, or a class for each image.",
             "fedactors predict --model runs/heart/model.safetensors --data patients.csv --keep id --to predictions.csv", "fedactors predict --model runs/photos/model.safetensors --data photos")
         {

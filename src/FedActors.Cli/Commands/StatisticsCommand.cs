@@ -59,7 +59,8 @@ internal static class StatisticsCommand
         {
             Console.Out.WriteLine($"No statistic is based on fewer than {found.CellMin} rows (node.policy.cell-min): withheld "
                 + "rows count as missing, sparse tails are moved inwards, each site omits extreme values that would dominate a "
-                + "standard deviation, and counts that differ by fewer rows from an earlier run's are withheld.");
+                + "standard deviation, and a count is withheld if it differs from an earlier run's by less than this "
+                + "threshold.");
         }
     }
 

@@ -145,8 +145,8 @@ internal static class StatusCommand
         if (run.Round is { } open)
         {
             yield return run.IsStudy ? $"round {open.Round} ({run.Purpose}): {open.Counted} of {open.Wanted} answers are in"
-                : $"round {open.Round}, attempt {open.Attempt}: {open.Counted} of {open.Wanted} updates are in, {open.Asked} nodes asked; "
-                + $"waits {Figures.Seconds(open.SecondsLeft)} at most";
+                : $"round {open.Round}, attempt {open.Attempt}: {open.Counted} of {open.Wanted} updates are in, {open.Asked} "
+                    + $"nodes asked; at most {Figures.Seconds(open.SecondsLeft)} left";
         }
     }
 

@@ -27,7 +27,7 @@ internal static class InitTables
         }
         catch (DataRequestException error) when (error.Message.Contains("data.regression = true", StringComparison.Ordinal))
         {
-            throw new UsageException($"{error.Message} The option --regression does that.");
+            throw new UsageException($"{error.Message} To set it, add --regression.");
         }
     }
 

@@ -98,7 +98,8 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
     private string? WaitOf(RunStatus? present, string run) => present switch
     {
         null or { Phase: "ended" } => null,
-        _ when present.RunId != run => $"the trial begins when run {present.RunId} has ended; to end that now: {CommandText.Of("stop", "--kit", kit, "--run", present.RunId)}",
+        _ when present.RunId != run => $"the trial begins when run {present.RunId} has ended; to end that run now: "
+            + $"{CommandText.Of("stop", "--kit", kit, "--run", present.RunId)}",
         { Phase: "waiting" or "paused" } => $"run {run}: {(present.Detail ?? present.Phase).TrimEnd('.')}. {present.Next}".TrimEnd(),
         _ => null,
     };

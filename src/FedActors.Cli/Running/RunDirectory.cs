@@ -60,8 +60,8 @@ internal sealed class RunDirectory
 
         if (committed is null && request.IsResumed)
         {
-            throw new UsageException($"--resume finds no run in {store.Directory}: there is no {store.DatabasePath}. Name the "
-                + $"directory of the run with --out, or remove --resume to start {name} there.");
+            throw new UsageException($"--resume found no run in {store.Directory}: {store.DatabasePath} does not exist. Name "
+                + $"the directory of the run with --out, or remove --resume to start {name} there.");
         }
 
         if (committed == 0 && request.Store is null && RunFolder.RunsIn(store) is [var other, ..])
@@ -157,7 +157,8 @@ internal sealed class RunDirectory
             .Select(entry => System.IO.Path.GetFileName(entry)).Where(entry => entry is not (LockName or ColumnsName)).Order(StringComparer.Ordinal).FirstOrDefault();
         if (foreign is not null)
         {
-            throw new UsageException($"--out is {path}, which holds {foreign} and no run of that name. Name a new or empty directory.");
+            throw new UsageException($"--out is {path}, which contains {foreign} and is not this run's directory. Name a new or "
+                + "empty directory.");
         }
     }
 }

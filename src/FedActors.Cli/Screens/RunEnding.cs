@@ -209,7 +209,7 @@ internal static class LossTrend
             ? $"the loss rose, from {Figures.Loss(least)} to {Figures.Loss(last)}: either the steps are too large (lower "
                 + "training.learning-rate) or the model overfits (run.best-by = loss keeps the best model)"
             : last < StillFalls * before
-            ? $"the loss still fell, by {Figures.Percent(1 - (last / before))} in the last {quarter} rounds: more rounds "
+            ? $"the loss was still falling, by {Figures.Percent(1 - (last / before))} in the last {quarter} rounds: more rounds "
                 + "(run.rounds) or epochs (training.epochs) should improve the model"
             : null;
     }

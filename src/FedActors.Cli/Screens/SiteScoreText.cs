@@ -108,7 +108,7 @@ internal static class ClusterText
     /// <summary>Lists the cluster's sites that have not yet taken part in a run, or returns null if there are none.</summary>
     public static string? Newcomers(SeedStatus status, IEnumerable<string> known) =>
         (status.Cluster ?? []).Where(member => member.Role == "centre").ExceptBy(known, member => member.Name).Select(member => $"{member.Name} {member.Status}").ToArray() is { Length: > 0 } found
-            ? $"in no run yet: {string.Join("; ", found)}" : null;
+            ? $"not yet in any run: {string.Join("; ", found)}" : null;
 
     /// <summary>Lists the seed nodes and marks the leader. Returns null if the federation has only non-member nodes.</summary>
     public static string? Seeds(SeedStatus status) => status.Cluster is not { } members ? null

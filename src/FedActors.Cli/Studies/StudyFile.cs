@@ -31,7 +31,8 @@ internal sealed class StudyFile
         int count = _sites.Sites.Count;
         Options = options with { Data = options.Data with { Centres = count }, Run = options.Run with { Population = count } };
         bool isUndivided = count == 1 && options.Data.Csv is { Files: [], Table.Key: null } && !root.HasValue("data.centres");
-        Notes = [.. _sites.Notes, .. isUndivided ? ["  all rows are one site; data.csv.key = COLUMN or data.centres = N divides them"] : Array.Empty<string>()];
+        Notes = [.. _sites.Notes, .. isUndivided ? ["  all rows belong to one site; to divide them among sites, set "
+            + "data.csv.key = COLUMN or data.centres = N"] : Array.Empty<string>()];
     }
 
     public ConfigSection Root { get; }

@@ -287,7 +287,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         // Find the sites where the column holds codes with a leading 0. Postal codes start with 0 only in some areas, so other
         // sites may read the same column as numbers.
         (string Site, SiteColumn Column)[] codes = [.. group.Filled.Where(found => found.Column.Words is { } words && words.All(word => word.All(char.IsAsciiDigit)) && words.Any(word => word is ['0', _, ..]))];
-        return group.Filled.Length == 0 ? CellMin > 1 ? $"no site has the {CellMin} values in it that are required for "
+        return group.Filled.Length == 0 ? CellMin > 1 ? $"no site has at least {CellMin} values in it, the minimum for "
             + "disclosure (node.policy.cell-min)" : "no site has a value in it"
             : codes.Length > 0 && group.Filled.Any(found => found.Column.Words is null)
                 ? $"{Have(codes.Select(found => found.Site))} codes that begin with 0 in it, and other sites have numbers. To "

@@ -6,10 +6,12 @@ internal static class PermissionNames
     private static readonly (SitePermissions Permission, string Meaning)[] Known =
     [
         (SitePermissions.EventTimes, "sums for each event time, which often differ by a single person"),
-        (SitePermissions.LeaveOneSiteOut, "sums over all sites but one, which reveal that site's contribution despite masks"),
+        (SitePermissions.LeaveOneSiteOut, "sums over all sites but one, which reveal that site's contribution despite secure "
+            + "aggregation"),
         (SitePermissions.ChangedSites,
             "repeating a masked study with one or two sites added or removed, which reveals their contribution"),
-        (SitePermissions.UnmaskedHistograms, "histograms of boosted trees without masks, whose bins often hold a single row"),
+        (SitePermissions.UnmaskedHistograms, "histograms of boosted trees without secure aggregation, whose bins often hold a "
+            + "single row"),
     ];
 
     /// <summary>Every permission name with its meaning.</summary>

@@ -34,8 +34,8 @@ internal static class DataSettings
 
     private static readonly SettingSection<SyntheticOptions> Synthetic = new SettingSection<SyntheticOptions>()
         .Set("alpha", Number(0, 1000), o => o.Alpha,
-            "How much the sites' true models differ. As in the paper's generator, it shifts all classes equally, so the labels "
-            + "hardly change.")
+            "How much the sites' true models differ. As in the FedProx paper's generator, the difference shifts the scores of "
+            + "all classes equally, so the labels hardly change.")
             .CountsAlways().In(Unlike)
         .Set("beta", Number(0, 1000), o => o.Beta, "How much the sites' feature distributions differ.").CountsAlways().In(Unlike)
         .Set("iid", Flag, o => o.Iid,
@@ -44,8 +44,8 @@ internal static class DataSettings
         .Set("features", Whole(1, FeaturesMax), o => o.Features, "The number of features per example.").CountsAlways()
         .Set("classes", Whole(2, ClassesMax), o => o.Classes, "The number of classes.").CountsAlways()
         .Set("examples-max", Whole(2, ExamplesPerCentreMax).OrNull(1000), o => o.ExamplesMax,
-            "The maximum number of examples per site, at least 2. null keeps the heavy tail, in which one site in a thousand "
-            + "has over 26,000 examples.")
+            "The maximum number of examples per site, at least 2. null sets no limit; one site in a thousand then has over "
+            + "26,000 examples.")
             .CountsAlways();
 
     private static readonly SettingSection<IdxOptions> Idx = new SettingSection<IdxOptions>()

@@ -93,7 +93,8 @@ internal static class ModelSettings
             "The initial model for kind = nvflare, as a .pt, .npy, .npz or .safetensors file.").CountsNever()
             .In((SiteCode & Model(ModelKind.Nvflare)).Strictly)
         .Set("hidden", Wholes(1, 1_000_000), o => o.Hidden,
-            "The number of units in each hidden layer of an mlp. The default is the 2NN of the FedAvg paper.")
+            "The number of units in each hidden layer of an mlp. The default is the network with two hidden layers (2NN) from "
+            + "the FedAvg paper.")
             .CountsAlways().In(Model(ModelKind.Mlp))
         .Set("layers", Layers, o => o.Layers,
             $"The layers of a cnn, excluding the output layer: {NetworkLayer.Wanted}. The default is the CNN of the FedAvg "

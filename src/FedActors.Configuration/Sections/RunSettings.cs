@@ -36,7 +36,8 @@ internal static class RunSettings
             + "slow sites.")
             .CountsAlways().In(Adaptive)
         .Set("factor", Number(1, 1000), o => o.Factor,
-            "The deadline as a multiple of that percentile, which allows for variation between rounds.")
+            "The deadline as a multiple of the update time at the chosen percentile. The margin allows for variation between "
+            + "rounds.")
             .CountsAlways().In(Adaptive)
         .Set("at-least", Wait, o => o.AtLeast, "The minimum deadline, however fast the sites are.").CountsAlways().In(Adaptive)
         .Set("window", Whole(1, 1_000_000), o => o.Window,
@@ -53,7 +54,7 @@ internal static class RunSettings
             "The fraction of the deadline that a task should take. The remainder allows for variation between rounds.")
             .CountsAlways().In(Sized)
         .Set("steps-min", Whole(1), o => o.StepsMin,
-            "The minimum number of steps per task. If even these take too long, the batch size is reduced.")
+            "The minimum number of steps per task. If even this many steps take too long, the batch size is reduced.")
             .CountsAlways().In(Sized);
 
     private static readonly SettingSection<SuspicionOptions> Suspicion = new SettingSection<SuspicionOptions>()
@@ -221,8 +222,8 @@ internal static class VersionSettings
 
     private static readonly SettingSection<StalenessDiscount> Hinge = new SettingSection<StalenessDiscount>()
         .Set("slope", Number(above: 0, max: 1e6), o => o.HingeSlope,
-            "With hinge, an update's weight is 1 / (slope x versions + 1), where versions is the amount by which its staleness "
-            + "exceeds the delay setting.")
+            "The slope of the hinge discount. An update's weight is 1 / (slope x versions + 1), where versions is the amount "
+            + "by which its staleness exceeds the delay setting.")
             .CountsAlways()
         .Set("delay", Whole(0, 1000), o => o.HingeDelay,
             "With hinge, the staleness in versions up to which an update keeps its full weight.")

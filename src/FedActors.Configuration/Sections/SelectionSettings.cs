@@ -31,12 +31,12 @@ internal static class SelectionSettings
             "The fraction of known sites that count as fast enough. Lower values shorten rounds but exclude more data.")
             .CountsAlways()
         .Set("slow-penalty", Number(0, 10), o => o.SlowPenalty,
-            "The exponent of the penalty for slow sites. If a site takes k times as long as the slowest site within in-time, "
-            + "its utility is divided by k to this power. 0 disables the penalty.")
+            "The exponent of the penalty for slow sites. If a site takes k times as long as the slowest site that counts as "
+            + "fast enough (see in-time), its utility is divided by k to this power. 0 disables the penalty.")
             .CountsAlways()
         .Set("pacer-rounds", Whole(1, 1_000_000), o => o.PacerRounds,
-            "The length of the pacer's window in rounds. If a window yields less utility than the previous one, pacer-step "
-            + "admits slower sites.")
+            "The number of rounds in each window of Oort's pacer. If a window yields less utility than the previous one, "
+            + "in-time is raised by pacer-step to admit slower sites.")
             .CountsAlways()
         .Set("pacer-step", Number(0, 1), o => o.PacerStep,
             "The amount by which in-time increases when a pacer window yields less utility, which admits slower sites once the "

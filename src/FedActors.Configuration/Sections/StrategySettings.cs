@@ -35,7 +35,8 @@ internal static class StrategySettings
             + "ditto. For layers that stay at each site: fedper (the last layers), fedbn (model.normalisation).")
             .CountsAlways().In(TheRun)
         .Set("server-learning-rate", Number(above: 0, max: 1e6).OrNull(1), o => o.ServerLearningRate,
-            $"The server's learning rate. null uses 1, but with fedsgd training.learning-rate, {OtherRates()}.").CountsAlways()
+            "The server's learning rate. null uses 1, with these exceptions: training.learning-rate with fedsgd, "
+            + $"{OtherRates()}.").CountsAlways()
             .In(TheRun)
         .Section("schedule", Schedule, o => o.Schedule,
             "How the server's learning rate changes over the rounds.")
@@ -92,7 +93,7 @@ internal static class StrategySettings
     ];
 
     private static string OtherRates() => string.Join(", ", StrategyCatalogue.BuiltIn.Names.GroupBy(name => Described(name).Rate).Where(alike => alike.Key != 1).OrderByDescending(alike => alike.Key)
-        .Select(alike => string.Create(CultureInfo.InvariantCulture, $"with {string.Join(" and ", alike)} {alike.Key}")));
+        .Select(alike => string.Create(CultureInfo.InvariantCulture, $"{alike.Key} with {string.Join(" and ", alike)}")));
 
     private static DescribedSettings Described(string name)
     {

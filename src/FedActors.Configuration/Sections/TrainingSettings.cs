@@ -31,8 +31,10 @@ internal static class TrainingSettings
         value => value?.ToString() ?? "none");
 
     private static readonly SettingSection<LocalTraining> Adam = new SettingSection<LocalTraining>()
-        .Set("beta1", Number(0, below: 1), o => o.AdamBeta1, "The decay rate of Adam's first moment, in [0, 1).").CountsAlways()
-        .Set("beta2", Number(0, below: 1), o => o.AdamBeta2, "The decay rate of Adam's second moment, in [0, 1).").CountsAlways()
+        .Set("beta1", Number(0, below: 1), o => o.AdamBeta1, "The decay rate of Adam's moving average of gradients (the first "
+            + "moment), in [0, 1).").CountsAlways()
+        .Set("beta2", Number(0, below: 1), o => o.AdamBeta2, "The decay rate of Adam's moving average of squared gradients "
+            + "(the second moment), in [0, 1).").CountsAlways()
         .Set("epsilon", Number(1e-40, 1), o => o.AdamEpsilon,
             "The constant added to Adam's denominator. Larger values give smaller steps for tiny gradients.")
             .CountsAlways();

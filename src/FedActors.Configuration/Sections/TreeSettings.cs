@@ -47,8 +47,9 @@ internal static class TreeSettings
     private static readonly SettingSection<ModelOptions> Inner = new SettingSection<ModelOptions>()
         .With(Growth, o => o.Trees)
         .Set(Levels, ByColumn(StudyReader.ReadLevels, Texts.Json), o => o.TreeLevels,
-            "All levels of categories, or the label's classes in order, such as { region = [north, south, islands] }. An "
-            + "unlisted level of a feature is treated as a missing value if it is too rare for any site to disclose.");
+            "The complete list of levels for each category, or the label's classes in order, such as { region = [north, "
+            + "south, islands] }. An unlisted level of a feature is treated as a missing value if it is too rare for any site "
+            + "to disclose.");
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Several(

@@ -50,11 +50,11 @@ internal static partial class Contradictions
     private static void RefuseMixing(ConfigSection root, FederationOptions options, Strategy strategy, string with)
     {
         Refuse(root, options.Run.Encryption is not null, "aggregation.encryption",
-            $"found a setting, but {with} each update creates a version, and a single update cannot be hidden in a sum; set "
-            + "encryption = none, or run.mode = fedbuff.");
+            $"encryption is enabled, but {with} each update creates a version, and a single update cannot be hidden in a sum; "
+            + "set encryption = none, or run.mode = fedbuff.");
         Refuse(root, options.Run.Local.Compression != UpdateCompression.None, "compression.values",
-            $"found a setting, but {with} sites send whole models, whose rounding error would exceed the change of one step; "
-            + "remove the section.");
+            $"compression is enabled, but {with} sites send whole models, whose rounding error would exceed the change of one "
+            + "step; remove the compression section.");
         Refuse(root, options.Strategy.IsFedSgd || strategy.ServerVectors.Count > 0, "strategy.name",
             $"found {options.Strategy.Name}, but {with} sites send models and the server only mixes them; use fedavg or "
             + "fedprox, or run.mode = fedbuff.");

@@ -163,8 +163,8 @@ internal static partial class Contradictions
 
     private static void RefuseRetries(ConfigSection root, FederationOptions options) =>
         Refuse(root, options.Clients.RetryDelayMax < options.Clients.RetryDelay, "clients.retry-delay-max",
-            $"found less than clients.retry-delay ({options.Clients.RetryDelay.TotalSeconds:0.###} s); expected at least that "
-            + "delay.");
+            $"found a value below clients.retry-delay ({options.Clients.RetryDelay.TotalSeconds:0.###} s); expected at least "
+            + "that delay.");
 
     private static string Are(int centres) => centres == 1 ? "is 1 site" : $"are {centres} sites";
 

@@ -63,8 +63,8 @@ internal sealed class FedAdagrad(IStrategySettings settings) : AdaptiveStrategy(
 /// <summary>Server-side Adam: v = beta_2 v + (1 - beta_2) delta^2. See <see cref="AdaptiveStrategy"/>.</summary>
 internal sealed class FedAdam(IStrategySettings settings) : AdaptiveStrategy(settings, serverRate: 0.01, beta1: 0.9)
 {
-    private readonly double _beta2 = settings.Number("beta2", 0.99, 0, 0.99999, "The decay rate of the average of squared "
-        + "updates; higher values remember earlier rounds for longer.");
+    private readonly double _beta2 = settings.Number("beta2", 0.99, 0, 0.99999, "The decay rate of the moving average of "
+        + "squared updates. Higher values give earlier rounds more weight.");
 
     public override string Name => "fedadam";
 
@@ -83,8 +83,8 @@ internal sealed class FedAdam(IStrategySettings settings) : AdaptiveStrategy(set
 /// </summary>
 internal sealed class FedYogi(IStrategySettings settings) : AdaptiveStrategy(settings, serverRate: 0.01, beta1: 0.9)
 {
-    private readonly double _beta2 = settings.Number("beta2", 0.99, 0, 0.99999, "The decay rate of the average of squared "
-        + "updates; higher values remember earlier rounds for longer.");
+    private readonly double _beta2 = settings.Number("beta2", 0.99, 0, 0.99999, "The decay rate of the moving average of "
+        + "squared updates. Higher values give earlier rounds more weight.");
 
     public override string Name => "fedyogi";
 

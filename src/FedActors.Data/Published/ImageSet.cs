@@ -71,7 +71,8 @@ internal sealed class ImageSet
 
         if (images.Values.AsSpan().IndexOfAnyExceptInRange(0, byte.MaxValue) is var odd and >= 0)
         {
-            throw new MalformedInputException(imagePath, $"value {odd} is {images.Values[odd]}; pixels are 0 to 255.");
+            throw new MalformedInputException(imagePath, $"the value at index {odd} is {images.Values[odd]}; pixel values must "
+                + "be 0 to 255.");
         }
 
         if (labels.Dimensions.Count != 1 || labels.Dimensions[0] != images.Dimensions[0])

@@ -98,7 +98,7 @@ internal sealed class ValueReader
         }
         else if (column.Doubt is { } doubt)
         {
-            throw Refusal(column.Name, doubt, "has a value that cannot be read without a setting at the site");
+            throw Refusal(column.Name, doubt, "has a value that cannot be read unless the site specifies its format");
         }
         else if (column is { Kind: ColumnKind.Category, Present: > 0, Categories: [] })
         {

@@ -43,7 +43,7 @@ internal sealed class Parser
         if (_token.Kind != TokenKind.End)
         {
             var cause = root is ArrayNode ? "a section is written name { ... }, not [name]" : "remove it, or the unbalanced brace before it";
-            throw Error($"found {_token.Shown} after the end of the root; {cause}.");
+            throw Error($"found {_token.Shown} after the end of the top-level value; {cause}.");
         }
 
         return root;

@@ -66,7 +66,8 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         : local.ExamplePrivacy is not null && task.Objective is not null ? "the strategy adds a term to the loss, which "
             + "training with example privacy does not support"
         : local.Strategy?.Name == "perfedavg" && processes.ExamplesMax is not null
-            ? "perfedavg takes its number of steps from the size of the data, which this script counts only while it trains. Use another strategy"
+            ? "perfedavg derives its number of steps from the number of examples, but this script counts its examples only "
+                + "during training. Use another strategy"
         : local.ClassWeights is not { } weights ? null
         : examples is not null ? ClassWeighting.FlawOf(weights, examples, local)
         : weights.IsBalanced ? "training.class-weights = balanced needs the class counts, but the script loads its own "

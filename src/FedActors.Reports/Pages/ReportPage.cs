@@ -27,7 +27,8 @@ internal sealed class ReportPage(ReportContents contents)
         if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by))
         {
             DrawCurves(MetricText.Title(by), row => row.Measure, value => MetricText.Score(value), isShare: false,
-                "This metric was not measured by round.", isScore: by is "auc" or "f1" or "r2" or "precision" or "recall");
+                "This metric was not recorded for individual rounds.",
+                isScore: by is "auc" or "f1" or "r2" or "precision" or "recall");
         }
 
         DrawCurves("Accuracy", row => row.Accuracy, value => Figures.Percent(value), isShare: true,

@@ -111,6 +111,6 @@ internal sealed class TermTable
             + (Footnoted is { } intercept ? $" Intercept (SE): {Cells(intercept)[1]}." : "")
             + (others.Length > 0 ? $" Reference levels: {string.Join("; ", others)}." : "")
             + (_terms.Any(term => term.Note == "collinear") ? " A collinear term is determined by the terms before it." : "")
-            + (_terms.Any(term => term.Note == "separation") ? " Under separation a term has no finite estimate." : "");
+            + (_terms.Any(term => term.Note == "separation") ? " A term with separation has no finite estimate." : "");
     }
 }

@@ -6,8 +6,8 @@ internal static class StudyWarnings
     public static IEnumerable<string> Of(Study study, Participants participants) =>
     [
         .. participants.Sites.Where(site => site.HoldsBack).Select(site =>
-            $"{site.Site} withholds a few complete rows, because its rows would otherwise differ from those of an earlier run "
-            + "by fewer than its node.policy.cell-min."),
+            $"{site.Site} withholds a few complete rows, because the set of rows would otherwise differ from an earlier run's "
+            + "by fewer rows than the site's node.policy.cell-min."),
         .. (participants.WithRareLevels ?? []).Select(column =>
             $"Column \"{column}\" has levels that no site may name, because no site has {study.CellMin} rows of them "
             + "(node.policy.cell-min). They count as missing values. To use them, list all levels in the run file: "

@@ -24,7 +24,8 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
     {
         foreach (int setting in Enumerable.Range(0, Settings.Count).Where(ChangesNothing))
         {
-            yield return $"{Settings[setting].Path} made no difference to the model: trials that differ only in it have exactly the same loss. Other settings may leave it unused.";
+            yield return $"{Settings[setting].Path} made no difference to the model: trials that differ only in this setting "
+                + "have exactly the same loss. It may have no effect in combination with the other settings.";
         }
 
         if (Results.Select(result => result.Examples).OfType<long>().Distinct().Order().ToArray() is [var least, .., var most])

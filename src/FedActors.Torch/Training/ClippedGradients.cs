@@ -106,7 +106,8 @@ internal sealed class ClippedGradients : IDisposable
 
     /// <summary>Reports a layer that did not run exactly once, in which case per-example gradients cannot be computed.</summary>
     private string? Odd() => _layers.Select(layer => (layer.Name, Runs: _calls.Count(call => call.Layer == layer))).FirstOrDefault(layer => layer.Runs != 1) is { Name: { } name, Runs: var runs }
-        ? $"{name} runs {runs} times per example instead of once; forward must run each layer exactly once, using call" : null;
+        ? $"{name} runs {runs} times per example instead of once; forward() must run each layer exactly once, through the "
+            + "layer's call() method" : null;
 
     private static Tensor? PartOf(Tensor sum, (Tensor Tensor, int Start)? parameter) => parameter is var (tensor, start) ? sum.narrow(0, start, tensor.numel()).view(tensor.shape) : null;
 
