@@ -71,7 +71,7 @@ internal static class SeedLimitSettings
             "The maximum number of waiting updates per node. The oldest is discarded first.")
         .Set("memory-update", SmallSize(0, 16 << 20), o => o.MemoryUpdateBytesMax,
             "Updates up to this size wait in memory, which is much faster than on disk. If the seed node fails, the node sends "
-            + "such an update again.")
+            + "such an update again. Answers to the queries of analyses and trees wait in memory up to at least 1 MiB.")
         .Set("memory-updates", Size(0, 1L << 39), o => o.MemoryUpdatesBytesMax,
             "The maximum memory for all waiting updates. Further updates are written to disk.")
         .Set("enclosed", SmallSize(0, ServerLimits.EnclosedBytesTop), o => o.EnclosedBytesMax,

@@ -78,10 +78,10 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
     /// </summary>
     public BoostSetup SetupWith(TreeProblem problem, float[][] edges)
     {
-        bool countsRows = problem.LeafRowsMin > 1;
+        bool countsRows = problem.LeafRowsMin > 1, hasFewRows = Rows <= BinFormat.PackedRowsMax;
         if (problem.Classes == 0)
         {
-            return new BoostSetup(edges, [(float)Mean!.Value], [], LabelBound, countsRows);
+            return new BoostSetup(edges, [(float)Mean!.Value], [], LabelBound, countsRows, hasFewRows);
         }
 
         TreeOptions options = problem.Options;
@@ -92,7 +92,7 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         double[] logs = [.. masses.Select(mass => Math.Log(mass > 0 ? mass / masses.Sum() : 1e-6))];
         float[] margins = problem.Objective == TreeObjective.Logistic ? [(float)(logs[1] - logs[0])]
             : [.. logs.Select(log => (float)(log - logs.Average()))];
-        return new BoostSetup(edges, margins, weights, Math.ScaleB(2, Math.ILogB(float.BitDecrement(weights.Max()))), countsRows);
+        return new BoostSetup(edges, margins, weights, Math.ScaleB(2, Math.ILogB(float.BitDecrement(weights.Max()))), countsRows, hasFewRows);
     }
 
     private string? Obstacle(TreeProblem problem)

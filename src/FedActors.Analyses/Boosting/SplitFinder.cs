@@ -10,8 +10,9 @@ namespace FedActors.Analyses.Boosting;
 internal readonly record struct GradientSum(long Gradient, long Hessian, long Rows)
 {
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static GradientSum At(ReadOnlySpan<long> histogram, int at, int width) =>
-        new(histogram[at], histogram[at + 1], width > 2 ? histogram[at + 2] : 0);
+    public static GradientSum At(ReadOnlySpan<long> histogram, int at, BinFormat format) => new(
+        histogram[at], histogram[at + 1] & ~(-1L << format.CountShift),
+        format.Width > 2 ? histogram[at + 2] : histogram[at + 1] >>> format.CountShift);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static GradientSum operator +(GradientSum a, GradientSum b) =>
@@ -68,9 +69,10 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
         TreeNode best = TreeNode.Leaf(0);
         foreach (int feature in layout.Features)
         {
-            ReadOnlySpan<long> bins = histogram.Slice(layout.Offsets[feature], setup.BinsOf(problem, feature) * layout.Width);
-            best = (problem.Features[feature].Levels is null ? ScanNumbers(feature, bins, layout.Width)
-                : ScanLevels(feature, bins, layout.Width)) ?? best;
+            ReadOnlySpan<long> bins =
+                histogram.Slice(layout.Offsets[feature], setup.BinsOf(problem, feature) * layout.Format.Width);
+            best = (problem.Features[feature].Levels is null ? ScanNumbers(feature, bins, layout.Format)
+                : ScanLevels(feature, bins, layout.Format)) ?? best;
         }
 
         double square = setup.GradientBound * setup.GradientBound, gain = _bestGain * square;
@@ -91,16 +93,16 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private TreeNode? ScanNumbers(int feature, ReadOnlySpan<long> bins, int width)
+    private TreeNode? ScanNumbers(int feature, ReadOnlySpan<long> bins, BinFormat format)
     {
-        int direction = problem.Monotone[feature], firstRight = -1;
+        int direction = problem.Monotone[feature], firstRight = -1, width = format.Width;
         bool missingGoesLeft = false;
         var screen = new Screen(_node.Sum.Gradient, _node.Sum.Hessian, _l2 / _hessianUnit);
         double bar = Bar;
         GradientSum below = default;
         for (int at = 0; at < bins.Length; at += width)
         {
-            below += GradientSum.At(bins, at, width);
+            below += GradientSum.At(bins, at, format);
             if (screen.Reaches(below, bar) && bins[at + 1] != 0 && Improves(below, direction))
             {
                 (firstRight, bar) = (at + width, Bar);
@@ -110,7 +112,7 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
         GradientSum left = _node.Sum;
         for (int at = below == left ? 0 : bins.Length - width; at > 0; at -= width)
         {
-            left -= GradientSum.At(bins, at, width);
+            left -= GradientSum.At(bins, at, format);
             if (screen.Reaches(left, bar) && bins[at + 1] != 0 && Improves(left, direction))
             {
                 (firstRight, missingGoesLeft, bar) = (at, true, Bar);
@@ -124,13 +126,13 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
             };
     }
 
-    private TreeNode? ScanLevels(int feature, ReadOnlySpan<long> bins, int width)
+    private TreeNode? ScanLevels(int feature, ReadOnlySpan<long> bins, BinFormat format)
     {
-        var levels = new (float Weight, int Level, GradientSum Sum)[bins.Length / width];
+        var levels = new (float Weight, int Level, GradientSum Sum)[bins.Length / format.Width];
         GradientSum missing = _node.Sum;
         for (int level = 0; level < levels.Length; level++)
         {
-            GradientSum sum = GradientSum.At(bins, level * width, width);
+            GradientSum sum = GradientSum.At(bins, level * format.Width, format);
             (levels[level], missing) = ((FreeWeight(sum), level, sum), missing - sum);
         }
 

@@ -22,6 +22,7 @@ internal sealed class BinnedRows
 
     private readonly List<BinSlot> _slots = [];
     private readonly List<byte[]> _codes = [];
+    private Memory<ulong>? _words;
 
     public BinnedRows(TreeProblem problem, BoostSetup setup, ISiteData data, ReadOnlySpan<int> rows)
     {
@@ -63,9 +64,10 @@ internal sealed class BinnedRows
     public int Groups => (_slots.Count + GroupSlots - 1) / GroupSlots;
 
     /// <summary>
-    /// For each row, one 64-bit word of bin codes per group of slots. The group's first slot is in the lowest byte.
+    /// For each row, one word per group of slots. The first slot of a group is the lowest byte. The words start at a cache line
+    /// boundary, so that a row spans as few lines as possible.
     /// </summary>
-    public ulong[] Words => field ??= Interleave();
+    public ReadOnlySpan<ulong> Words => (_words ??= Interleave()).Span;
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void Encode(ReadOnlySpan<double> column, ReadOnlySpan<int> rows, float[]? edges, int missing, Span<ushort> bins)
@@ -95,17 +97,18 @@ internal sealed class BinnedRows
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private ulong[] Interleave()
+    private unsafe Memory<ulong> Interleave()
     {
-        const int Block = 1024;
+        const int Block = 1024, LineWords = 8;
         int groups = Groups;
-        var words = new ulong[(long)Count * groups];
+        ulong[] pinned = GC.AllocateArray<ulong>(checked((Count * groups) + LineWords), pinned: true);
+        Memory<ulong> words = pinned.AsMemory((int)(-(nint)Unsafe.AsPointer(ref pinned[0]) / sizeof(ulong) & (LineWords - 1)));
         for (int start = 0; start < Count; start += Block)
         {
             for (int slot = 0; slot < _codes.Count; slot++)
             {
                 ReadOnlySpan<byte> codes = _codes[slot].AsSpan(start, Math.Min(Block, Count - start));
-                Span<ulong> target = words.AsSpan((start * groups) + (slot / GroupSlots));
+                Span<ulong> target = words.Span[((start * groups) + (slot / GroupSlots))..];
                 int shift = 8 * (slot % GroupSlots);
                 for (int i = 0; i < codes.Length; i++)
                 {

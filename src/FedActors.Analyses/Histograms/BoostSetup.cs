@@ -7,7 +7,9 @@ namespace FedActors.Analyses.Histograms;
 /// <param name="ClassWeights">One weight per class; empty for regression.</param>
 /// <param name="GradientBound">A power of two that is an upper bound on the magnitude of every weighted gradient.</param>
 /// <param name="CountsRows">Whether histograms have a row count in each bin.</param>
-internal sealed record BoostSetup(float[][] Edges, float[] BaseMargins, float[] ClassWeights, double GradientBound, bool CountsRows)
+/// <param name="HasFewRows">Whether the sites have at most <see cref="BinFormat.PackedRowsMax"/> rows in total.</param>
+internal sealed record BoostSetup(
+    float[][] Edges, float[] BaseMargins, float[] ClassWeights, double GradientBound, bool CountsRows, bool HasFewRows)
 {
     /// <summary>In fixed point, the magnitude of a gradient is at most 2^30 and that of a Hessian at most 2^29.</summary>
     public const int GradientBits = 30, HessianBits = GradientBits - 1;
@@ -26,9 +28,8 @@ internal sealed record BoostSetup(float[][] Edges, float[] BaseMargins, float[] 
     [JsonIgnore]
     public double HessianUnit => ClassWeights.Length == 0 ? Math.ScaleB(1, -HessianBits) : GradientUnit;
 
-    /// <summary>The number of int64 values per bin: gradient, Hessian and, if needed, row count.</summary>
     [JsonIgnore]
-    public int Width => CountsRows ? 3 : 2;
+    public BinFormat Format => !CountsRows ? BinFormat.WithoutCounts : HasFewRows ? BinFormat.Packed : BinFormat.WithCounts;
 
     public int BinsOf(TreeProblem problem, int feature) => problem.Features[feature].Levels?.Count ?? Edges[feature].Length + 1;
 }

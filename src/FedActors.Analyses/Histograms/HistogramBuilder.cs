@@ -16,7 +16,7 @@ internal sealed unsafe class HistogramBuilder
 
     // The row count is stored in the high bits of the 64-bit word that holds the Hessian sum. The accumulators are flushed
     // before the Hessian sum can overflow into the count.
-    private const int BatchBits = 16, CountShift = BoostSetup.HessianBits + BatchBits + 1;
+    private const int CountShift = BinFormat.PackedShift, BatchBits = CountShift - BoostSetup.HessianBits - 1;
 
     private readonly BinnedRows _rows;
     private readonly int _groups;
@@ -100,14 +100,26 @@ internal sealed unsafe class HistogramBuilder
         *(Vector128<long>*)(cell + (slot * SlotStride * 16)) = pair + *(Vector128<long>*)(cell + (slot * SlotStride * 16));
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void AddCell(Span<long> histogram, int at, int width, Vector128<long> cell)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void AddCells(ReadOnlySpan<Vector128<long>> cells, BinFormat format, Span<long> bins)
     {
-        histogram[at] += cell[0];
-        histogram[at + 1] += cell[1] & ((1L << CountShift) - 1);
-        if (width > 2)
+        Vector128<long> kept = Vector128.Create(-1, format == BinFormat.Packed ? -1 : (1L << CountShift) - 1);
+        if (format.Width == 2)
         {
-            histogram[at + 2] += cell[1] >>> CountShift;
+            Span<Vector128<long>> pairs = MemoryMarshal.Cast<long, Vector128<long>>(bins)[..cells.Length];
+            for (int bin = 0; bin < pairs.Length; bin++)
+            {
+                pairs[bin] += cells[bin] & kept;
+            }
+
+            return;
+        }
+
+        for (int bin = 0; bin < cells.Length; bin++)
+        {
+            Span<long> values = bins.Slice(bin * 3, 3);
+            (Vector128.Create<long>(values) + (cells[bin] & kept)).CopyTo(values);
+            values[2] += cells[bin][1] >>> CountShift;
         }
     }
 
@@ -153,26 +165,20 @@ internal sealed unsafe class HistogramBuilder
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Drain(HistogramLayout layout, Span<long> histogram)
     {
-        int width = layout.Width;
         Vector128<long> total = default;
         for (int code = 0; code <= byte.MaxValue; code++)
         {
             total += _cells[code];
         }
 
-        AddCell(histogram, 0, width, total);
+        AddCells([total], layout.Format, histogram);
         for (int index = 0; index < _rows.Slots.Count; index++)
         {
             BinSlot slot = _rows.Slots[index];
             var cells = new Span<Vector128<long>>(_cells + (index * SlotStride), slot.Bins);
             if (layout.Offsets[slot.Feature] is >= 0 and var offset)
             {
-                int at = offset + (slot.FirstBin * width);
-                foreach (Vector128<long> cell in cells)
-                {
-                    AddCell(histogram, at, width, cell);
-                    at += width;
-                }
+                AddCells(cells, layout.Format, histogram[(offset + (slot.FirstBin * layout.Format.Width))..]);
             }
 
             cells.Clear();

@@ -15,11 +15,11 @@ internal sealed class HistogramLayout
         Features = problem.Options.ColumnShare == 1 ? [.. Enumerable.Range(0, count)]
             : [.. Enumerable.Range(0, count).OrderBy(feature => RowFingerprints.Mix(salt + (ulong)feature))
                 .Take(Math.Max(1, (int)Math.Round(problem.Options.ColumnShare * count))).Order()];
-        (Offsets, Width, Length) = ([.. Enumerable.Repeat(-1, count)], setup.Width, setup.Width);
+        (Offsets, Format, Length) = ([.. Enumerable.Repeat(-1, count)], setup.Format, setup.Format.Width);
         foreach (int feature in Features)
         {
             Offsets[feature] = Length;
-            Length += setup.BinsOf(problem, feature) * Width;
+            Length += setup.BinsOf(problem, feature) * Format.Width;
         }
     }
 
@@ -29,7 +29,7 @@ internal sealed class HistogramLayout
     /// <summary>The position of each feature's first bin, or -1 if the feature is not sampled.</summary>
     public int[] Offsets { get; }
 
-    public int Width { get; }
+    public BinFormat Format { get; }
 
     public int Length { get; }
 }

@@ -12,6 +12,9 @@ internal sealed record ServerLimits
     /// </summary>
     public const int EnclosedBytesTop = 1 << 14;
 
+    /// <summary>Answers to queries up to this size wait in memory, even if they exceed <see cref="MemoryUpdateBytesMax"/>.</summary>
+    public const int MemoryAnswerBytesMax = 1 << 20;
+
     private const long MiB = 1 << 20;
 
     public int ConnectionsMax { get; init; } = 24_000;

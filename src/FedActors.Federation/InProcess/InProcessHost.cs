@@ -157,7 +157,9 @@ internal sealed class InProcessHost : IDisposable
             Queries = _run.Queries is { } queries ? new QuerySite(queries.IsMasked, Subject: default) : null,
         }.CreateClient(id, _sites.ExamplesOf(id), _sites.Clients with { HeartbeatInterval = TimeSpan.Zero });
         var executor = new ClientExecutor(machine, new InProcessPort(id, Only, aggregator, models, _updateStore), _siteWork);
-        var limits = new ActorLimits(_aggregatorWork, MailboxLeast, Failed);
+
+        // Sites mask their answers to queries in parallel. In a training run, the key exchange must not wait behind training.
+        var limits = new ActorLimits(_run.Queries is null ? _aggregatorWork : _siteWork.Threads, MailboxLeast, Failed);
         RunMailbox<ClientInput> actor = tree.StartClient($"{_run.RunId}~site{id.Value}", executor, limits);
         _actors.Add(() => actor.StopAsync(EndMax));
         return actor;

@@ -21,6 +21,9 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
         _pool = new WorkPool(threads, waitingMax);
     }
 
+    /// <summary>The training threads. Other work that is queued here waits for the tasks that are ahead of it.</summary>
+    public IWorkPool Threads => _pool;
+
     public void Start(TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo)
     {
         var training = new Training(this, key, task, model, replyTo);

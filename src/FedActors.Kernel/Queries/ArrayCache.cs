@@ -9,13 +9,15 @@ internal sealed class ArrayCache<T>
 {
     private const int BytesMin = 1 << 16, TotalBytesMax = 1 << 24;
 
-    private readonly Dictionary<int, T[]> _arrays = [];
+    // A length that was requested only once has a null entry. Most such lengths, as in the search for bin edges, never recur.
+    private readonly Dictionary<int, T[]?> _arrays = [];
     private long _bytes;
 
     /// <summary>Returns an array with undefined contents. The caller may use the array until the next call.</summary>
     public T[] Take(int length)
     {
-        if (_arrays.TryGetValue(length, out T[]? array))
+        bool recurs = _arrays.TryGetValue(length, out T[]? array);
+        if (array is not null)
         {
             return array;
         }
@@ -30,8 +32,8 @@ internal sealed class ArrayCache<T>
                 _bytes = 0;
             }
 
-            _arrays.Add(length, array);
-            _bytes += bytes;
+            _arrays[length] = recurs ? array : null;
+            _bytes += recurs ? bytes : 0;
         }
 
         return array;

@@ -126,7 +126,7 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
 
         // Compressed updates stay compressed, because the decoded values would need many times the memory that is reserved for
         // them.
-        float[]? values = place is MemoryPlace && layout is SafetensorsLayout ? Read(source) : null;
+        float[]? values = place is MemoryPlace { IsPooled: false } && layout is SafetensorsLayout ? Read(source) : null;
         Sha256Digest found = HashOf(source, values);
         if (found != digest)
         {

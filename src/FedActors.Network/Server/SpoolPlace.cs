@@ -38,11 +38,38 @@ internal abstract class SpoolPlace
 /// </summary>
 internal sealed class MemoryPlace(int length) : SpoolPlace
 {
-    private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(length);
+    // Arrays of this size are allocated on the large object heap, where each would bring a full garbage collection nearer.
+    private const int PooledBytesMin = 80_000;
+
+    private readonly Lock _reading = new();
+    private byte[] _bytes =
+        length >= PooledBytesMin ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
+
+    /// <summary>Whether the bytes are in a pooled array. Such an update is read in place instead of being copied.</summary>
+    public bool IsPooled => length >= PooledBytesMin;
 
     public override void Write(in ReadOnlySequence<byte> bytes, long position) => bytes.CopyTo(_bytes.AsSpan((int)position));
 
-    public override void Read(long position, Span<byte> destination) => _bytes.AsSpan((int)position, destination.Length).CopyTo(destination);
+    public override void Read(long position, Span<byte> destination)
+    {
+        lock (_reading)
+        {
+            byte[] bytes = _bytes.Length >= length ? _bytes : throw new IOException("The update was removed from the spool.");
+            bytes.AsSpan((int)position, destination.Length).CopyTo(destination);
+        }
+    }
+
+    public override void Remove(bool isRead)
+    {
+        lock (_reading)
+        {
+            if (IsPooled && !isRead)
+            {
+                ArrayPool<byte>.Shared.Return(_bytes);
+                _bytes = [];
+            }
+        }
+    }
 }
 
 /// <summary>

@@ -8,8 +8,10 @@ internal sealed class SpoolSpace(ServerLimits limits)
 
     public long DiskBytes => Volatile.Read(ref _disk);
 
-    public bool TryTakeMemory(long bytes) =>
-        bytes <= limits.MemoryUpdateBytesMax && TryTake(ref _memory, bytes, limits.MemoryUpdatesBytesMax);
+    /// <param name="isAnswer">Whether the update is the answer to a query, which is quick to compute and send again.</param>
+    public bool TryTakeMemory(long bytes, bool isAnswer) =>
+        bytes <= Math.Max(limits.MemoryUpdateBytesMax, isAnswer ? ServerLimits.MemoryAnswerBytesMax : 0)
+        && TryTake(ref _memory, bytes, limits.MemoryUpdatesBytesMax);
 
     public bool TryTakeDisk(long bytes) => TryTake(ref _disk, bytes, limits.SpoolBytesMax);
 

@@ -177,7 +177,7 @@ internal sealed class UpdateSpool : IUpdateStore
             }
 
             MakeRoom(own, key, digest);
-            bool inMemory = _space.TryTakeMemory(total);
+            bool inMemory = _space.TryTakeMemory(total, isAnswer: Form?.AnswerLength is not null);
             if (!inMemory && !_space.TryTakeDisk(total))
             {
                 return new Problem(503, Reasons.SpoolFull,

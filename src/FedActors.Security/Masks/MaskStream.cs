@@ -1,7 +1,5 @@
-using System.Buffers.Binary;
 using System.Numerics;
 using System.Numerics.Tensors;
-using System.Runtime.Intrinsics;
 
 namespace FedActors.Security.Masks;
 
@@ -23,10 +21,8 @@ internal sealed class MaskStream : IDisposable
     /// <summary>The chunk length in float32 values.</summary>
     public const int ChunkValues = ChunkLength / sizeof(float);
 
-    private const int BlockLength = 16, BlocksPerChunk = ChunkLength / BlockLength;
-
-    // The counter blocks of the first chunk. The counters of later chunks differ only in the higher bits.
-    private static readonly byte[] FirstCounters = Counters();
+    /// <summary>The AES block length in bytes.</summary>
+    public const int BlockLength = 16;
 
     private readonly Aes _aes = Aes.Create();
     private readonly MaskScratch _scratch;
@@ -64,6 +60,20 @@ internal sealed class MaskStream : IDisposable
         }
     }
 
+    /// <summary>Writes values plus or minus one chunk of the mask, modulo 2^64. The spans may be the same.</summary>
+    public void Apply(ReadOnlySpan<long> values, long chunk, bool isSubtracted, Span<long> destination)
+    {
+        ReadOnlySpan<long> mask = MemoryMarshal.Cast<byte, long>(Chunk(chunk, values.Length * sizeof(long)));
+        if (isSubtracted)
+        {
+            TensorPrimitives.Subtract(values, mask, destination);
+        }
+        else
+        {
+            TensorPrimitives.Add(values, mask, destination);
+        }
+    }
+
     /// <summary>sum += body, or sum -= body, modulo 2^32 or 2^64.</summary>
     public static void AddModulo(Span<byte> sum, ReadOnlySpan<byte> body, int ringBits, bool isSubtracted = false)
     {
@@ -98,41 +108,8 @@ internal sealed class MaskStream : IDisposable
     private ReadOnlySpan<byte> Chunk(long chunk, int length)
     {
         int whole = BlocksLength(length);
-        Span<byte> counters = _scratch.Counters.AsSpan(0, whole), mask = _scratch.Mask.AsSpan(0, whole);
-        Span<byte> upper = stackalloc byte[BlockLength];
-        upper.Clear();
-        BinaryPrimitives.WriteUInt64BigEndian(upper[8..], (ulong)chunk * BlocksPerChunk);
-        Vector128<byte> high = Vector128.Create<byte>(upper);
-        Span<Vector128<byte>> blocks = MemoryMarshal.Cast<byte, Vector128<byte>>(counters);
-        ReadOnlySpan<Vector128<byte>> first = MemoryMarshal.Cast<byte, Vector128<byte>>(FirstCounters.AsSpan(0, whole));
-        for (int i = 0; i < blocks.Length; i++)
-        {
-            blocks[i] = first[i] | high;
-        }
-
-        _aes.EncryptEcb(counters, mask, PaddingMode.None);
+        Span<byte> mask = _scratch.Mask.AsSpan(0, whole);
+        _aes.EncryptEcb(_scratch.CountersOf(chunk, whole), mask, PaddingMode.None);
         return mask[..length];
     }
-
-    private static byte[] Counters()
-    {
-        var counters = new byte[ChunkLength];
-        for (int block = 0; block < BlocksPerChunk; block++)
-        {
-            BinaryPrimitives.WriteInt32BigEndian(counters.AsSpan((block * BlockLength) + 12), block);
-        }
-
-        return counters;
-    }
-}
-
-/// <summary>One thread's reusable buffers for generating masks.</summary>
-/// <param name="length">The maximum number of bytes to mask. The buffers never exceed one chunk.</param>
-internal sealed class MaskScratch(int length = MaskStream.ChunkLength) : IDisposable
-{
-    public byte[] Counters { get; } = new byte[MaskStream.BlocksLength(length)];
-
-    public byte[] Mask { get; } = new byte[MaskStream.BlocksLength(length)];
-
-    public void Dispose() => CryptographicOperations.ZeroMemory(Mask);
 }

@@ -124,14 +124,15 @@ internal sealed class PairMasks : IDisposable
         MaskStream[] masks = Array.ConvertAll(_secrets!, secret => StreamOf(secret, label));
         for (int at = 0; at < answer.Length; at += MaskStream.ChunkValues)
         {
-            Span<float> chunk = _chunk.AsSpan(0, Math.Min(chunkValues, answer.Length - at));
-            answer.AsSpan(at, chunk.Length).CopyTo(chunk);
+            int count = Math.Min(chunkValues, answer.Length - at);
+            Span<long> values = MemoryMarshal.Cast<float, long>(answer.AsSpan(at, count));
             for (int other = 0; other < masks.Length; other++)
             {
-                masks[other].Apply(MemoryMarshal.AsBytes(chunk), at / MaskStream.ChunkValues, ringBits: 64, other < Task.Slot);
+                Span<long> masked =
+                    MemoryMarshal.Cast<float, long>(other == masks.Length - 1 ? body.AsSpan(at, count) : _chunk.AsSpan(0, count));
+                masks[other].Apply(values, at / MaskStream.ChunkValues, other < Task.Slot, masked);
+                values = masked;
             }
-
-            chunk.CopyTo(body.AsSpan(at));
         }
 
         Array.ForEach(masks, mask => mask.Dispose());

@@ -13,7 +13,7 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
 {
     // The maximum number of values that are masked on the calling thread. Up to this size, that is faster than dispatching to
     // another thread.
-    private const long InTurnMax = 1 << 15;
+    private const long InTurnMax = 1 << 16;
 
     private PairMasks? _masks;
 
