@@ -102,6 +102,25 @@ public sealed class BoostingTests
     }
 
     [Theory]
+    [InlineData(BinFormat.PackedRowsMax)]
+    [InlineData(BinFormat.PackedRowsMax + 1)]
+    public void Row_counts_are_exact_on_both_sides_of_the_limit_for_packed_counts(int rows)
+    {
+        // In regression every row has the largest Hessian, and a node's cover is its number of rows.
+        var table = BoostTable.Untidy(5, 600, classes: 0);
+        ISiteData site = table.Site(Enumerable.Range(0, rows).Select(row => row % table.Rows));
+        TreeNode[] NodesWith(int rowsMin) =>
+            [.. table.Train(table.Options with { Count = 1, Depth = 1, MinRows = rowsMin }, sites: [site]).Model.Trees[0].Nodes];
+
+        TreeNode[] free = NodesWith(1);
+        int smaller = (int)Math.Min(free[1].Cover, free[2].Cover);
+
+        Assert.Equal(rows, free[0].Cover);
+        Assert.Equal(free.Select(node => node.Cover), NodesWith(smaller).Select(node => node.Cover));
+        Assert.All(NodesWith(smaller + 1), node => Assert.True(node.Cover > smaller));
+    }
+
+    [Theory]
     [InlineData(0, 1)]
     [InlineData(2, 1)]
     [InlineData(2, -1)]

@@ -60,7 +60,9 @@ internal static class TreeSpeedBench
         TimedTraining plain = Ours(sites, isMasked: false);
         report.Ours("the same, unmasked", plain.Seconds, "s", note: $"{plain.ProcessorSeconds:0.0} s of processor time");
         report.Ours("masked over unmasked", masked.Seconds / plain.Seconds, "times", atMost: 1.5);
-        PeerResult xgboost = ComparePeers(report, sites, trees, threads, masked.Seconds);
+
+        // The aggregator has a thread of its own, so the comparison for one thread uses the processor time of all threads.
+        PeerResult xgboost = ComparePeers(report, sites, trees, threads, threads == 1 ? masked.ProcessorSeconds : masked.Seconds);
         if (threads == 1)
         {
             report.Ours("time over that for a tenth of the rows", masked.Seconds / tenth, "times", atMost: 11);

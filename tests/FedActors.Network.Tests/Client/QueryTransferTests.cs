@@ -50,6 +50,26 @@ public sealed class QueryTransferTests : IAsyncDisposable
         }
     }
 
+    [Theory]
+    [InlineData(40_000, true)]
+    [InlineData(140_000, false)]
+    public async Task An_answer_of_up_to_a_mebibyte_waits_in_memory_and_cannot_be_read_after_it_is_dropped(int length, bool isInMemory)
+    {
+        await using SeedFixture seed = await StartAsync();
+        NodeLink link = _bench.LinkOf(new SiteCredentials(seed.Federation.Load("hospital-a")), seed.Address.AbsoluteUri);
+        await _bench.Inbox.NextAsync<ClientInput.Connected>();
+        (TaskKey key, _) = Ask(seed, 1, [1], length);
+        await _bench.Inbox.NextAsync<ClientInput.FromAggregator>();
+        LocalUpdate.Ready update = QueryWork.UpdateOf(new long[length]);
+        link.Upload(key, update, _bench.Inbox);
+        await _bench.Inbox.NextAsync<ClientInput.Uploaded>();
+
+        Assert.Equal(isInMemory, seed.Spool.Peek(new ClientId(0), update.Note.Body)!.Place is Network.Server.MemoryPlace);
+        var source = seed.Spool.Find(new ClientId(0), update.Note.Body)!;
+        seed.Spool.Drop(new ClientId(0), update.Note.Body);
+        Assert.ThrowsAny<IOException>(() => source.Read(0, new float[source.Length]));
+    }
+
     [Fact]
     public async Task An_uploaded_answer_reaches_the_aggregator_once_and_without_a_further_message()
     {
