@@ -191,6 +191,20 @@ public sealed class BoostingTests
         Assert.Equal(outcome.Kept * outcome.Model.Outputs, outcome.Model.Trees.Count);
     }
 
+    [Theory]
+    [InlineData(2, null, false)]
+    [InlineData(80, null, true)]
+    [InlineData(80, "loss", false)]
+    public void A_rising_test_loss_is_reported_unless_the_best_iteration_is_kept(int count, string? bestBy, bool isReported)
+    {
+        var table = BoostTable.Untidy(3, 600, 2);
+        TreeOptions options = table.Options with { Count = count, LearningRate = 0.4, TestShare = 0.3, BestBy = bestBy };
+
+        var result = Trees.TreeResult.Of(new TreeProblem(options, table.Study), table.Train(options), test: null);
+
+        Assert.Equal(isReported, (result.Warnings ?? []).Any(warning => warning.StartsWith("The model overfits", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void A_class_weight_of_three_equals_three_copies_of_the_rows()
     {

@@ -94,6 +94,18 @@ public sealed class InitCommandTests : IDisposable
         Assert.Equal("the outcome", TrainedModel.Open(model).Card.Schema!.Label.Name);
     }
 
+    [Fact]
+    public void Up_for_a_script_fails_if_the_sites_decline_the_run()
+    {
+        Run("init", "--to", "study", "a=a.csv", "--label", "the outcome", "--set", "node.policy.runs=[other]", "--port", $"{FreePort()}");
+
+        CliOutcome up = Run("up", "study", "--exit-when-run-ends");
+
+        Assert.Equal(ExitCode.Failed, up.Code);
+        Assert.Contains("a declines the run: policy: runs", up.Output, StringComparison.Ordinal);
+        Assert.Contains("cannot begin, because a site declines it", up.Errors, StringComparison.Ordinal);
+    }
+
     private static int FreePort()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);

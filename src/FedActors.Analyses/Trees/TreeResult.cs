@@ -13,6 +13,9 @@ internal static class TreeResult
     // Thresholds for suspecting label leakage: a near-perfect score that depends almost entirely on one feature.
     private const double LeakScoreMin = 0.995, LeakShareMin = 0.9;
 
+    // The ratio of the last test loss to the lowest one above which the model is reported as overfitted.
+    private const double OverfitRatio = 1.1;
+
     /// <param name="test">The scores of the final model, or null without test rows.</param>
     public static AnalysisResult Of(TreeProblem problem, BoostOutcome outcome, ValidationResult? test)
     {
@@ -96,6 +99,14 @@ internal static class TreeResult
         {
             yield return "No tree has a split, so every row gets the same prediction. Check the features, or lower min-gain, "
                 + "min-child-weight or min-rows in model.trees.";
+        }
+
+        if (problem.Options.BestBy is null && training.Curves?["loss"] is [_, .. var losses]
+            && losses.Length > 0 && losses[^1] > losses.Min() * OverfitRatio)
+        {
+            yield return $"The model overfits: the test loss was lowest after {Trees(Array.IndexOf(losses, losses.Min()) + 1)} "
+                + $"and has risen by {(losses[^1] / losses.Min()) - 1:0%} since. To keep the best number of trees, set "
+                + "run.best-by = loss.";
         }
 
         if (problem.LeafRowsMin > problem.Options.MinRows)

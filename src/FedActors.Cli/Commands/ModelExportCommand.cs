@@ -230,7 +230,7 @@ internal static class ModelExportCommand
         }
 
         string run = place.RunId.Length > 0 ? $"model of run {place.RunId} after round {place.Round}, " : "";
-        Console.Out.WriteLine(Screen.Printable($"{file}: {run}{new FileInfo(file).Length} bytes, {place.Digest}"));
+        Console.Out.WriteLine(Screen.Printable($"{file}: {run}{new FileInfo(file).Length} bytes, model digest {place.Digest}"));
         if (place is { BestBy: { } by, LastRound: { } last })
         {
             Console.Out.WriteLine($"This model is the run's best by {by} "

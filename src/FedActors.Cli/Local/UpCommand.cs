@@ -10,7 +10,8 @@ internal static class UpCommand
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(30);
 
     private static readonly Option<bool> Exits = Options.Flag("--exit-when-run-ends",
-        "Do not open the dashboard, and exit when all runs have ended and their results are written. Intended for scripts.");
+        "Do not open the dashboard. Exit when all runs have ended and their results are written, or when a run cannot begin "
+        + "because a site declines it. Intended for scripts.");
 
     private static readonly Option<int?> Port = Options.Port("--port", "Move the seed node to this port, and update the kits.");
 

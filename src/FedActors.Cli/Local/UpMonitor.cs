@@ -51,6 +51,13 @@ internal sealed class UpMonitor(
                 {
                     return _hasFailedRun ? ExitCode.Failed : ExitCode.Done;
                 }
+
+                if (exits && status.Run is { IsDeclined: true } run && _waits.GetValueOrDefault(run.RunId).IsShown)
+                {
+                    ErrorLine.Print($"run {run.RunId} cannot begin, because a site declines it. Correct the run or the site's "
+                        + $"settings, then run: {CommandText.Of("up", federation.Root)}");
+                    return ExitCode.Failed;
+                }
             }
             catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
             {

@@ -46,7 +46,8 @@ internal static class SiteScoreText
     /// <summary>Describes the sites' participation and the spread of their scores.</summary>
     public static string Line(CentresSummary centres)
     {
-        string part = centres.TookPart == 0 ? $"{centres.Centres} sites" : $"{centres.TookPart} of {centres.Centres} sites "
+        string part = centres.TookPart == 0 ? Figures.Count(centres.Centres, "site")
+            : $"{centres.TookPart} of {centres.Centres} sites "
             + "took part, each "
             + $"{(centres.CountedLeast == centres.CountedMost ? "" : $"{centres.CountedLeast} to ")}{Figures.Count(centres.CountedMost, "time")}";
         string on = centres.MeasuredOn == "train" ? " on their own training rows" : "";

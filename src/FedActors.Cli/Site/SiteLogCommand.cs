@@ -90,7 +90,7 @@ internal static class SiteLogCommand
         string details = SiteText.Details(entry) is { Length: > 0 } some ? $" ({some})" : "";
         string head =
             $"{SiteText.Time(entry.Time)}  {SiteText.Event(entry),-13}  {SafeText.Line($"{run}{entry.Summary}{details}")}";
-        return entry.Values is { } values ? SiteText.Values(values).Select(line => $"    {line}").Prepend(head) : [head];
+        return SiteText.Values(entry).Select(line => $"    {line}").Prepend(head);
     }
 
     private static IEnumerable<string> Json(IEnumerable<SiteLogEntry> entries) => entries

@@ -91,7 +91,7 @@ internal sealed record SitePageView(
 
     private static Html Row(SiteLogEntry entry)
     {
-        IEnumerable<Html> values = (entry.Values is { } left ? SiteText.Values(left) : []).Select(line => Of($"{line}\n"));
+        IEnumerable<Html> values = SiteText.Values(entry).Select(line => Of($"{line}\n"));
         return $"""
             <tr class="{SettingType.Kebab(entry.Event)}">
             <td>{SiteText.Time(entry.Time)}</td><td>{SiteText.Event(entry)}</td><td>{entry.Run}</td>

@@ -97,6 +97,10 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsFailing { get; init; }
 
+    /// <summary>Whether the run is waiting, a site has declined it, and no other site is still deciding.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDeclined { get; init; }
+
     /// <summary>The part of <see cref="Detail"/> that a site's dashboard may show.</summary>
     [JsonIgnore]
     public string? DetailForSites { get; init; }

@@ -104,7 +104,7 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
         {
             Acceptance.Accepted => (part.Approval is null ? LogLevel.Debug : LogLevel.Information, $"run {part.Run} is accepted"),
             Acceptance.Waiting => (LogLevel.Warning, $"run {part.Run} is waiting for approval at this site: `fedactors site "
-                + $"pending --kit {site.Options.Kit}` shows the request"),
+                + $"pending --kit {Path.GetFullPath(site.Options.Kit)}` shows the request"),
             _ => (LogLevel.Warning, $"run {part.Run} is declined: "
                 + $"{part.Refusal?.ForSite ?? decision.Flaw!.Replace("there", "here", StringComparison.Ordinal)}"),
         };

@@ -19,7 +19,7 @@ internal sealed partial class Lane
         Tables.Decisions.Changed = (node, sentence) =>
             log.Event(LogLevel.Warning, "decision", sentence, ("node", node), ("reason", sentence));
         (sessions.Tables, sessions.Knocked) = (Tables, Tables.Knock);
-        (progress.Sessions, progress.Waiting, progress.Undecided) = (sessions, () => Tables.Waiting, Tables.Decisions.Sentences);
+        (progress.Sessions, progress.Waiting, progress.Decisions) = (sessions, () => Tables.Waiting, Tables.Decisions);
     }
 
     public SessionHub Sessions { get; }

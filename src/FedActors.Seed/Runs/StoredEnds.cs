@@ -4,7 +4,7 @@ namespace FedActors.Seed.Runs;
 internal static class StoredEnds
 {
     public const string StoppedDetail = "an operator stopped the run", ComputedDetail = "its analyses are computed";
-    public const string GrownDetail = "its trees are grown";
+    public const string GrownDetail = "all trees are trained";
 
     /// <summary>
     /// Returns the summary of a finished run of trees, or null for any other run or if the store is unavailable.

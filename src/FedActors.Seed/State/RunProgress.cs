@@ -77,8 +77,8 @@ internal sealed class RunProgress
     /// <summary>Whether an operator has set the number of sites that the current run waits for.</summary>
     public bool IsQuorumGiven { get; private set; }
 
-    /// <summary>Returns a sentence for each site that has not accepted the current run.</summary>
-    public Func<IReadOnlyList<string>>? Undecided { get; set; }
+    /// <summary>The sites that have not accepted the current run.</summary>
+    public SiteDecisions? Decisions { get; set; }
 
     /// <summary>The current run's quorum, including operators' changes.</summary>
     public (int MembersMin, int UploadsMin) Quorum => _gate.Read(() => (_run.MembersMin, _run.UploadsMin));
@@ -285,7 +285,8 @@ internal sealed class RunProgress
     /// <param name="objections">The nodes that refuse a run's model.</param>
     public RunStatus? Status(IReadOnlyList<NodeObjection> objections, Func<ClientId, string?>? nameOf)
     {
-        IReadOnlyList<string> undecided = Undecided?.Invoke() ?? [];
+        IReadOnlyList<string> undecided = Decisions?.Sentences() ?? [];
+        bool isDeclined = Decisions?.IsDeclined() == true;
         lock (_gate)
         {
             if (_ledIn is null || _committed is not { } committed)
@@ -317,6 +318,7 @@ internal sealed class RunProgress
                 Next = IsConcurrent && next is not null ? ConcurrentAdvice.For(_runId, next, _end) : next,
                 DetailForSites = notice?.CauseForSites,
                 IsFailing = notice is { IsFailure: true },
+                IsDeclined = isDeclined && _phase == "waiting",
                 IsConcurrent = IsConcurrent,
                 Members = _end is null ? _members : null,
                 IsStudy = _isStudy,

@@ -68,6 +68,9 @@ internal sealed class SiteDecisions(TimeProvider time)
         .Where(said => said.Decision == Acceptance.Declined && said.Reason.Contains(DataRequestException.NoSuchColumn, StringComparison.Ordinal))
         .ToLookup(said => said.Reason, said => said.Site);
 
+    /// <summary>Whether a site has declined the run and no other site is still deciding.</summary>
+    public bool IsDeclined() => Current() is { Length: > 0 } all && all.All(said => said.Decision == Acceptance.Declined);
+
     public bool Any(Acceptance decision) => Current().Any(said => said.Decision == decision);
 
     /// <summary>

@@ -28,6 +28,11 @@ internal static class SiteText
         entry.Digest is { } digest ? $"digest {RequestStatus.Shorten(digest)}" : null,
     }.OfType<string>());
 
+    /// <summary>Formats an entry's values. The log holds the values of a masked message as they were before masking.</summary>
+    public static IEnumerable<string> Values(SiteLogEntry entry) => entry.Values is not { } values ? []
+        : entry.Masked == true ? Values(values).Prepend("values before masking (the seed node sees only their sum over sites):")
+        : Values(values);
+
     /// <summary>
     /// Formats disclosed values as indented lines that are safe to display, with the scalar fields of each object on one line.
     /// </summary>
