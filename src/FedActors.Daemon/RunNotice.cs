@@ -64,7 +64,7 @@ internal abstract record RunNotice
     {
         public override string Cause => $"waiting for nodes: {Able} of {Needed} can take part";
 
-        public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
+        public override string Next => $"start more nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
     public sealed record QuorumMissing(int Able, int Needed) : RunNotice
@@ -72,7 +72,7 @@ internal abstract record RunNotice
         public override string Cause => $"waiting for nodes: a round needs {Needed} updates (run.uploads-min), and only {Able} "
             + "can be delivered";
 
-        public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
+        public override string Next => $"start more nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
     public sealed record MasksNeedMore(int Able, int Needed) : RunNotice
@@ -80,7 +80,7 @@ internal abstract record RunNotice
         public override string Cause => $"waiting for nodes: secure aggregation needs {Needed} sites (aggregation.encryption), "
             + $"and {Able} can take part";
 
-        public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
+        public override string Next => $"start more nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
     /// <param name="Holder">The name of the run that is currently using the privacy budget.</param>
@@ -114,7 +114,7 @@ internal abstract record RunNotice
         public override string Cause => $"{Missing}. {Site}{(Count > 1 ? $" and {Count - 1} more are" : " is")} connected but "
             + $"cannot be selected: {Reason}";
 
-        public override string Next => $"fix the problem at {Site}, or start further nodes with `fedactors node --kit DIR`; "
+        public override string Next => $"fix the problem at {Site}, or start more nodes with `fedactors node --kit DIR`; "
             + "`fedactors members` lists all sites that are not selected";
     }
 
@@ -128,7 +128,7 @@ internal abstract record RunNotice
             + string.Concat(Misfits.Select(each => $". {each}"));
 
         public override string Next => Misfits.Count > 0 ? "fix those tables and restart their "
-            + "nodes" : $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
+            + "nodes" : $"start more nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
     /// <summary>The run has enough sites to begin, but some other sites have not yet accepted or declined it.</summary>
@@ -162,7 +162,7 @@ internal abstract record RunNotice
     {
         public override string Cause => $"waiting for {Needed} sites; {Ready(Here)}";
 
-        public override string Next => "start further nodes with `fedactors node --kit DIR`, or ask their sites to accept the run"
+        public override string Next => "start more nodes with `fedactors node --kit DIR`, or ask their sites to accept the run"
             + (Here.Count > 0 ? $". `fedactors resume --members-min {Here.Count}` begins with fewer sites" : "");
     }
 
@@ -177,7 +177,7 @@ internal abstract record RunNotice
 
     public sealed record SitesPrepare : RunNotice
     {
-        public override string Cause => "further sites are reading their data";
+        public override string Cause => "other sites are still reading their data";
 
         public override string Next => "nothing: the first round begins when those sites have accepted or declined the run";
     }
@@ -194,7 +194,7 @@ internal abstract record RunNotice
     {
         public override string Cause => "the sites are computing their column sums";
 
-        public override string Next => "nothing: the first round follows in a moment";
+        public override string Next => "nothing: the first round will start shortly";
     }
 
     public sealed record Validating(string Step) : RunNotice
@@ -207,7 +207,7 @@ internal abstract record RunNotice
 
     public sealed record ColumnsNotAdded(string Reason) : RunNotice
     {
-        public override string Cause => $"computing the sites' column sums has failed: {Reason.TrimEnd('.')}";
+        public override string Cause => $"failed to compute the sites' column sums: {Reason.TrimEnd('.')}";
 
         public override string Next => "fix the problem at the site; `policy: runs` means that its node.policy.runs lacks this "
             + "run's name. The step is retried for two minutes. After that, if a site has refused, the sites agree on their "

@@ -32,7 +32,7 @@ internal sealed class HostedMember(
         try
         {
             _terms = File.Exists(path) ? read(path, [.. settings.Select(setting => setting.Assignment), .. options.Settings], _scope.ServiceProvider) : null;
-            _refusal = ($"there is no kit at {Path.GetDirectoryName(Path.GetFullPath(path))} ({file} is not found); create one "
+            _refusal = ($"no kit was found at {Path.GetDirectoryName(Path.GetFullPath(path))} ({file} is missing); create one "
                 + "with fedactors provision issue, or set FedActors:Kit to its directory.", HostExit.Refused);
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)

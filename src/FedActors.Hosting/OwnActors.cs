@@ -77,8 +77,8 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
         if (await Task.WhenAny(starting, Task.Delay(StartUsual)) != starting)
         {
             program.GetRequiredService<ILogger<OwnActors>>().LogWarning(
-                "The actors of AddAkka have not started after {Seconds} s, and this member cannot join the cluster until they "
-                + "have. Code in WithActors must not wait for the cluster; start an actor that waits "
+                "The actors registered with AddAkka have not started after {Seconds} s, and this member cannot join the "
+                + "cluster until they have. Code in WithActors must not wait for the cluster; start an actor that waits "
                 + "instead.", StartUsual.TotalSeconds);
         }
 

@@ -58,7 +58,7 @@ internal abstract record StoreAddress
             string directory = text[SqliteScheme.Length..];
             return directory.Length > 0
                 ? new Sqlite(directory)
-                : throw new MalformedInputException(source, "\"sqlite:\" names no directory; write sqlite:DIRECTORY.");
+                : throw new MalformedInputException(source, "\"sqlite:\" does not specify a directory; use sqlite:DIRECTORY.");
         }
 
         return PostgresSchemes.Any(scheme => text.StartsWith(scheme, StringComparison.Ordinal))

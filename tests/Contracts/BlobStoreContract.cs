@@ -52,7 +52,7 @@ public abstract class BlobStoreContract
         MalformedInputException error = Assert.Throws<MalformedInputException>(
             () => Blobs.Put(Sha256Digest.Of(Bytes(101)), stream => stream.Write(bytes)));
 
-        Assert.Contains($"has the digest {Sha256Digest.Of(bytes).Short} and 100 bytes, which is not the expected blob; nothing was stored", error.Message);
+        Assert.Contains($"(100 bytes, digest {Sha256Digest.Of(bytes).Short}) is not the expected blob; nothing was stored", error.Message);
         Assert.Null(Blobs.Find(Sha256Digest.Of(Bytes(101))));
         Assert.Null(Blobs.Find(Sha256Digest.Of(bytes)));
     }

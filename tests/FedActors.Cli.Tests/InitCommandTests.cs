@@ -102,7 +102,7 @@ public sealed class InitCommandTests : IDisposable
         CliOutcome up = Run("up", "study", "--exit-when-run-ends");
 
         Assert.Equal(ExitCode.Failed, up.Code);
-        Assert.Contains("a declines the run: policy: runs", up.Output, StringComparison.Ordinal);
+        Assert.Contains("a has declined the run: policy: runs", up.Output, StringComparison.Ordinal);
         Assert.Contains("cannot begin, because a site declines it", up.Errors, StringComparison.Ordinal);
     }
 

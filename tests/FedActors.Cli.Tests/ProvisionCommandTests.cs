@@ -90,7 +90,7 @@ public sealed class ProvisionCommandTests : IDisposable
         SiteKit seed = SiteKit.Load(_directory["kits/seed-1"]);
         Assert.Equal(Reasons.CertificateRevoked, seed.Anchors.Check(renewed.Certificate, null, DateTimeOffset.UtcNow).Reason);
         Mistake("renew --ca ca --name hospital-a --to kits/hospital-a", ExitCode.Usage, "was revoked");
-        Mistake("revoke --ca ca --name hospital-a", ExitCode.Usage, "revoked already");
+        Mistake("revoke --ca ca --name hospital-a", ExitCode.Usage, "already revoked");
     }
 
     [Fact]
@@ -146,7 +146,7 @@ public sealed class ProvisionCommandTests : IDisposable
         Mistake("issue --ca ca --role seed --name a --host x --store postgres://u:secret@h/d --to kits/a", ExitCode.Usage, "not secret");
         Mistake("issue --ca ca --role seed --name a --host x --listen localhost --to kits/a", ExitCode.Usage, "0.0.0.0:7443");
         Mistake("issue --ca ca --role seed --name a --host x --advertise https://y:1 --to kits/a", ExitCode.Usage, "Add --host y");
-        Mistake("renew --ca ca --name b --to kits/b", ExitCode.Usage, "no certificate has the name");
+        Mistake("renew --ca ca --name b --to kits/b", ExitCode.Usage, "no certificate has been issued to");
         Assert.Equal(index, File.ReadAllText(_directory["ca/index.json"]));
         Assert.False(Directory.Exists(_directory["kits"]));
         Assert.False(Directory.Exists(_directory["other"]));

@@ -59,7 +59,7 @@ public sealed class RefusalTests
 
         Assert.Equal("the next one", await remote.Ask<string>("the next one", Patience, Cancellation));
         await centre.SaysAsync("max allowed size 128000 bytes, actual size of encoded System.String was 128");
-        await centre.SaysAsync($"A message of the type {typeof(Unknown)} cannot be sent between cluster members.");
+        await centre.SaysAsync($"A message of type {typeof(Unknown)} cannot be sent between cluster members.");
         Assert.DoesNotContain(centre.Said, said => said.Contains("ended", StringComparison.Ordinal));
     }
 

@@ -112,7 +112,7 @@ public sealed class ApprovalClusterTests
         site.Until("task");
 
         OperatorCommand.Run("site", "withdraw", "hospitals", "--kit", approver, "--set", "node.policy.approval=manual");
-        AwaitDetail(kit, "node-1 declines the run: a person there has withdrawn the approval");
+        AwaitDetail(kit, "node-1 has declined the run: a person there has withdrawn the approval");
         SiteLogEntry[] log = [.. SiteLog.Read(Path.Combine(approver, "state"))];
         Assert.DoesNotContain(log.SkipWhile(entry => entry is not { Kind: "run", Decision: "declined" }), entry => entry.Kind == "update");
         Assert.Contains(log, entry => entry is { Kind: "run", Decision: "declined" });
@@ -144,7 +144,8 @@ public sealed class ApprovalClusterTests
         File.AppendAllLines(file, Enumerable.Range(81, 9).Select(Row));
         Assert.Equal(70, RowsOf("fourth", 4));
         Start("fifth", "data.where=\"age > 20\"");
-        AwaitDetail(kit, "node-0 declines the run: the run selects too few rows at that site, or the selection is too similar");
+        AwaitDetail(
+            kit, "node-0 has declined the run: the run selects too few rows at that site, or the selection is too similar");
         Assert.True(node.IsRunning);
 
         // The site repeats its decision until it learns of the next run, for which it reports no decision.

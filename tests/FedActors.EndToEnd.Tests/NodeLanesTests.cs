@@ -158,7 +158,7 @@ public sealed class NodeLanesTests
             }
 
             Site node = cluster.Node(0, "node.example-privacy.epsilon-max=8", "node.training-slots=2");
-            bool IsRefusal(SaidLine line) => line.Sentence.Contains("does not train in round", StringComparison.Ordinal);
+            bool IsRefusal(SaidLine line) => line.Sentence.Contains("will not train in round", StringComparison.Ordinal);
             node.Until("example-privacy", _ =>
                 node.Said("example-privacy").Where(IsRefusal).DistinctBy(line => line.Text("run")).Count() == (hasSecondRun ? 2 : 1));
             return node.Said("example-privacy").Count(line => !IsRefusal(line));

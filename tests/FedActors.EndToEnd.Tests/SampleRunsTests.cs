@@ -28,7 +28,7 @@ public sealed class SampleRunsTests : IDisposable
         AssertAsOnPage("Banks", await RunAsync("samples/Banks/run"),
             "accuracy 75.7 %, loss 0.5004", "AUC 0.804", "epsilon 3.2053", "1.720 (1.682 to 1.758)", "0.811 (0.805 to 0.817)",
             "0.822 (0.804 to 0.839)");
-        AssertAsOnPage("Banks", await RunAsync($"PORT={FreePorts.Take()} samples/Banks/budget"), "does not train in round 11: it would exceed this site's example-level privacy budget");
+        AssertAsOnPage("Banks", await RunAsync($"PORT={FreePorts.Take()} samples/Banks/budget"), "will not train in round 11: it would exceed this site's example-level privacy budget");
     }
 
     [Fact]

@@ -112,7 +112,7 @@ public sealed class ScriptClusterTests
 
         Assert.Contains("trains a model with the tensors w[2]; this node is set up for w[3]", odd.Await("stopping").Sentence, StringComparison.Ordinal);
         seed.UntilRound(2);
-        Assert.Contains("last refusal of node-0: bad-tensors: the node's model has other tensors: w[3]", OperatorCommand.Run("members", "--kit", cluster.Operator()), StringComparison.Ordinal);
+        Assert.Contains("last refusal of node-0: bad-tensors: the node's model has different tensors: w[3]", OperatorCommand.Run("members", "--kit", cluster.Operator()), StringComparison.Ordinal);
     }
 
     [Theory]

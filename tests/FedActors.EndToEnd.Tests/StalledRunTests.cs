@@ -72,7 +72,7 @@ public sealed class StalledRunTests
 
         seed.Until("decision");
         seed.Until("columns", line => line.TryGetProperty("rows", out JsonElement rows) && rows.GetInt32() == 60);
-        Assert.Contains("node-1 declines the run: policy: runs", RunOf(cluster.Operator()).GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Contains("node-1 has declined the run: policy: runs", RunOf(cluster.Operator()).GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.Equal(["message"], SiteLog.Read(Path.Combine(cluster.KitOf("node-1"), "state")).Where(entry => entry.Event == SiteLogEvent.Release).Select(entry => entry.Kind).Distinct());
     }
 

@@ -45,7 +45,7 @@ public sealed class InstallationTests : IDisposable
         Assert.Contains("/kit/", File.ReadAllLines(Path.Combine(_directory, "Clinic/.gitignore")));
 
         string refused = await RunAsync(3, "dotnet", "published/Clinic.dll", "--FedActors:Kit", "nowhere", "--Urls", "http://127.0.0.1:0");
-        Assert.Contains("nowhere (node.conf is not found); create one with fedactors provision issue", refused, StringComparison.Ordinal);
+        Assert.Contains("nowhere (node.conf is missing); create one with fedactors provision issue", refused, StringComparison.Ordinal);
         Assert.DoesNotContain("Exception", refused, StringComparison.Ordinal);
 
         using Process seed = Start(Tool, "seed", "--kit", "kits/seed-1", "--listen", $"127.0.0.1:{new Uri(address).Port}", "--set", $"seed-node.advertise=\"{address}\"", "--with-parent");

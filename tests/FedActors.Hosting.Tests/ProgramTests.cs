@@ -83,12 +83,12 @@ public sealed class ProgramTests
         IHost seed = await federation.SeedAsync(_ => { });
         var done = new TaskCompletionSource();
         WebApplication app = await federation.WebAsync("anna", 0, new Constant(done.Task), "data { source = declared, declared { features = 2, classes = 2 } }", ("Logging:LogLevel:Default", "Debug"));
-        await federation.SaysAsync("training begins");
+        await federation.SaysAsync("training started");
         await seed.StopAsync(Cancellation);
         await federation.SaysAsync("nothing is listening");
 
         done.SetResult();
-        await federation.SaysAsync("training has ended");
+        await federation.SaysAsync("training finished");
 
         HealthReport health = await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancellation);
         Assert.Equal((HealthStatus.Degraded, false), (health.Status, health.Entries["fedactors"].Data["connected"]));

@@ -35,7 +35,7 @@ public sealed class StoreAddressTests
     [Theory]
     [InlineData("", "is not a store address. Write sqlite:DIRECTORY")]
     [InlineData("data", "\"data\" is not a store address.")]
-    [InlineData("sqlite:", "names no directory")]
+    [InlineData("sqlite:", "does not specify a directory")]
     [InlineData("mysql://a@b/c", "is not a store address.")]
     [InlineData("postgres://db/trials", "must name a user and one database")]
     [InlineData("postgres://fed@db", "must name a user and one database")]

@@ -41,7 +41,7 @@ public sealed class ClientSupervisor : ReceiveActor
         if (wanted.AfterRound is not null)
         {
             Sender.Tell(new Status.Failure(new ArgumentException(
-                "A client keeps no past events. Omit AfterRound, or subscribe to the AggregatorProxy.")));
+                "A client does not keep past events. Omit AfterRound, or subscribe to the AggregatorProxy.")));
             return;
         }
 

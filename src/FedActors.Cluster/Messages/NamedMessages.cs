@@ -37,7 +37,7 @@ internal sealed class NamedMessages : SerializerWithStringManifest
         {
             if (!_types.TryAdd(NameOf(type), type))
             {
-                throw new ArgumentException($"Two messages are called {type.Name}: {_types[type.Name]} and {type}. Cluster "
+                throw new ArgumentException($"Two message types are named {type.Name}: {_types[type.Name]} and {type}. Cluster "
                     + "members identify a message by its type name without the namespace; rename one.");
             }
         }
@@ -49,8 +49,8 @@ internal sealed class NamedMessages : SerializerWithStringManifest
     public override string Manifest(object obj) => _types.GetValueOrDefault(NameOf(obj.GetType())) == obj.GetType()
         ? NameOf(obj.GetType())
         : throw new SerializationException(
-            $"A message of the type {obj.GetType()} cannot be sent between cluster members. Register it on both sides, for "
-            + $"example akka.WithMessages(typeof({obj.GetType().Name})), or send text, numbers or bytes.");
+            $"A message of type {obj.GetType()} cannot be sent between cluster members. Register it on both sides, for example "
+            + $"akka.WithMessages(typeof({obj.GetType().Name})), or send text, numbers or bytes.");
 
     public override byte[] ToBinary(object obj) => JsonSerializer.SerializeToUtf8Bytes(obj, _types[Manifest(obj)], Strict);
 

@@ -26,8 +26,8 @@ internal sealed class MemberTransport : Akka.Remote.Transport.Transport
                 + "one to ActorSystem.Create along with the configuration.");
         if (system.Name != MemberName.System)
         {
-            throw new ConfigurationException($"The actor system is called '{system.Name}'; in a federation's cluster it must be "
-                + $"called '{MemberName.System}'.");
+            throw new ConfigurationException($"The actor system is named '{system.Name}'; in a federation's cluster it must be "
+                + $"named '{MemberName.System}'.");
         }
     }
 

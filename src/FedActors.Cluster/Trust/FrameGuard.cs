@@ -21,7 +21,7 @@ internal static class FrameGuard
         string? flaw = frame.Sender != from ? $"sent a frame as {frame.Sender}; its certificate allows it to send only under "
             + "its own name"
             : frame.Kind is FrameKind.Greeting or FrameKind.Here or FrameKind.Gone or FrameKind.PutOut ?
-                $"sent a frame of the kind {frame.Kind}, which only seed nodes may send"
+                $"sent a frame of kind {frame.Kind}, which only seed nodes may send"
             : !frame.Receiver.IsSeed ? $"sent a frame to {frame.Receiver}; sites' nodes communicate only with seed nodes"
             : null;
         return flaw is null ? Objection(frame) : $"{from} {flaw}.";

@@ -18,7 +18,7 @@ internal sealed class NoObjects : Serializer
 
     public override bool IncludeManifest => false;
 
-    public override byte[] ToBinary(object obj) => throw Refusal($"A message of the type {obj.GetType()}");
+    public override byte[] ToBinary(object obj) => throw Refusal($"A message of type {obj.GetType()}");
 
     public override object FromBinary(byte[] bytes, Type type) => throw Refusal("A JSON-serialised object");
 

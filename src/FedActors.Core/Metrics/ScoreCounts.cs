@@ -141,7 +141,7 @@ public sealed class ScoreCounts
     /// <exception cref="ArgumentException">The sums have a different length.</exception>
     public void Add(ReadOnlySpan<long> sums)
     {
-        ThrowUnless(sums.Length == _sums.Length, $"There are {sums.Length} sums; these counts have {_sums.Length}.");
+        ThrowUnless(sums.Length == _sums.Length, $"Found {sums.Length} sums; expected {_sums.Length}.");
         for (int i = 0; i < sums.Length; i++)
         {
             _sums[i] += sums[i];

@@ -19,7 +19,7 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         }
 
         effects.Add(new ClientEffect.Report(
-            $"policy, rule {refusal.Rule}: the task of round {task.Key.Round} is refused. {refusal.Detail}."));
+            $"policy, rule {refusal.Rule}: refused the task for round {task.Key.Round}. {refusal.Detail}."));
         return $"policy: {refusal.Rule}";
     }
 

@@ -104,8 +104,8 @@ internal sealed class QueryAggregation(
 
     private ModelVector Find(IModelStore store, Sha256Digest digest, RoundRecord last) => store.Find(digest)
         ?? throw new MalformedInputException(
-            $"run {runId}", $"round {last.Round} is committed, but its blob {digest.Short} is not in "
-            + "the store. Restore the store from a copy that has it.");
+            $"run {runId}", $"round {last.Round} is committed, but its blob {digest.Short} is not in the store. Restore the "
+                + "store from a backup that contains the blob.");
 
     /// <param name="Query">The next query; null if the computation has finished.</param>
     /// <param name="Blob">The packed query, or the packed result.</param>

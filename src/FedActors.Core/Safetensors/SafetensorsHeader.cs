@@ -39,7 +39,8 @@ internal sealed class SafetensorsHeader
         ulong stated = System.Buffers.Binary.BinaryPrimitives.ReadUInt64LittleEndian(prefix);
         SafetensorsFault.HeaderTooLarge.Require(stated <= LengthMax, $"at byte 0: the header claims {stated} bytes; at most {LengthMax} are allowed.");
         SafetensorsFault.InvalidHeaderLength.Require(
-            (long)stated <= fileLength - PrefixLength, $"at byte 0: the header claims {stated} bytes; only {fileLength - PrefixLength} follow. The file may be cut off.");
+            (long)stated <= fileLength - PrefixLength, $"at byte 0: the header claims {stated} bytes; only "
+                + $"{fileLength - PrefixLength} follow. The file may be truncated.");
         return (int)stated;
     }
 
@@ -65,7 +66,8 @@ internal sealed class SafetensorsHeader
         {
             SafetensorsFault.InvalidOffset.Require(
                 entry.Begin == end && entry.End >= entry.Begin,
-                $"tensor '{entry.Name}' lies at [{entry.Begin}, {entry.End}); it must begin at {end}, where the one before it ends.");
+                $"tensor '{entry.Name}' occupies [{entry.Begin}, {entry.End}); it must begin at {end}, where the previous "
+                + $"tensor ends.");
             RequireSize(entry);
             end = entry.End;
         }
@@ -74,7 +76,8 @@ internal sealed class SafetensorsHeader
         {
             throw new SafetensorsException(
                 SafetensorsFault.MetadataIncompleteBuffer,
-                $"the tensors take {end} bytes; {dataLength} follow the header. The file is cut off or has something appended.", (long)((ulong)dataLength - end));
+                $"the tensors take {end} bytes; {dataLength} follow the header. The file is truncated or has trailing "
+                + "data.", (long)((ulong)dataLength - end));
         }
     }
 
@@ -85,7 +88,8 @@ internal sealed class SafetensorsHeader
         {
             bits *= size;
             SafetensorsFault.ValidationOverflow.Require(
-                bits <= ulong.MaxValue, $"tensor '{entry.Name}' has the shape [{string.Join(", ", entry.Shape)}]; its size in bits does not fit 64 bits.");
+                bits <= ulong.MaxValue, $"tensor '{entry.Name}' has the shape [{string.Join(", ", entry.Shape)}]; its size in "
+                    + $"bits does not fit in 64 bits.");
         }
 
         SafetensorsFault.MisalignedSlice.Require(bits % 8 == 0, $"tensor '{entry.Name}' takes {bits} bits, which is not a whole number of bytes.");

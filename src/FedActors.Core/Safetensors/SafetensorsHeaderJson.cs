@@ -24,7 +24,7 @@ internal static class SafetensorsHeaderJson
         }
         catch (JsonException exception)
         {
-            RequireForm(false, $"it is not JSON, or nests too deep: {exception.Message}");
+            RequireForm(false, $"the text is not JSON, or is nested too deeply: {exception.Message}");
         }
         catch (InvalidOperationException)
         {

@@ -83,7 +83,8 @@ internal static class SafetensorsWriter
         if (text.Count > SafetensorsHeader.LengthMax)
         {
             throw new ArgumentException(
-                $"The header would have {text.Count} bytes; the format allows {SafetensorsHeader.LengthMax}. Use fewer or shorter names.",
+                $"The header would be {text.Count} bytes long; the format allows {SafetensorsHeader.LengthMax}. Use fewer or "
+                + "shorter names.",
                 nameof(tensors));
         }
 

@@ -70,6 +70,6 @@ internal sealed class StrategyCatalogue
     }
 
     private Func<IStrategySettings, Strategy> Find(string name) => _makers.FirstOrDefault(maker => maker.Name == name).Make
-        ?? throw new ArgumentException($"There is no strategy \"{name}\" here; the available ones are "
-            + $"{string.Join(", ", Names)}. Load a custom strategy with strategy.assembly.");
+        ?? throw new ArgumentException($"Unknown strategy \"{name}\"; the available strategies are {string.Join(", ", Names)}. "
+            + "Load a custom strategy with strategy.assembly.");
 }

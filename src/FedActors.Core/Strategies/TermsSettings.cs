@@ -52,7 +52,8 @@ internal sealed class TermsSettings(StrategyTerms terms, double? serverRate) : I
     {
         if (_read < terms.Settings.Count)
         {
-            throw new ArgumentException($"The task's strategy {terms} has a setting {terms.Settings[_read].Name}, which this release does not know.");
+            throw new ArgumentException($"The task's strategy {terms} has a setting {terms.Settings[_read].Name}, which this "
+                + "release does not recognise.");
         }
     }
 }

@@ -17,8 +17,9 @@ internal static class RoundNamedMetrics
             : null;
         if (plan is { Local.WantsMetrics: true, Masked.Setting.MetricSlots: 0 } && result.Evaluation is null)
         {
-            problem = "Named metrics are not added up: a region or a node of an earlier release is in the masked round, "
-                + "or a Paillier sum has no room for them. Upgrade the nodes, or use aggregation.encryption = secagg-plus.";
+            problem = "Named metrics are not aggregated: the masked round includes a region or a node running an earlier "
+                + "release, or a Paillier sum has no room for them. Upgrade the nodes, or use aggregation.encryption = "
+                + "secagg-plus.";
         }
 
         if (notes.Any(note => note.HasMetricProblem))

@@ -21,8 +21,8 @@ internal sealed class ServerMemory(AggregatorPorts ports)
         _present = last.ServerVectors is { } digest && Store().Find(digest) is { } found ? found : throw new MalformedInputException(
             $"run {last.RunId}",
             $"round {last.Round} is committed, but the server state of its strategy {ports.Strategy.Name} "
-            + $"({last.ServerVectors?.Short ?? "no digest recorded"}) is not in the store. Restore the store from a copy that "
-            + "has it.");
+            + $"({last.ServerVectors?.Short ?? "no digest recorded"}) is not in the store. Restore the store from a backup that "
+            + "contains this state.");
         Store().Keep(last.ServerVectors.Value);
     }
 

@@ -16,10 +16,10 @@ public sealed record TaskDemand(string Trainer, long Parameters)
     /// <summary>Returns the reason why a node with these capabilities cannot run the tasks, or null if it can.</summary>
     public string? Missing(Capabilities node) =>
         !node.Trainers.Contains(Trainer, StringComparer.Ordinal)
-            ? $"the run needs a trainer of the kind {Trainer}; the node has "
+            ? $"the run needs a trainer of kind {Trainer}; the node has "
                 + $"{(node.Trainers.Count == 0 ? "none" : string.Join(", ", node.Trainers))}"
         : node.MemoryBytes < MemoryBytesMin
-            ? $"training takes {MemoryBytesMin} bytes of memory or more; the node has {node.MemoryBytes}"
+            ? $"training requires at least {MemoryBytesMin} bytes of memory; the node has {node.MemoryBytes}"
         : null;
 
     /// <summary>Returns the node's download time for the model, in seconds; 0 if its link has not been measured.</summary>

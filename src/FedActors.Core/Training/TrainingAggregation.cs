@@ -119,8 +119,8 @@ internal sealed class TrainingAggregation : IAggregation
             _model = _next = null;
             _model = _ports.Models.Find(plan.Model) ?? throw new MalformedInputException(
                 $"run {_options.RunId}",
-                $"the model {plan.Model.Short} of round {plan.Round} is not in the store any more. "
-                    + "Restore the store from a copy that has it.");
+                $"the model {plan.Model.Short} of round {plan.Round} is no longer in the store. Restore the store from a backup "
+                + "that contains the model.");
             _isModelOverwritten = false;
         }
 

@@ -61,7 +61,8 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                     ("round", started.Plan.Round.Value), ("attempt", started.Plan.Attempt), ("asked", started.Plan.Slots.Count));
                 break;
             case RunEvent.ClientsInvited invited:
-                Say(LogLevel.Debug, "invited", $"round {invited.Plan.Round}: {invited.Plan.Slots.Count - invited.FirstSlot} further nodes asked",
+                Say(LogLevel.Debug, "invited", $"round {invited.Plan.Round}: {invited.Plan.Slots.Count - invited.FirstSlot} "
+                    + "more nodes asked",
                     ("round", invited.Plan.Round.Value), ("asked", invited.Plan.Slots.Count));
                 break;
             case RunEvent.ClientAsked asked:
@@ -85,11 +86,11 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                 break;
             case RunEvent.SlotReopened reopened:
                 Say(LogLevel.Debug, "slot-reopened", $"round {reopened.Key.Round}: {nameOf(reopened.Client)} has reconnected "
-                    + "and resumes", ("round", reopened.Key.Round.Value), ("site", nameOf(reopened.Client)));
+                    + "and is resuming its task", ("round", reopened.Key.Round.Value), ("site", nameOf(reopened.Client)));
                 break;
             case RunEvent.Paused: Say(LogLevel.Information, "paused", "the run is paused: the current round finishes, and no "
                 + "new round starts until the run is resumed"); break;
-            case RunEvent.Resumed: Say(LogLevel.Information, "resumed", "the run is resumed"); break;
+            case RunEvent.Resumed: Say(LogLevel.Information, "resumed", "the run has been resumed"); break;
         }
     }
 

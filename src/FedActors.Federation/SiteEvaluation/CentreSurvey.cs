@@ -115,7 +115,7 @@ internal static class FinalMetrics
     {
         if (model is not null && task.Processes is not null)
         {
-            log.Noted?.Invoke($"the rounds are done; evaluating the model on the test examples and at {task.Centres} sites");
+            log.Noted?.Invoke($"training is complete; evaluating the model on the test examples and at {task.Centres} sites");
         }
 
         if (model is null || !task.Strategy.HasGlobalModel || task.Evaluator?.EvaluateAndScore(model.Memory) is not (var measured, { } counts))

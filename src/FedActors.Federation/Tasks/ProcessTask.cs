@@ -163,9 +163,10 @@ internal static class ProcessTask
         TrainerCommand command = options.Model.Kind switch
         {
             ModelKind.Python or ModelKind.Flower or ModelKind.Nvflare => ScriptOf(options),
-            ModelKind.Torchscript => TorchProgram.CommandFor(options, "torchscript", FileOf("model.script", options.Model.Script, "a file that torch.jit.script(model).save(...) has written")),
+            ModelKind.Torchscript => TorchProgram.CommandFor(options, "torchscript", FileOf("model.script", options.Model.Script,
+                "a file written by torch.jit.script(model).save(...)")),
             ModelKind.Module => TorchProgram.CommandFor(
-                options, "module", FileOf("model.assembly", options.Model.Assembly, "the .dll with your module"),
+                options, "module", FileOf("model.assembly", options.Model.Assembly, "the .dll that contains your module"),
                 options.Model.Class ?? throw new MalformedInputException("model.class", "the setting is missing. Name the "
                     + "class of your module, for example class = MyNetworks.Small.")),
             ModelKind.Cnn => TorchProgram.CommandFor(options, ["cnn", .. options.Model.Layers]),

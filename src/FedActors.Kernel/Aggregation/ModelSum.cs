@@ -250,7 +250,7 @@ internal sealed class ModelSum : IClosedSum
 
         return weight > Scale.WeightMax
             ? new FoldOutcome(
-                FoldResult.WeightAboveMax, $"The weight is {weight}; one update may have at most {Scale.WeightMax}.")
+                FoldResult.WeightAboveMax, $"The weight is {weight}; the maximum for one update is {Scale.WeightMax}.")
             : CheckTotal(totalChange);
     }
 
@@ -258,7 +258,8 @@ internal sealed class ModelSum : IClosedSum
         change >= -TotalWeight && change <= Scale.WeightTotalMax - TotalWeight
             ? null
             : new FoldOutcome(FoldResult.TotalWeightOutOfRange,
-                $"The total weight is {TotalWeight} and would change by {change}; it must stay from 0 to {Scale.WeightTotalMax}.");
+                $"The total weight is {TotalWeight} and would change by {change}; it must stay between 0 and "
+                + $"{Scale.WeightTotalMax}.");
 
     private FoldOutcome? CheckNumbers(IUpdateSource update)
     {

@@ -8,7 +8,7 @@ internal interface ISumClient
 {
     /// <summary>Returns the reason why this client cannot take part in the task's sum, or null if it can.</summary>
     string? Validate(ClientMessage.TrainTask task) =>
-        task.Query is not null ? "the task is a query, and this site has approved no computation"
+        task.Query is not null ? "the task is a query, but this site has not approved a computation"
         : task.Masked is not null ? "this site cannot accept masked tasks: it has no signing identity"
         : task.Deferred is not null ? "an update that was deferred for a masked sum cannot be sent unmasked"
         : null;

@@ -51,7 +51,8 @@ internal sealed partial class LocalDisk : IDisk
         if (descriptor < 0)
         {
             int cause = Marshal.GetLastPInvokeError();
-            throw new IOException($"The directory {directory} cannot be opened to flush it: {Marshal.GetPInvokeErrorMessage(cause)}.", cause);
+            throw new IOException($"Could not open the directory {directory} for flushing: "
+                + $"{Marshal.GetPInvokeErrorMessage(cause)}.", cause);
         }
 
         int result = Fsync(descriptor);
@@ -59,7 +60,8 @@ internal sealed partial class LocalDisk : IDisk
         Close(descriptor);
         if (result != 0)
         {
-            throw new IOException($"The directory {directory} cannot be flushed to the disk: {Marshal.GetPInvokeErrorMessage(error)}.", error);
+            throw new IOException($"Could not flush the directory {directory} to disk: "
+                + $"{Marshal.GetPInvokeErrorMessage(error)}.", error);
         }
     }
 

@@ -13,7 +13,8 @@ public readonly record struct Sha256Digest : IComparable<Sha256Digest>, ISpanFor
     {
         if (bytes.Length != SHA256.HashSizeInBytes)
         {
-            throw new ArgumentException($"A SHA-256 digest has {SHA256.HashSizeInBytes} bytes; {bytes.Length} were given.", nameof(bytes));
+            throw new ArgumentException($"A SHA-256 digest must be {SHA256.HashSizeInBytes} bytes long; found {bytes.Length} "
+                + "bytes.", nameof(bytes));
         }
 
         _a = BinaryPrimitives.ReadUInt64BigEndian(bytes);

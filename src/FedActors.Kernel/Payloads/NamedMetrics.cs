@@ -35,8 +35,8 @@ internal static class NamedMetrics
             }
             else
             {
-                problem ??= $"The metric \"{sum.Name}\" has {(sum.Count == 0 ? "a count of 0" : "no finite value")} over all "
-                    + "sites. Check the test data and the count that the script gives.";
+                problem ??= $"The metric \"{sum.Name}\" has {(sum.Count == 0 ? "a count of 0" : "no finite value")} across all "
+                    + "sites. Check the test data and the count that the script reports.";
             }
         }
 

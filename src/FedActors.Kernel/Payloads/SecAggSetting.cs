@@ -147,12 +147,13 @@ public sealed record SecAggSetting
         RunId.Length is 0 or > RunIdLengthMax || Round.Value < 1 || Attempt < 1
             ? Refused($"The task's identity is invalid: the run name has {RunId.Length} characters (allowed: 1 to "
                 + $"{RunIdLengthMax}), and round {Round} and attempt {Attempt} must be 1 or more.")
-        : CohortMax is < CohortMin or > CohortEnd ? Refused($"The cohort has {CohortMax} slots; {CohortMin} to {CohortEnd} are possible.")
+        : CohortMax is < CohortMin or > CohortEnd ? Refused($"The cohort has {CohortMax} slots; {CohortMin} to {CohortEnd} are "
+            + "allowed.")
         : MetricSlots is < 0 or > MetricSlotsMax ? Refused($"The setting has {MetricSlots} metric slots; 0 to {MetricSlotsMax} "
             + "are allowed.")
         : Encoding.Validate(CohortMax) is { } ring ? ring
         : Dimension < 1 || Dimension > DimensionMax
-            ? Refused($"The update has {Dimension} elements; 1 to {DimensionMax} are possible.")
+            ? Refused($"The update has {Dimension} elements; 1 to {DimensionMax} are allowed.")
         : (IsMasked ? null : ValidateKeys()) ?? ValidateThreshold();
 
     /// <exception cref="ArgumentException">The setting is invalid.</exception>

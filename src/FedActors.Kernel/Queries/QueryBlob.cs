@@ -37,7 +37,7 @@ internal static class QueryBlob
         if (bytes.Length > BytesMax)
         {
             throw new MalformedInputException(
-                "computation", $"a query, state or result has {bytes.Length} bytes; at most {BytesMax} are allowed.");
+                "computation", $"a query, state or result is {bytes.Length} bytes long; the limit is {BytesMax}.");
         }
 
         var values = new float[LengthFor(bytes.Length)];

@@ -52,7 +52,8 @@ internal static class ReceiptJson
                 ?? throw new FormatException($"the referenced certificate {receipt.Certificate.Short} is missing.")))]);
 
     public static byte[] Bounded(byte[] bytes, int lengthMax) =>
-        bytes.Length <= lengthMax ? bytes : throw new FormatException($"a certificate or signature has {bytes.Length} bytes; at most {lengthMax} are allowed.");
+        bytes.Length <= lengthMax ? bytes : throw new FormatException($"a certificate or signature is {bytes.Length} bytes "
+            + $"long; the limit is {lengthMax}.");
 
     private static T Read<T>(ReadOnlyMemory<byte> utf8, string source, int formatMax, Func<JsonElement, int, T> read)
     {

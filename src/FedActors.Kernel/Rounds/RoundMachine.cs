@@ -304,7 +304,7 @@ public sealed class RoundMachine
         {
             // The sum is corrupt, so fail the attempt. The next attempt starts with an empty sum, and clients resend their
             // updates without retraining.
-            Fail($"the sum was lost while the update of {order.Client} was added: {result.Detail}");
+            Fail($"the sum was lost while adding the update from {order.Client}: {result.Detail}");
             return;
         }
 

@@ -35,7 +35,7 @@ internal static class DialFailure
                     $"the host name '{at[..at.LastIndexOf(':')]}' cannot be resolved; check the list of seed nodes and the DNS "
                     + "settings.",
                 SocketError.OperationAborted => Late(at),
-                SocketError.TimedOut => $"{at} does not answer; check that firewalls allow connections from this machine.",
+                SocketError.TimedOut => $"{at} is not responding; check that firewalls allow connections from this machine.",
                 SocketError.NetworkUnreachable or SocketError.HostUnreachable => $"there is no route from this machine to {at}: "
                     + $"{socket.Message}.",
                 _ => WasRefusedInTls(error) ? Distrusted(at, own, now) : $"the connection to {at} broke: {socket.Message}.",
@@ -46,7 +46,7 @@ internal static class DialFailure
         {
             ProblemException problem => $"{at} answered {problem.Problem.Reason}: {problem.Problem.Detail}",
             OperationCanceledException => Late(at),
-            Core.MalformedInputException or Wire.WireException => $"{at} sent something that cannot be read: {error.Message}",
+            Core.MalformedInputException or Wire.WireException => $"{at} sent an invalid response: {error.Message}",
             _ when WasRefusedInTls(error) => Distrusted(at, own, now),
             _ when Find<AuthenticationException>(error) is { } tls => $"{at} is not trusted as a seed node: {tls.Message}",
             _ => $"the connection to {at} broke: {Innermost(error).Message.TrimEnd('.')}.",
@@ -66,7 +66,7 @@ internal static class DialFailure
                     + "address, as in http://USER:PASSWORD@HOST:PORT.",
                 HttpStatusCode.Forbidden => $"the proxy {proxy} denies access to {at} (403): its administrator must allow "
                     + "CONNECT to this host and port.",
-                _ => $"the proxy {proxy} could not connect to {at}: it answered {(int?)refused.StatusCode}.",
+                _ => $"the proxy {proxy} could not connect to {at}: it returned status {(int?)refused.StatusCode}.",
             };
         }
 

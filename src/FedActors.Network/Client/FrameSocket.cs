@@ -139,7 +139,7 @@ internal sealed class FrameSocket : IDisposable
                 if (part.MessageType != WebSocketMessageType.Text || length > WireLimits.MessageBytesMax)
                 {
                     throw part.MessageType == WebSocketMessageType.Text
-                        ? new WireException(Reasons.TooLarge, $"a message has more than {WireLimits.MessageBytesMax} bytes.")
+                        ? new WireException(Reasons.TooLarge, $"a message is longer than {WireLimits.MessageBytesMax} bytes.")
                         : new WireException(Reasons.Malformed, "received a binary frame; messages must be text frames.");
                 }
 
@@ -202,7 +202,7 @@ internal sealed class FrameSocket : IDisposable
         if (!response.Headers.TryGetValues("Sec-WebSocket-Accept", out IEnumerable<string>? values) || values.FirstOrDefault() != expected)
         {
             throw new WireException(Reasons.Malformed, "the response to the WebSocket upgrade does not match the request; "
-                + "check for a proxy in between.");
+                + "check for an intermediate proxy.");
         }
     }
 }

@@ -39,8 +39,8 @@ internal sealed class LinkWords(TimeProvider time)
             case LinkEvent.Failed failed: return OfTrouble(Address(failed.Seed), failed.Reason, failed.Reason);
             case LinkEvent.AttachmentMissed missed:
                 return new LinkLine(Trouble, "letter-missed", "an attachment could not be downloaded from "
-                    + $"{Address(missed.Seed)}: {missed.Reason.TrimEnd('.')}. It is requested again when the seed node resends "
-                    + "its message.",
+                    + $"{Address(missed.Seed)}: {missed.Reason.TrimEnd('.')}. It will be requested again when the seed node "
+                    + "resends its message.",
                     ("seed", Address(missed.Seed)), ("reason", missed.Reason));
             case LinkEvent.Refused { Refusal.Reason: Reasons.NotLeader } moved: return new LinkLine(Detail, "redirected", $"{Address(moved.Seed)}: {moved.Refusal.Detail}");
             case LinkEvent.Refused { Refusal.Reason: Reasons.RunEnded } ended: return OfEnd(ended.Refusal.Detail, $"the run has ended: {ended.Refusal.Detail.TrimEnd('.')}. Waiting for the next one.");
@@ -82,13 +82,13 @@ internal sealed class LinkWords(TimeProvider time)
     }
 
     private static string Advice(Refusal refusal) =>
-        refusal.Reason == Reasons.BadTensors ? "This node skips the run and retries every 30 seconds."
+        refusal.Reason == Reasons.BadTensors ? "This node is skipping the run and will retry every 30 seconds."
         : refusal.Retryable ? TryingAgain
         : refusal.Reason is Reasons.CertificateExpired or Reasons.CertificateNotYetValid
             ? "If this machine's clock is right and the certificate is within its validity period, correct that seed node's "
                 + "clock. Otherwise copy a renewed kit over this one; no restart is needed. The node keeps running and retries "
                 + "each seed node within 30 seconds."
-        : "The node tries the other seed nodes and exits only if all of them refuse it.";
+        : "The node will try the other seed nodes and exit only if all of them refuse it.";
 
     private static string Address(Uri seed) => seed.GetLeftPart(UriPartial.Authority);
 }

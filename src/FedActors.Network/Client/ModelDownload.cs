@@ -79,7 +79,7 @@ internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape, stri
         if (found != digest)
         {
             Forget();
-            throw new WireException(Reasons.DigestMismatch, $"the model has the digest {found.Short}; expected {digest.Short}.");
+            throw new WireException(Reasons.DigestMismatch, $"the model's digest is {found.Short}; expected {digest.Short}.");
         }
 
         return Complete(intake.Model);

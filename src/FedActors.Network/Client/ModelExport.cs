@@ -83,8 +83,8 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
         }
 
         File.Delete(part);
-        throw new WireException(Reasons.DigestMismatch, $"the downloaded model does not have the digest {digest.Short} and was "
-            + "discarded.");
+        throw new WireException(Reasons.DigestMismatch, $"the downloaded model does not match the digest {digest.Short} "
+            + "and was discarded.");
     }
 
     private static long LengthOf(string part) => new FileInfo(part) is { Exists: true } file ? file.Length : 0;

@@ -58,8 +58,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
 
             if (unknown >= seeds.Count)
             {
-                throw new TransferException($"model {model} is no longer in the store; the last response: "
-                    + $"{last}") { IsGone = true };
+                throw new TransferException($"model {model} is no longer in the store; last response: {last}") { IsGone = true };
             }
 
             failures = download.Position - before >= options.ProgressBytesMin ? 1 : failures + 1;
@@ -69,7 +68,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
             }
         }
 
-        throw new TransferException($"model {model} could not be downloaded in {options.TriesMax} tries; the last error: "
+        throw new TransferException($"model {model} could not be downloaded after {options.TriesMax} attempts; last error: "
             + $"{last}") { IsMalformed = isMalformed };
     }
 

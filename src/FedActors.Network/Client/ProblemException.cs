@@ -20,7 +20,7 @@ internal sealed class ProblemException(Problem problem) : Exception($"{problem.R
             }
             catch (WireException error)
             {
-                return Plain(status, $"the seed node answered {status} with a refusal that cannot be read: {error.Detail}");
+                return Plain(status, $"the seed node returned status {status} with an unreadable error response: {error.Detail}");
             }
             finally
             {
@@ -28,8 +28,8 @@ internal sealed class ProblemException(Problem problem) : Exception($"{problem.R
             }
         }
 
-        return Plain(status, $"the response was {status} {response.ReasonPhrase}, which did not come from a seed node: a proxy "
-            + "in between cannot reach it, or another service is at this address");
+        return Plain(status, $"the response was {status} {response.ReasonPhrase}, which did not come from a seed node: an "
+            + "intermediate proxy cannot reach the seed node, or another service is listening at this address");
     }
 
     // An error that does not come from a seed node may be temporary, so it is marked retryable and must not stop a node.

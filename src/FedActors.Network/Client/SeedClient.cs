@@ -241,7 +241,7 @@ internal sealed class SeedClient
             answer.Advance(read);
             if (answer.WrittenCount > AnswerBytesMax)
             {
-                throw new WireException(Reasons.TooLarge, $"the response has more than {AnswerBytesMax} bytes.");
+                throw new WireException(Reasons.TooLarge, $"the response is longer than {AnswerBytesMax} bytes.");
             }
         }
 

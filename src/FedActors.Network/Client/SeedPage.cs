@@ -61,7 +61,7 @@ internal sealed class SeedPage(PeerTransport transport, IReadOnlyList<string> se
         try
         {
             return answer.Status == 200 ? null : Problem.Read(answer.Body).Detail is { Length: > 0 } detail ? detail :
-                $"the seed node answered {answer.Status}.";
+                $"the seed node returned status {answer.Status}.";
         }
         catch (WireException)
         {

@@ -45,7 +45,7 @@ internal sealed class UpdateSend
     {
         if (_file.Length > _terms.UploadBytesMax)
         {
-            throw new TransferException($"the update has {_file.Length} bytes; the seed node accepts at most "
+            throw new TransferException($"the update is {_file.Length} bytes long; the seed node accepts at most "
                 + $"{_terms.UploadBytesMax}. Ask its operator to raise the limit.");
         }
 
@@ -97,7 +97,7 @@ internal sealed class UpdateSend
             }
         }
 
-        throw new TransferException($"the update could not be uploaded in {_options.TriesMax} tries; the last error: {last}");
+        throw new TransferException($"the update could not be uploaded after {_options.TriesMax} attempts; last error: {last}");
     }
 
     /// <summary>Sends the next chunk. Returns true if it was the last one.</summary>

@@ -78,7 +78,7 @@ internal static class WelcomeShape
         string[] here = Listed(own), there = Listed(SharedLayout.ModelOf(run));
         int same = here.AsSpan().CommonPrefixLength(there);
         return same == here.Length && same == there.Length ? OtherRest
-            : $"the node's model has other tensors: {here.ElementAtOrDefault(same) ?? "none"} where the run has "
+            : $"the node's model has different tensors: {here.ElementAtOrDefault(same) ?? "none"} where the run has "
                 + $"{there.ElementAtOrDefault(same) ?? "none"}";
 
         static string[] Listed(ModelShape shape) => [.. shape.Tensors.Select(tensor => $"{tensor.Name}[{string.Join('x', tensor.Dimensions)}]")];

@@ -43,12 +43,13 @@ internal sealed record AuthorityIndex
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new MalformedInputException(directory, "no certificate authority is here. Create one with `fedactors "
-                + "provision init`, or name its directory with --ca.");
+            throw new MalformedInputException(directory, "this directory contains no certificate authority. Create one with "
+                + "`fedactors provision init`, or specify its directory with --ca.");
         }
         catch (JsonException error)
         {
-            throw new MalformedInputException(path, $"it is damaged: {error.Message} Restore the authority's directory from a backup.");
+            throw new MalformedInputException(path, $"the file is damaged: {error.Message} Restore the authority's directory "
+                + "from a backup.");
         }
     }
 

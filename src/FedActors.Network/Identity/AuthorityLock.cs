@@ -33,8 +33,8 @@ internal sealed class AuthorityLock : IDisposable
             }
             catch (DirectoryNotFoundException)
             {
-                throw new MalformedInputException(directory, "no certificate authority is here. Create one with `fedactors "
-                    + "provision init`, or name its directory with --ca.");
+                throw new MalformedInputException(directory, "this directory contains no certificate authority. Create one "
+                    + "with `fedactors provision init`, or specify its directory with --ca.");
             }
             catch (IOException error)
             {

@@ -101,7 +101,7 @@ internal sealed class CertificateAuthority
 
         if (meant.All(certificate => certificate.RevokedAt is not null))
         {
-            throw new ArgumentException($"'{meant[^1].Name}' was revoked already, at {meant[^1].RevokedAt:u} "
+            throw new ArgumentException($"'{meant[^1].Name}' was already revoked at {meant[^1].RevokedAt:u} "
                 + $"({meant[^1].RevocationReason}). Copy {TrustAnchors.RevocationsFile} to the seed nodes if they still accept "
                 + "the certificate.");
         }

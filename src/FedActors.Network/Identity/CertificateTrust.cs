@@ -28,7 +28,7 @@ internal sealed class CertificateTrust : ISiteTrust
         flaw = key is null ? $"the key of {kit.Identity} is not an elliptic curve key, so it cannot take part in runs with "
             + "secure aggregation. Have the kit reissued with a P-256 key."
             : kit.Certificate.RawDataMemory.Length > WireLimits.CertificateBytesMax
-                ? $"the certificate of {kit.Identity} has {kit.Certificate.RawDataMemory.Length} bytes; secure aggregation "
+                ? $"the certificate of {kit.Identity} is {kit.Certificate.RawDataMemory.Length} bytes long; secure aggregation "
                     + $"allows at most {WireLimits.CertificateBytesMax}. Have the kit reissued."
             : null;
         return flaw is null ? new CertificateTrust(kit, time) : null;

@@ -138,7 +138,7 @@ internal sealed class ExaminedCertificate
 
         if (certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(extension => extension.CertificateAuthority))
         {
-            return (null, "it is an authority's certificate and not a member's");
+            return (null, "it is a CA certificate, not a member certificate");
         }
 
         using var chain = new X509Chain

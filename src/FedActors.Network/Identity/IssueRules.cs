@@ -30,7 +30,8 @@ internal static class IssueRules
 
         if (earlier.LastOrDefault(certificate => certificate.IsInForce(now)) is { } present)
         {
-            throw new ArgumentException($"'{order.Name}' has a certificate until {present.NotAfter:u}. Renew it with `fedactors provision renew`, or revoke it first.");
+            throw new ArgumentException($"'{order.Name}' already has a certificate that is valid until {present.NotAfter:u}. "
+                + "Renew it with `fedactors provision renew`, or revoke it first.");
         }
 
         return Terms(index, order.Role, order.Name, Number(index, order, earlier), Hosts(order.Role, order.Hosts, order.Name), order.Lifetime, now);
@@ -74,7 +75,7 @@ internal static class IssueRules
         string[] names = [.. index.Certificates.Select(certificate => certificate.Name).Distinct().Order(StringComparer.Ordinal)];
         string known = names.Length == 0 ? "nothing has been issued yet"
             : $"issued so far: {string.Join(", ", names.Take(NamesShown))}{(names.Length > NamesShown ? $" and {names.Length - NamesShown} more (`fedactors provision list`)" : "")}";
-        return $"no certificate has the name '{ShownText.Shorten(name, 80)}'; {known}.";
+        return $"no certificate has been issued to '{ShownText.Shorten(name, 80)}'; {known}.";
     }
 
     private static MemberTerms Terms(
@@ -105,7 +106,7 @@ internal static class IssueRules
         {
             return wanted < 0 ? throw new ArgumentException($"--number is {wanted}; it must be 0 or more.")
                 : taken.TryGetValue(wanted, out string? owner) ? throw new ArgumentException(
-                    $"--number is {wanted}, which is the number of '{owner}'. Omit --number to get a free one.")
+                    $"--number is {wanted}, which is already assigned to '{owner}'. Omit --number to get an unused one.")
                 : wanted;
         }
 

@@ -15,7 +15,7 @@ internal static class PemText
             string found = rest[fields.Label].ToString();
             if (found != label)
             {
-                throw new FormatException($"found a block '{found}'; this file may contain only '{label}'");
+                throw new FormatException($"found a '{found}' block; this file may contain only '{label}'");
             }
 
             blocks.Add(Convert.FromBase64String(rest[fields.Base64Data].ToString()));
@@ -24,7 +24,7 @@ internal static class PemText
 
         return blocks.Count == begun && begun > 0
             ? blocks
-            : throw new FormatException(begun == 0 ? $"the file has no block '{label}'" : $"{begun} blocks begin but only "
-                + $"{blocks.Count} are complete: the file is cut off or damaged");
+            : throw new FormatException(begun == 0 ? $"the file contains no '{label}' block" : $"{begun} blocks begin but only "
+                + $"{blocks.Count} are complete: the file is truncated or damaged");
     }
 }

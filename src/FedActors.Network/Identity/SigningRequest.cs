@@ -47,7 +47,7 @@ internal static class SigningRequest
         const string Where = "the signing request";
         if (pem.Length > LengthMax)
         {
-            throw new MalformedInputException(Where, $"it has {pem.Length} characters; at most {LengthMax} are allowed.");
+            throw new MalformedInputException(Where, $"it is {pem.Length} characters long; the limit is {LengthMax}.");
         }
 
         PublicKey key;

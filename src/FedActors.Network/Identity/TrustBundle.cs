@@ -49,7 +49,8 @@ internal sealed class TrustBundle
     {
         if (roots.Length > RootsMax)
         {
-            throw new MalformedInputException(file, $"it has {roots.Length} roots; at most {RootsMax} are allowed. Retire old ones with `fedactors provision retire-root`.");
+            throw new MalformedInputException(file, $"the file contains {roots.Length} roots; at most {RootsMax} are allowed. "
+                + "Retire old ones with `fedactors provision retire-root`.");
         }
 
         string[] federations = [.. roots.Select(root => FederationOf(file, root)).Distinct().Order(StringComparer.Ordinal)];
@@ -63,7 +64,7 @@ internal sealed class TrustBundle
         string? federation = AlternativeNames.Uris(root) is [{ } uri] ? PeerUrn.Authority(uri) : null;
         string? fault = federation is null ? "it does not name a federation"
             : root.Extensions.OfType<X509BasicConstraintsExtension>().FirstOrDefault() is not { CertificateAuthority: true } ?
-                "it is not a certificate authority's certificate"
+                "it is not a CA certificate"
             : root.PublicKey.Oid.Value != KeyStrength.EllipticCurve ? "its key is not an elliptic curve key"
             : KeyStrength.Fault(root.PublicKey);
         return fault is null ? federation!
@@ -92,7 +93,7 @@ internal sealed class TrustBundle
                 {
                     if (!lists.TryAdd(root.Thumbprint, list))
                     {
-                        throw new MalformedInputException(file, $"it has two lists for '{root.Subject}'. {Fix}");
+                        throw new MalformedInputException(file, $"the file contains two lists for '{root.Subject}'. {Fix}");
                     }
                 }
             }
@@ -103,8 +104,8 @@ internal sealed class TrustBundle
         }
 
         return coversAll && roots.FirstOrDefault(root => !lists.ContainsKey(root.Thumbprint)) is { } bare
-            ? throw new MalformedInputException(file, $"it has no list for the root '{bare.Subject}', which ca.pem trusts. Copy "
-                + "ca.pem and revoked.crl together.")
+            ? throw new MalformedInputException(file, $"the file contains no list for the root '{bare.Subject}', which ca.pem "
+                + "trusts. Copy ca.pem and revoked.crl together.")
             : lists;
     }
 }

@@ -133,7 +133,7 @@ internal sealed class WatchedFiles<T>
             using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             if (stream.Length > BytesMax)
             {
-                throw new MalformedInputException(path, $"the file has {stream.Length} bytes; the limit is {BytesMax}.");
+                throw new MalformedInputException(path, $"the file is {stream.Length} bytes long; the limit is {BytesMax}.");
             }
 
             using var reader = new StreamReader(stream);
@@ -142,7 +142,7 @@ internal sealed class WatchedFiles<T>
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
             return !isRequired ? null : throw new MalformedInputException(path, Directory.Exists(_directory)
-                ? "the file is missing; every kit from `fedactors provision issue` has it. Copy the whole kit again."
+                ? "the file is missing; every kit from `fedactors provision issue` includes it. Copy the whole kit again."
                 : $"the directory {_directory} does not exist; name the directory of a kit created with `fedactors provision "
                     + "issue`.");
         }

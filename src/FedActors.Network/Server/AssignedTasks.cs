@@ -103,7 +103,8 @@ internal sealed class AssignedTasks
             }
 
             return answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate or UpdateAnswer.RefusedSecond
-                ? new Problem(409, Reasons.SecondUpdate, $"Another update of {client} for {key} has been counted already.", Retryable: false)
+                ? new Problem(409, Reasons.SecondUpdate, $"Another update from {client} for {key} has already been "
+                    + "counted.", Retryable: false)
                 : Stale(key, open);
         }
 

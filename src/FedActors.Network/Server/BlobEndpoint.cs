@@ -105,7 +105,7 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
             }
             catch (IOException error) when (lookup.IsFaulted || error is FileNotFoundException)
             {
-                return new Problem(503, Reasons.StoreUnavailable, "The seed node cannot read the blob now: "
+                return new Problem(503, Reasons.StoreUnavailable, "The seed node cannot read the blob at the moment: "
                     + $"{error.Message}", Retryable: true, RetryAfterMilliseconds: 1000);
             }
         }
@@ -132,8 +132,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
         await TypedResults.Stream(blob, "application/octet-stream", entityTag: new EntityTagHeaderValue($"\"{digest}\""), enableRangeProcessing: isGet).ExecuteAsync(context);
         if (response.StatusCode == StatusCodes.Status416RangeNotSatisfiable)
         {
-            return new Problem(416, Reasons.RangeNotSatisfiable, $"The blob has {total} bytes; the range "
-                + $"{context.Request.Headers.Range} is outside it.", Retryable: false);
+            return new Problem(416, Reasons.RangeNotSatisfiable, $"The blob is {total} bytes long; the range "
+                + $"{context.Request.Headers.Range} is out of bounds.", Retryable: false);
         }
 
         metrics.Sent(isGet ? response.ContentLength ?? 0 : 0);

@@ -51,7 +51,7 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         if (context.Features.Get<Peer>() is { Identity: var who })
         {
             IEnumerable<string> allowed = policy.Requirements.OfType<RolesAuthorizationRequirement>().SelectMany(requirement => requirement.AllowedRoles);
-            return context.Refuse(new Problem(403, Reasons.WrongRole, $"{context.Request.Path} is for "
+            return context.Refuse(new Problem(403, Reasons.WrongRole, $"{context.Request.Path} is restricted to "
                 + $"{string.Join(" and ", allowed)}; {who.Name} has the role {who.Role}.", Retryable: false));
         }
 
@@ -70,7 +70,7 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         if (!places.TryTake())
         {
             await context.Refuse(IdentityQuota.Exceeded(
-                $"{places.Size} {(isHeld ? "sessions" : "requests")} of {peer.Identity.Name} are already in "
+                $"{places.Size} {(isHeld ? "sessions" : "requests")} from {peer.Identity.Name} are already in "
                 + "progress", TimeSpan.FromMilliseconds(isHeld ? 1000 : 200)));
             return;
         }

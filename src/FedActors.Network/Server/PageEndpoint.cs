@@ -73,7 +73,7 @@ internal sealed class PageEndpoint(IPageSource source)
         }
 
         await (files is not null ? Tell(context, files, "application/json")
-            : context.Refuse(new Problem(404, Reasons.NotFound, "No finished run of analyses has this name.", Retryable: false)));
+            : context.Refuse(new Problem(404, Reasons.NotFound, "No finished analysis run has this name.", Retryable: false)));
     }
 
     private static bool TryRead(string? text, long most, out long number)

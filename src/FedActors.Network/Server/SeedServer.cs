@@ -183,8 +183,8 @@ internal sealed class SeedServer : IAsyncDisposable
         catch (Exception error)
         {
             _refusals.Failed($"{context.Request.Method} {context.Request.Path}", error);
-            problem = new Problem(500, Reasons.InternalError, "The seed node failed to answer; its log has the "
-                + "reason.", Retryable: true);
+            problem = new Problem(500, Reasons.InternalError, "The seed node failed to process the request; see its log for "
+                + "details.", Retryable: true);
         }
 
         if (problem is not null)

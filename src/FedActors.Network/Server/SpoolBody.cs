@@ -110,7 +110,7 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
 
         if (_layout is not { } layout)
         {
-            return new Problem(400, Reasons.Truncated, $"The update's file of {total} bytes ends within its "
+            return new Problem(400, Reasons.Truncated, $"The update file ({total} bytes) ends in the middle of its "
                 + "header.", Retryable: false);
         }
 
@@ -131,7 +131,7 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
         if (found != digest)
         {
             return new Problem(400, Reasons.DigestMismatch,
-                $"The values have the digest {found.Short}, but the path specifies {digest.Short}. The upload was discarded; "
+                $"The digest of the values is {found.Short}, but the path specifies {digest.Short}. The upload was discarded; "
                 + "send it again from the beginning.", Retryable: true, Offset: 0);
         }
 

@@ -96,7 +96,7 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
         Places.Pool uploads = peer.Quota.PlacesFor(context.Request).Uploads;
         if (!uploads.TryTake())
         {
-            return IdentityQuota.Exceeded($"{uploads.Size} uploads of {peer.Identity.Name} are already in "
+            return IdentityQuota.Exceeded($"{uploads.Size} uploads from {peer.Identity.Name} are already in "
                 + "progress", TimeSpan.FromMilliseconds(200));
         }
 
@@ -132,10 +132,10 @@ internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, Netw
     private Problem? Excess(PieceRange range, UpdateForm form)
     {
         long most = Math.Min(limits.UploadBytesMax, form.BytesMax);
-        return range.Total > most ? new Problem(413, Reasons.TooLarge, $"The update's file has {range.Total} bytes; the limit "
+        return range.Total > most ? new Problem(413, Reasons.TooLarge, $"The update file is {range.Total} bytes long; the limit "
             + $"for this model is {most}.", Retryable: false)
-            : range.Length > limits.ChunkBytesMax ? new Problem(413, Reasons.TooLarge, $"The chunk has {range.Length} bytes; "
-                + $"the limit for one request is {limits.ChunkBytesMax}.", Retryable: false)
+            : range.Length > limits.ChunkBytesMax ? new Problem(413, Reasons.TooLarge, $"The chunk is {range.Length} bytes "
+                + $"long; the limit for one request is {limits.ChunkBytesMax}.", Retryable: false)
             : null;
     }
 

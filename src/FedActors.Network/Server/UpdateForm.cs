@@ -119,7 +119,7 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
             SafetensorsFault.InvalidHeader or SafetensorsFault.InvalidHeaderDeserialization => (400, Reasons.Malformed),
             _ => (422, Reasons.BadTensors),
         };
-        return new Problem(status, reason, $"The update's file of {total} bytes: {flaw.ShortMessage}", Retryable: false);
+        return new Problem(status, reason, $"Invalid update file ({total} bytes): {flaw.ShortMessage}", Retryable: false);
     }
 
     private sealed record Seen(byte[] Head, long Total, UpdateLayout Layout);

@@ -40,8 +40,8 @@ internal static class AttachmentText
             },
             buffer);
         return buffer.WrittenCount <= WireLimits.AttachmentBytesMax ? buffer.WrittenSpan.ToArray()
-            : throw new WireException(Reasons.TooLarge, $"the attachment has {buffer.WrittenCount} bytes; at most "
-                + $"{WireLimits.AttachmentBytesMax} are allowed.");
+            : throw new WireException(Reasons.TooLarge, $"the attachment is {buffer.WrittenCount} bytes long; the limit is "
+                + $"{WireLimits.AttachmentBytesMax}.");
     }
 
     /// <summary>Inserts an attachment's list into the message that references it.</summary>

@@ -25,8 +25,8 @@ internal sealed record Problem(
     public void Write(IBufferWriter<byte> destination) => WireJson.Write(this, destination);
 
     public static Problem Read(ReadOnlySpan<byte> utf8) => utf8.Length <= WireLimits.MessageBytesMax ? WireJson.Read<Problem>(utf8, "problem")
-        : throw new WireException(Reasons.TooLarge, $"the error response has {utf8.Length} bytes; at most "
-            + $"{WireLimits.MessageBytesMax} are allowed.");
+        : throw new WireException(Reasons.TooLarge, $"the error response is {utf8.Length} bytes long; the limit is "
+            + $"{WireLimits.MessageBytesMax}.");
 }
 
 /// <summary>The reason for a refusal, in both machine-readable and human-readable form.</summary>

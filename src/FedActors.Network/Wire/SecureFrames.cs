@@ -138,8 +138,8 @@ internal sealed record KeysEntry(
 
     /// <summary>Converts wire keys to a key advertisement, rejecting points that are not on the curve.</summary>
     public static KeyAdvertisement Advertisement(Sha256Digest context, int slot, byte[] shareKey, byte[] maskKey, byte[] signature, byte[]? sumKey) => new(
-        context, slot, AgreementPoint.Read(shareKey) ?? throw Refused("\"shareKey\" is not a point on the curve P-256"),
-        AgreementPoint.Read(maskKey) ?? throw Refused("\"maskKey\" is not a point on the curve P-256"), signature,
+        context, slot, AgreementPoint.Read(shareKey) ?? throw Refused("\"shareKey\" is not a point on the P-256 curve"),
+        AgreementPoint.Read(maskKey) ?? throw Refused("\"maskKey\" is not a point on the P-256 curve"), signature,
         sumKey is null ? null : PaillierPublicKey.Read(sumKey) ?? throw Refused("\"sumKey\" is not a Paillier key"));
 
     public static SecAggAsk.Share Share(IReadOnlyList<KeysEntry>? entries, Sha256Digest context) => new(

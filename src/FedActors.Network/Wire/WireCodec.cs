@@ -104,5 +104,5 @@ internal static class WireCodec
     private static WireException Untyped() => new(Reasons.Malformed, "the message has no string field \"type\".");
 
     private static WireException TooLarge(long length) =>
-        new(Reasons.TooLarge, $"the message has {length} bytes; at most {WireLimits.MessageBytesMax} are allowed.");
+        new(Reasons.TooLarge, $"the message is {length} bytes long; the limit is {WireLimits.MessageBytesMax}.");
 }

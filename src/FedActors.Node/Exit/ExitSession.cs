@@ -132,7 +132,7 @@ internal sealed class ExitSession(
     private void Refuse(SiteRun part, ClientMessage.TrainTask task, string violation)
     {
         const string Reason = "policy: approval";
-        exit.Warn("trouble", $"policy, rule approval: the task of round {task.Key.Round} is refused, because {violation}, which "
+        exit.Warn("trouble", $"policy, rule approval: refused the task for round {task.Key.Round}, because {violation}, which "
             + "the site has not accepted.");
         exit.Record(Request(part, task.Key, "declined", $"the task is outside what the site has accepted: {violation}"));
         link.Send(new AggregatorMessage.TaskDeclined(task.Key, Reason));

@@ -15,7 +15,7 @@ internal sealed class QuietAnswerer(IQueryAnswerer answerer, ILogger log) : IQue
         catch (QueryRefusedException refusal)
         {
             string reason = SafeText.Line(refusal.Message);
-            log.Event(LogLevel.Warning, "query-refused", $"a query is refused: {reason}", ("reason", reason));
+            log.Event(LogLevel.Warning, "query-refused", $"a query was refused: {reason}", ("reason", reason));
             throw;
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
@@ -27,7 +27,7 @@ internal sealed class QuietAnswerer(IQueryAnswerer answerer, ILogger log) : IQue
     /// <summary>Logs an exception locally and returns the generic text to send instead.</summary>
     public static string Withhold(Exception error, ILogger log)
     {
-        log.Event(LogLevel.Warning, "query-failed", $"a query has failed: {error}", ("reason", error.Message));
+        log.Event(LogLevel.Warning, "query-failed", $"a query failed: {error}", ("reason", error.Message));
         return "the node's own log has the reason";
     }
 }

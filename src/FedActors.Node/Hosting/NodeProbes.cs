@@ -39,7 +39,7 @@ internal sealed class NodeProbes(WebApplication app) : IDisposable
                 + $"{error.GetBaseException().Message.TrimEnd('.')}. Specify a free port and an address of this machine.");
         }
 
-        log.Event(LogLevel.Information, "probes", $"probes are answered at {app.Urls.Single()}/livez and /readyz",
+        log.Event(LogLevel.Information, "probes", $"serving health probes at {app.Urls.Single()}/livez and /readyz",
             ("address", app.Urls.Single()));
         return probes;
     }

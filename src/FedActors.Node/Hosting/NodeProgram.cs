@@ -85,7 +85,7 @@ internal static class NodeProgram
         if (kit.Identity is not { Role: PeerRole.Node, Client: { } number })
         {
             throw new MalformedInputException(options.Kit,
-                $"this is the kit of {kit.Identity}, not of a node. Name a node's kit in node.kit.");
+                $"this kit belongs to {kit.Identity}, not to a node. Set node.kit to a node's kit.");
         }
 
         options = options with { SiteName = kit.Identity.Name };
@@ -166,7 +166,7 @@ internal static class NodeProgram
         }
         catch (MalformedInputException error) when (AdaptedClients.LacksModule(options.Federation.Model, error))
         {
-            log.Event(LogLevel.Warning, "trainer-trouble", $"{error.Message} The node tries again when a run begins.",
+            log.Event(LogLevel.Warning, "trainer-trouble", $"{error.Message} The node will try again when a run begins.",
                 ("reason", error.Message));
             return null;
         }

@@ -247,7 +247,7 @@ internal sealed class NodeHost : IAsyncDisposable
         FinishedUpdate? kept = _finished?.Load();
         if (kept is { Round: var round })
         {
-            string text = $"the update of round {round} was already finished; it is not trained again";
+            string text = $"the update for round {round} was already finished; skipping training";
             _node.Log.Event(LogLevel.Information, "resumed", text, ("round", round.Value));
         }
 

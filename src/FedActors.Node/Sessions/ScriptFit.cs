@@ -19,8 +19,8 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
 
     public string? Advice(ModelShape run) =>
         run.Tensors.All(tensor => tensors.Find(tensor.Name)?.Shape.SequenceEqual(tensor.Dimensions) == true)
-            ? "The run trains other tensors of the same model. Set the same training.parameters here and on the seed nodes, or "
-                + $"{WriteFirst}."
+            ? "The run trains different tensors of the same model. Set the same training.parameters here and on the seed "
+                + $"nodes, or {WriteFirst}."
             : null;
 
     public string? Validate(WelcomeTerms terms, ModelShape run)

@@ -26,13 +26,13 @@ internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider t
         long began = time.GetTimestamp();
         int round = task.Round.Value;
         using Activity? activity = Trace.Begin("train", round);
-        log.Event(LogLevel.Debug, "training", $"round {round}: training begins", ("round", round));
+        log.Event(LogLevel.Debug, "training", $"round {round}: training started", ("round", round));
         TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
         if (outcome is TrainingOutcome.Trained trained)
         {
             _last = new LastTraining(round, trained.Examples, trained.TrainLoss, time.GetElapsedTime(began));
             activity?.SetTag("fedactors.examples", metrics.Release(trained.Examples));
-            log.Event(LogLevel.Debug, "trained", $"round {round}: training has ended", ("round", round));
+            log.Event(LogLevel.Debug, "trained", $"round {round}: training finished", ("round", round));
         }
 
         return outcome;

@@ -92,7 +92,7 @@ internal abstract class CohortServer
             + $"in ascending order.");
         SecAggRule.WrongLength.Require(
             shares.Shares.All(share => share.Bytes.Length == SealedShare.Length),
-            $"An encrypted share of slot {shares.Slot} does not have the required {SealedShare.Length} bytes.");
+            $"An encrypted share from slot {shares.Slot} is not {SealedShare.Length} bytes long.");
         (participant.Shares, participant.Reached) = (shares, SecAggStage.Masking);
     }
 
@@ -132,12 +132,12 @@ internal abstract class CohortServer
     {
         SecAggRule.Late.Require(
             Stage <= SecAggStage.Masking,
-            $"The update of slot {slot} arrived too late, at stage {Stage}; the list of survivors is final, and the slot is "
+            $"The update from slot {slot} arrived too late, at stage {Stage}; the list of survivors is final, and the slot is "
             + $"treated as a drop-out.");
         Participant participant = RequireSender(slot, SecAggStage.Masking, Context);
         long length = (long)body.Length * sizeof(float), wanted = (long)Setting.BodyValues * sizeof(float);
         SecAggRule.WrongLength.Require(
-            length == wanted, $"The body of slot {slot} has {length} bytes; expected {wanted}.");
+            length == wanted, $"The body from slot {slot} is {length} bytes long; expected {wanted}.");
         AddBody(body);
         participant.Reached = SecAggStage.Signing;
     }
@@ -294,7 +294,8 @@ internal abstract class CohortServer
 
     private void RequireSlot(int slot, bool takesPart) =>
         SecAggRule.UnknownSlot.Require(
-            takesPart, $"Slot {slot} takes no part in stage {Stage}: it is not in the cohort, or it missed an earlier stage.");
+            takesPart, $"Slot {slot} is not participating in stage {Stage}: it is not in the cohort, or it missed an earlier "
+                + $"stage.");
 
     private protected sealed class Participant(KeyAdvertisement keys)
     {

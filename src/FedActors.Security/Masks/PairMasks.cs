@@ -186,6 +186,7 @@ internal sealed class PairMasks : IDisposable
             }
         }
 
-        return listed[Task.Slot].MaskKey.Bytes.SequenceEqual(_key.Point.Bytes) ? null : "the list of keys lacks this site's key";
+        return listed[Task.Slot].MaskKey.Bytes.SequenceEqual(_key.Point.Bytes) ? null : "this site's key is missing from the "
+            + "list of keys";
     }
 }

@@ -21,7 +21,7 @@ internal sealed class SecAggClient(
         if (body.Length != Setting.BodyLength)
         {
             throw new ArgumentException(
-                $"The body has {body.Length} bytes; expected {Setting.BodyLength}.", nameof(body));
+                $"The body is {body.Length} bytes long; expected {Setting.BodyLength}.", nameof(body));
         }
 
         Hide(inbox, MemoryMarshal.Cast<byte, float>(body));

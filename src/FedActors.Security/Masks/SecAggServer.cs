@@ -89,7 +89,7 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
         RevealedShare[] all = [.. shares.Alive, .. shares.Dropped];
         SecAggRule.WrongLength.Require(
             all.All(share => share.Bytes.Length == SecretShare.Length),
-            $"Slot {shares.Slot} revealed a share that does not have {SecretShare.Length} bytes.");
+            $"Slot {shares.Slot} revealed a share that is not {SecretShare.Length} bytes long.");
         foreach (RevealedShare share in all)
         {
             Participants[share.Owner].Revealed.Add(SecretShare.Read(shares.Slot, share.Bytes)!.Value);

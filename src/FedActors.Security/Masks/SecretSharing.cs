@@ -21,7 +21,7 @@ internal static class SecretSharing
     {
         if (secret.Length != SecretLength)
         {
-            throw new ArgumentException($"The secret has {secret.Length} bytes; it must have {SecretLength}.", nameof(secret));
+            throw new ArgumentException($"The secret is {secret.Length} bytes long; expected {SecretLength}.", nameof(secret));
         }
 
         if (threshold < 1 || threshold > holders.Length)

@@ -85,7 +85,7 @@ internal sealed class PaillierClient : CohortClient
             $"Slot {Slot} holds no shares of secrets{(_isHolder ? "" : ", and no key")} in this attempt.");
         SecAggRule.WrongLength.Require(
             request.Sum?.Length == Setting.SumLength,
-            $"The sum for slot {Slot} has {request.Sum?.Length ?? 0} bytes; expected {Setting.SumLength}.");
+            $"The sum for slot {Slot} is {request.Sum?.Length ?? 0} bytes long; expected {Setting.SumLength}.");
     }
 
     private protected override RevealedShares Open(UnmaskRequest request)

@@ -130,7 +130,8 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         (string name, string? by) = (plan.Options.Name, plan.Options.Run.StartedBy);
         if (by is not null && plan.End is null)
         {
-            lane.Log.Event(LogLevel.Information, "next-run", $"run {name} begins, started by {by}", ("run", name), ("by", by));
+            lane.Log.Event(LogLevel.Information, "next-run", $"starting run {name}, requested by {by}",
+                ("run", name), ("by", by));
         }
         else if (by is not null && lane == lanes.Queue && plan.End!.Reason != RunEndReason.Failed)
         {

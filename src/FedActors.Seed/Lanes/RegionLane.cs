@@ -82,7 +82,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         }
         catch (RunAbandonedException)
         {
-            run.CloseSessions(Lane.NotYet($"this region skips run {run.Name}", retryMilliseconds: 500));
+            run.CloseSessions(Lane.NotYet($"this region is skipping run {run.Name}", retryMilliseconds: 500));
             lane.Progress.Exports.End(RunOutcome.Stopped, model: "");
             throw;
         }

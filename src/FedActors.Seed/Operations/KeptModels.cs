@@ -20,7 +20,8 @@ internal static class KeptModels
         List<int> kept = [.. blobs.Contains(run.InitialModel) ? [0] : (int[])[],
             .. journal.Read(run.RunId, Math.Max(1, last - RoundsMax + 1), RoundsMax)
             .Where(record => blobs.Contains(record.NextModel)).Select(record => record.Round.Value)];
-        string which = kept.Count == 0 ? "the store has no model of this run" : $"the store has the models of rounds {Ranges(kept)}";
+        string which = kept.Count == 0 ? "the store contains no models from this run"
+            : $"the store has the models of rounds {Ranges(kept)}";
         return new Problem(410, Reasons.ModelNotKept,
             $"The model of round {round} of run {run.RunId} is no longer in the store; {which}. seed-node.models-kept sets how "
             + "many recent models are kept.", Retryable: false);

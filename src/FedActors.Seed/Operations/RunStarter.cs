@@ -102,8 +102,8 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
         string[] underWay = [.. isQueueBusy ? [state.Queue.RunId] : (string[])[], .. runs.Store.ConcurrentRuns.Active()];
         return new Problem(
             409, Reasons.TooManyRuns,
-            $"Run {run} was not started: the limit of {runsMax} active runs (seed-node.limits.runs-max) is reached by "
-            + $"{string.Join(", ", underWay)}. Wait until one has ended, stop one with `fedactors stop --run NAME`, "
+            $"Run {run} was not started: the limit of {runsMax} active runs (seed-node.limits.runs-max) has been reached "
+            + $"({string.Join(", ", underWay)}). Wait until one has ended, stop one with `fedactors stop --run NAME`, "
             + $"{(isQueueBusy ? "queue this one by leaving out --now, " : "")}or raise the limit on every seed node.",
             Retryable: false);
     }

@@ -33,7 +33,8 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         if (run is null)
         {
             problem = new Problem(404, Reasons.NotFound,
-                "The cluster has no run of analyses. `fedactors start FILE.conf` starts one; docs/ANALYSES.md shows such a file.",
+                "The cluster has no analysis run. `fedactors start FILE.conf` starts one; see docs/ANALYSES.md for an example "
+                + "file.",
                 Retryable: false);
             return null;
         }

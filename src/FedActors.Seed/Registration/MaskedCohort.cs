@@ -37,7 +37,7 @@ internal static class MaskedCohort
         {
             throw new MalformedInputException("run.cohort",
                 $"the cohort selects {run.SlotsMax} sites; with aggregation.encryption a cluster allows at most "
-                + $"{WireLimits.MaskedCohortMax}, because each site receives the keys of all. Lower run.cohort or "
+                + $"{WireLimits.MaskedCohortMax}, because each site receives every other site's keys. Lower run.cohort or "
                 + "run.over-selection.");
         }
 

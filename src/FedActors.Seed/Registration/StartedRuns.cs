@@ -22,7 +22,7 @@ internal static class StartedRuns
             ? $"data.source = {options.Data.Source.ToString().ToLowerInvariant()} refers to files, which seed nodes do not "
                 + "have. The data is at the nodes: set data.source = declared."
             : options.Strategy.Assembly is not null
-            ? "strategy.assembly refers to a file with code, which seed nodes load only for the run in their own configuration."
+            ? "strategy.assembly refers to executable code, which seed nodes load only for the run in their own configuration."
             : SubRuns.IsSubRun(options.Name)
             ? $"the name {options.Name} has a form that is reserved for a run's column sums or scores; give this run another "
                 + "name."
@@ -69,7 +69,7 @@ internal static class StartedRuns
             var root = new ConfigSection(HoconDocument.ParseText(settings, source));
             FederationOptions options = !root.HasValue(AnalysisAssembly.Name) ? FederationReader.ReadAlone(root)
                 : throw root.Error(
-                    AnalysisAssembly.Name, "this setting refers to a file with code, which a seed node loads only from its own "
+                    AnalysisAssembly.Name, "this setting refers to executable code, which a seed node loads only from its own "
                         + "configuration.");
             check?.Invoke(root, options);
             return options with { Model = options.Model with { From = options.Model.From?.In(blobs.Find) } };

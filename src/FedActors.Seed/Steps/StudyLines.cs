@@ -48,7 +48,8 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                 break;
             case RunEvent.RoundFailed failed:
                 // Debug level only: the next message names the missing or refusing site.
-                run.Log.Event(LogLevel.Debug, "round-failed", $"round {failed.Round}, attempt {failed.Attempt} has failed: {failed.Reason}",
+                run.Log.Event(LogLevel.Debug, "round-failed", $"round {failed.Round}, attempt {failed.Attempt} failed: "
+                    + $"{failed.Reason}",
                     ("round", failed.Round.Value), ("attempt", failed.Attempt), ("reason", failed.Reason));
                 break;
             default:

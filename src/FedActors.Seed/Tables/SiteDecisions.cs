@@ -95,7 +95,7 @@ internal sealed class SiteDecisions(TimeProvider time)
         public string Sentence => Decision switch
         {
             Acceptance.Waiting => $"{Site} has not approved the run yet",
-            Acceptance.Declined => $"{Site} declines the run: {Reason}",
+            Acceptance.Declined => $"{Site} has declined the run: {Reason}",
             _ => $"{Site} is preparing for the run",
         };
     }

@@ -62,7 +62,8 @@ internal static class AvailabilityTrace
 
         if (!double.TryParse(fields[0], NumberStyles.Float, NumberFormatInfo.InvariantInfo, out double seconds) || !(seconds >= 0 && seconds <= 1e10))
         {
-            throw new MalformedInputException(path, $"line {number}, column seconds: '{fields[0]}'; a number of seconds from 0 to 1e10 is needed.");
+            throw new MalformedInputException(path, $"line {number}, column seconds: '{fields[0]}'; expected a number of "
+                + "seconds from 0 to 1e10.");
         }
 
         if (!int.TryParse(fields[1], NumberStyles.None, NumberFormatInfo.InvariantInfo, out int centre) || centre >= centres)
@@ -73,7 +74,7 @@ internal static class AvailabilityTrace
 
         return fields[2] is "up" or "down"
             ? new AvailabilityChange(TimeSpan.FromSeconds(seconds), centre, fields[2] == "up")
-            : throw new MalformedInputException(path, $"line {number}, column state: '{fields[2]}'; write up or down.");
+            : throw new MalformedInputException(path, $"line {number}, column state: '{fields[2]}'; expected up or down.");
     }
 }
 

@@ -237,7 +237,8 @@ internal static class ScenarioSettings
             + "column.")
         .Then((section, o) => o.Rows.Values.Count > 0 == o.Columns.Values.Count > 0
             ? o
-            : throw section.Error(o.Rows.Values.Count == 0 ? "rows" : "columns", "a table has rows and columns; found only one of them."));
+            : throw section.Error(o.Rows.Values.Count == 0 ? "rows" : "columns", "a table needs both rows and columns; found "
+                + "only one of them."));
 
     /// <summary>The top-level sections of a scenario file, other than the run's own settings.</summary>
     public static SettingSection<ClusterOptions> Section { get; } = new SettingSection<ClusterOptions>()

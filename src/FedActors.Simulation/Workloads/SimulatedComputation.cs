@@ -24,7 +24,7 @@ internal sealed record SimulatedComputation(
             Centres = Sites,
             ExamplesOf = _ => 1,
             ExpectedExamplesOf = RowsOf,
-            TrainerOf = _ => throw new InvariantBrokenException("A computation trains nothing."),
+            TrainerOf = _ => throw new InvariantBrokenException("A computation does not train a model."),
             InitialModel = QueryBlob.Pack([]),
             Strategy = new FedAvg(),
             Configuration = Configuration,

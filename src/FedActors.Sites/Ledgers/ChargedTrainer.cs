@@ -42,7 +42,7 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
         int steps = task.Local.GradientOnly ? 1 : task.Local.StepsOn(Examples);
         if (ledger.Charge(ExampleUse.Of(task.Local, Examples), _accountant, budget) is { } refusal)
         {
-            report($"{task.Client} does not train in round {task.Round}: {refusal}; {Standing(privacy)}");
+            report($"{task.Client} will not train in round {task.Round}: {refusal}; {Standing(privacy)}");
             return Refused(task, refusal);
         }
 

@@ -39,7 +39,7 @@ internal sealed record RequestStatus(SiteRequest Request, string Digest, bool Is
 
     /// <summary>Returns a sentence that lists the <see cref="Changes"/>, or null if there is no earlier request.</summary>
     public string? ChangeNotice() => Earlier is null ? null
-        : $"An earlier request of this run, {Earlier.ShortDigest}, was {Earlier.State}. Changed since then: "
+        : $"An earlier request for this run, {Earlier.ShortDigest}, was {Earlier.State}. Changed since then: "
             + (Changes() is { Count: > 0 } changes ? string.Join(", ", changes.Select(change => change.Heading))
                 : "only technical details that this summary does not show") + ".";
 }

@@ -59,7 +59,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         catch (UnauthorizedAccessException)
         {
             throw new MalformedInputException(
-                state, "this user may not read the node's state directory. Run the command as the node's user.");
+                state, "this user does not have permission to read the node's state directory. Run the command as the node's "
+                    + "user.");
         }
     }
 

@@ -40,7 +40,7 @@ internal sealed class FileCentreMemory : ICentreMemory
                 }
                 catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
                 {
-                    _report($"this site's saved state of round {round} is ignored: {error.Message}");
+                    _report($"ignoring this site's saved state for round {round}: {error.Message}");
                 }
             }
 

@@ -44,7 +44,7 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
             }
             catch (Exception error) when (error is MalformedInputException or JsonException or FormatException or ArgumentException or OverflowException or IOException or UnauthorizedAccessException)
             {
-                _report($"The finished update in {_values} is discarded and will be trained again: {error.Message}");
+                _report($"The finished update in {_values} was discarded and will be recomputed: {error.Message}");
                 Drop();
                 return null;
             }

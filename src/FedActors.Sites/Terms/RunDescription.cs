@@ -82,7 +82,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
 
         if (Study is not null)
         {
-            return task.Query is null ? "it asks for training in a run of analyses"
+            return task.Query is null ? "it asks for training in an analysis run"
                 : terms.UploadsMin < Protection.UploadsMin ? $"its sum may cover as few as {terms.UploadsMin} sites" : null;
         }
 
@@ -113,7 +113,7 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
     {
         LocalTraining local = task.Local;
         return task.Key.Round.Value > Rounds ? $"it is for round {task.Key.Round}, but the run has only {Rounds} rounds"
-            : IsEvaluation && !EvaluationOnly.IsAskedBy(local) ? "it asks for training in a run that only evaluates"
+            : IsEvaluation && !EvaluationOnly.IsAskedBy(local) ? "it asks for training in an evaluation-only run"
             : local.Strategy is { } strategy && strategy.Name != Strategy ? $"it uses the strategy {strategy.Name}"
             : local.GradientOnly != SendsGradients ? $"it asks for {(local.GradientOnly ? "a gradient" : "local training")}"
             : local.Epochs > Epochs || local.BatchSize != BatchSize ? $"it asks for {local.Epochs} epochs in batches of {local.BatchSize}"

@@ -118,10 +118,10 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
             (RoundNumber Round, ClientId Client) work = (update.TrainedFor, update.Client);
             notes.Require(
                 found.Add(work) && (work.Round == record.Round || !_counted.Any(counted => counted.Contains(work))), runId, record.Round,
-                $"the update of {update.Client} for round {work.Round} counts twice.");
+                $"the update from {update.Client} for round {work.Round} is counted twice.");
             notes.Require(
                 !isOwn || ((uint)update.Key.Slot < (uint)record.Cohort.Count && record.Cohort[update.Key.Slot] == update.Client), runId, record.Round,
-                $"the update of {update.Client} counts in slot {update.Key.Slot}, which was not assigned to it.");
+                $"the update from {update.Client} is counted in slot {update.Key.Slot}, which was not assigned to that site.");
         }
 
         _counted.Enqueue(found);

@@ -74,7 +74,8 @@ internal sealed class BlobModels : IModelStore
         return found == digest
             ? model
             : throw new MalformedInputException(
-                path, $"the model in the file has the digest {found.Short}, not {digest.Short}. The file was changed or damaged; restore it.");
+                path, $"the digest of the model in the file is {found.Short}, not {digest.Short}. The file was changed or "
+                    + "damaged; restore it.");
     }
 
     /// <summary>

@@ -146,8 +146,8 @@ internal sealed class FileBlobs : IBlobStore
 
                 if (file.Digest() is var found && found != digest)
                 {
-                    throw new MalformedInputException($"blob {digest.Short}", "the written content has the digest "
-                        + $"{found.Short} and {file.Length} bytes, which is not the expected blob; nothing was stored.");
+                    throw new MalformedInputException($"blob {digest.Short}", $"the written content ({file.Length} bytes, "
+                        + $"digest {found.Short}) is not the expected blob; nothing was stored.");
                 }
 
                 if (file.Small is { } bytes)

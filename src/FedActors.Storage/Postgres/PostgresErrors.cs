@@ -30,13 +30,13 @@ internal static class PostgresErrors
             store, doing, $"The database is unreachable ({Plain(socket.Message)}). Check that it is running and that the "
                 + "address is correct; the operation will be retried.", error),
         { InnerException: AuthenticationException } => new StoreException(
-            store, doing, $"The database's certificate is not accepted ({Plain(error.InnerException.Message)}). Set "
-                + "PGSSLROOTCERT to its root certificate and connect by a host name that the certificate lists. Alternatively, "
+            store, doing, $"The database's certificate was rejected ({Plain(error.InnerException.Message)}). Set PGSSLROOTCERT "
+                + "to its root certificate and connect by a host name that the certificate lists. Alternatively, "
                 + "sslmode=require in the address encrypts without verifying the server. The operation will be "
                 + "retried.", error),
         { InnerException: null } when error.Message.Contains(NoTls, StringComparison.Ordinal) => new StoreException(
-            store, doing, "The database offers no encryption. Set ssl = on in its postgresql.conf or, on a trusted network, "
-                + "add sslmode=disable to the address. The operation will be retried.", error),
+            store, doing, "The database does not accept encrypted connections. Set ssl = on in its postgresql.conf or, on a "
+                + "trusted network, add sslmode=disable to the address. The operation will be retried.", error),
         { InnerException: null } when error.Message.Contains(NoPassword, StringComparison.Ordinal) => new MalformedInputException(
             store, "The database requires a password, but none was given. Set PGPASSWORD for this process."),
         _ => Lost(error, store, doing),

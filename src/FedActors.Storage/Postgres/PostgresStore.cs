@@ -65,7 +65,7 @@ internal sealed class PostgresStore : FederationStore
         bool hasTables = hasSchema && HasTable(session, schema, "store");
         if (!hasTables && _options.ReadOnly)
         {
-            throw new MalformedInputException(Name, $"the schema {schema} holds no store. Name another schema.");
+            throw new MalformedInputException(Name, $"the schema {schema} does not contain a store. Specify another schema.");
         }
 
         if (!hasTables)

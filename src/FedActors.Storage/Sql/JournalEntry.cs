@@ -23,7 +23,7 @@ internal sealed record JournalEntry(
         if (found != Hash)
         {
             throw new MalformedInputException(
-                place, $"the record has the hash {found.Short}; {Hash.Short} was committed. It was changed or damaged "
+                place, $"the record's hash is {found.Short}; {Hash.Short} was committed. The record was changed or damaged "
                     + "afterwards: restore the store from a backup. `fedactors verify` lists all problems.");
         }
 

@@ -73,7 +73,7 @@ internal sealed class SqlJournal(ISqlDatabase database, StoreMemory memory, Seed
     }
 
     public static IReadOnlyList<string> Runs(ISqlDatabase database) =>
-        database.Do("listing the runs of the journal", session => session.Rows(row => row.GetString(0), EachRun));
+        database.Do("listing the runs in the journal", session => session.Rows(row => row.GetString(0), EachRun));
 
     private static JournalEntry Entry(DbDataReader row) => new(
         row.GetString(0),

@@ -7,7 +7,7 @@ namespace FedActors.Storage.Sqlite;
 internal static class SqliteErrors
 {
     /// <summary>The message for a full disk.</summary>
-    public const string NoRoom = "The disk is full, or this user's quota is used up; nothing was changed. Free space, and the "
+    public const string NoRoom = "The disk is full, or this user's quota is exceeded; nothing was changed. Free space, and the "
         + "operation will resume automatically.";
 
     /// <summary>

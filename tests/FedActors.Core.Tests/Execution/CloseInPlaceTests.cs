@@ -72,7 +72,7 @@ public sealed class CloseInPlaceTests
         bench.Kit.Advance(TimeSpan.FromSeconds(4));
         Round(bench, 1, 2);
         string message = Assert.IsType<MalformedInputException>(bench.Cause).Message;
-        Assert.Contains($"the model {ModelFile.Digest(RoundExecutorBench.Initial).Short} of round 1 is not in the store", message, StringComparison.Ordinal);
+        Assert.Contains($"the model {ModelFile.Digest(RoundExecutorBench.Initial).Short} of round 1 is no longer in the store", message, StringComparison.Ordinal);
         Assert.Equal((0, true), (bench.Records.Count, bench.Kit.HasEnded));
     }
 

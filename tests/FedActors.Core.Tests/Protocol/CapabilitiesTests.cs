@@ -39,9 +39,9 @@ public sealed class CapabilitiesTests
         var demand = new TaskDemand("managed", Parameters: 1 << 20);
         RunDriver run = new RunDriver(Samples.Options with { Demand = demand, CohortSize = 4 }).Start();
         run.Says(1, new AggregatorMessage.Hello(100, null, Good with { Trainers = ["synthetic"] }));
-        Assert.Contains("trainer of the kind managed; the node has synthetic", Unfit(run));
+        Assert.Contains("trainer of kind managed; the node has synthetic", Unfit(run));
         run.Says(2, new AggregatorMessage.Hello(100, null, Good with { MemoryBytes = demand.MemoryBytesMin - 1 }));
-        Assert.Contains("16777216 bytes of memory or more; the node has 16777215", Unfit(run));
+        Assert.Contains("at least 16777216 bytes of memory; the node has 16777215", Unfit(run));
         Assert.Null(run.Machine.Round);
         run.Hello(3).Completes();
         Assert.Equal([3], run.Cohort);

@@ -60,7 +60,7 @@ public sealed class QueryClientTests : IDisposable
     [InlineData("twice", "the key in slot 3 is not valid: site client-2 already has another slot")]
     [InlineData("swapped", "the key in slot 3 is not valid: its site has not signed it")]
     [InlineData("other run", "the key in slot 3 is not valid: its site has not signed it")]
-    [InlineData("own key replayed", "the list of keys lacks this site's key")]
+    [InlineData("own key replayed", "this site's key is missing from the list of keys")]
     public void Site_sends_nothing_under_a_list_that_was_tampered_with(string change, string reason)
     {
         Site[] sites = Offer("run", 0, 1, 2, 3);

@@ -120,10 +120,10 @@ public sealed class StrategyTests
         Assert.Equal(new StrategyTerms("fednova", [new StrategySetting("mu", 0.25)]), terms);
         // The strategy rejects momentum only if mu is set.
         Assert.All([made, StrategyCatalogue.BuiltIn.Create(terms)], strategy => Assert.NotNull(strategy.Flaw(Tenth with { Momentum = 0.9 })));
-        Assert.Contains("no strategy", Refusal(new StrategyTerms("fedzero", [])));
+        Assert.Contains("Unknown strategy", Refusal(new StrategyTerms("fedzero", [])));
         Assert.Contains("lacks the setting mu", Refusal(new StrategyTerms("fednova", [])));
         Assert.Contains("mu = -1; expected ", Refusal(new StrategyTerms("fednova", [new StrategySetting("mu", -1)])));
-        Assert.Contains("does not know", Refusal(new StrategyTerms("fednova", [new StrategySetting("mu", 0), new StrategySetting("nu", 0)])));
+        Assert.Contains("does not recognise", Refusal(new StrategyTerms("fednova", [new StrategySetting("mu", 0), new StrategySetting("nu", 0)])));
     }
 
     [Fact]

@@ -148,7 +148,7 @@ public sealed class SiteRecordTests : IDisposable
         var task = new ClientMessage.TrainTask(
             new TaskKey(new RoundNumber(1), 1, 0), default, 1, new LocalTraining(), TimeSpan.Zero,
             Terms: new RunTerms("study", 3, 2, null, ReceiptDemand.Off));
-        Assert.Equal("it asks for training in a run that only evaluates", request.Description.Violation(task));
+        Assert.Equal("it asks for training in an evaluation-only run", request.Description.Violation(task));
         Assert.Null(request.Description.Violation(task with { Local = new() { Strategy = Core.Strategies.EvaluationOnly.Terms } }));
     }
 

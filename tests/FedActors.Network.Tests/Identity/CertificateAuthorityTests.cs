@@ -35,9 +35,9 @@ public sealed class CertificateAuthorityTests : IDisposable
         Assert.Equal(1, Issue("hospital-a", number: 1).Number);
         Assert.Equal(0, Issue("hospital-b").Number);
         Assert.Equal(2, Issue("hospital-c").Number);
-        Refused(() => Issue("hospital-d", number: 1), "the number of 'hospital-a'", "Omit --number");
+        Refused(() => Issue("hospital-d", number: 1), "assigned to 'hospital-a'", "Omit --number");
         Authority.Revoke("hospital-a", "gone");
-        Refused(() => Issue("hospital-d", number: 1), "the number of 'hospital-a'");
+        Refused(() => Issue("hospital-d", number: 1), "assigned to 'hospital-a'");
         Assert.Equal(3, Issue("hospital-d").Number);
     }
 
@@ -148,7 +148,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     {
         Issue("hospital-a");
         Refused(() => _federation.Seed("hospital-a"), "the name of a node");
-        Refused(() => Issue("hospital-a"), "has a certificate until", "provision renew");
+        Refused(() => Issue("hospital-a"), "has a certificate that is valid until", "provision renew");
         _clock.Now += TimeSpan.FromDays(31);
         Assert.Equal(0, Issue("hospital-a").Number);
     }
@@ -156,11 +156,11 @@ public sealed class CertificateAuthorityTests : IDisposable
     [Fact]
     public void Revoking_says_what_cannot_be_revoked()
     {
-        Refused(() => Authority.Revoke("hospital-a", "x"), "no certificate has the name 'hospital-a'", "nothing has been issued");
+        Refused(() => Authority.Revoke("hospital-a", "x"), "no certificate has been issued to 'hospital-a'", "nothing has been issued");
         IssuedCertificate entry = Issue("hospital-a");
         Refused(() => Authority.Revoke("hospital-b", "x"), "issued so far: hospital-a");
         Assert.Equal(entry.Serial, Assert.Single(Authority.Revoke(entry.Serial.ToLowerInvariant(), "laptop stolen")).Serial);
-        Refused(() => Authority.Revoke("hospital-a", "again"), "revoked already", "laptop stolen");
+        Refused(() => Authority.Revoke("hospital-a", "again"), "already revoked", "laptop stolen");
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     }
 
     [Fact]
-    public void Unknown_names_are_not_renewed() => Refused(() => Authority.Renew(new RenewOrder { Name = "hospital-a" }), "no certificate has the name");
+    public void Unknown_names_are_not_renewed() => Refused(() => Authority.Renew(new RenewOrder { Name = "hospital-a" }), "no certificate has been issued to");
 
     [Fact]
     public void Roll_overs_follow_one_another()
@@ -229,7 +229,7 @@ public sealed class CertificateAuthorityTests : IDisposable
     [Fact]
     public void Damage_is_told_in_words()
     {
-        Broken(() => CertificateAuthority.Open(In("nowhere")), "no certificate authority is here", "provision init");
+        Broken(() => CertificateAuthority.Open(In("nowhere")), "contains no certificate authority", "provision init");
         string key = File.ReadAllText(In("ca/ca.key")), index = File.ReadAllText(In("ca/index.json"));
         File.WriteAllText(In("ca/ca.key"), "nonsense");
         Broken(() => Issue("hospital-a"), "not a private key");

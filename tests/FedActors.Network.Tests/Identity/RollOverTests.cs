@@ -96,7 +96,7 @@ public sealed class RollOverTests : IDisposable
         _clock.NextLook();
         AssertTrustEachOther();
         Assert.Equal(2, _node.Anchors.Roots.Count);
-        Assert.Contains("cut off", _node.Problem, StringComparison.Ordinal);
+        Assert.Contains("truncated", _node.Problem, StringComparison.Ordinal);
     }
 
     [Fact]

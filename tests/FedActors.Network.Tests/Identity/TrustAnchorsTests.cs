@@ -73,7 +73,7 @@ public sealed class TrustAnchorsTests : IDisposable
     public void A_certificate_that_signs_itself_is_not_trusted() => AssertUntrusted(new ForgedCertificate().SelfSigned(), "no root");
 
     [Fact]
-    public void The_root_is_no_member() => AssertUntrusted(_anchors.Roots[0], "authority's certificate");
+    public void The_root_is_no_member() => AssertUntrusted(_anchors.Roots[0], "is a CA certificate");
 
     [Fact]
     public void A_copy_of_the_roots_name_with_another_key_signs_nothing()
@@ -88,7 +88,7 @@ public sealed class TrustAnchorsTests : IDisposable
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using X509Certificate2 link = new ForgedCertificate { CommonName = "link", Uris = [], Purposes = [], IsAuthority = true, Key = key }.SignedBy(_federation.Authority);
         AssertUntrusted(new ForgedCertificate().Signed(link.SubjectName, X509SignatureGenerator.CreateForECDsa(key)), "no root");
-        AssertUntrusted(link, "authority's certificate");
+        AssertUntrusted(link, "is a CA certificate");
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class CompressedUpdateTests
         Problem problem = await Refused(seed, default, Encode(compression, new float[length]).File);
 
         Assert.Equal((422, Reasons.BadTensors), (problem.Status, problem.Reason));
-        Assert.StartsWith("The update's file of", problem.Detail, StringComparison.Ordinal);
+        Assert.StartsWith("Invalid update file (", problem.Detail, StringComparison.Ordinal);
         Assert.Contains("a compressed update of this run has a tensor 'codes' U8 [384]", problem.Detail, StringComparison.Ordinal);
     }
 

@@ -15,7 +15,7 @@ public sealed class SecureFrameTests
 {
     [Theory]
     [InlineData("advertise-keys", "shareKey", 64, "shareKey")]
-    [InlineData("advertise-keys", "maskKey", 65, "curve P-256")]
+    [InlineData("advertise-keys", "maskKey", 65, "P-256 curve")]
     [InlineData("advertise-keys", "signature", 97, "signature")]
     [InlineData("advertise-keys", "certificate", 2049, "certificate")]
     [InlineData("sealed-shares", "sealed", 79, "sealed")]
@@ -23,7 +23,7 @@ public sealed class SecureFrameTests
     [InlineData("survivor-signature", "signature", 0, "signature")]
     [InlineData("revealed-shares", "share", 31, "share")]
     [InlineData("share-secrets", "shareKey", 66, "shareKey")]
-    [InlineData("share-secrets", "maskKey", 65, "curve P-256")]
+    [InlineData("share-secrets", "maskKey", 65, "P-256 curve")]
     [InlineData("mask-update", "sealed", 1, "sealed")]
     [InlineData("reveal-shares", "signature", 200, "signature")]
     public void Bytes_of_a_wrong_length_and_keys_off_the_curve_are_refused_by_name(string kind, string field, int length, string named) =>

@@ -75,7 +75,7 @@ public sealed class SeveralRunsTests : IDisposable
         Lead("b");
         Problem refused = Start("c")!;
         Assert.Equal((409, Reasons.TooManyRuns), (refused.Status, refused.Reason));
-        Assert.Contains("of 3 active runs (seed-node.limits.runs-max) is reached by trial, a, b", refused.Detail, StringComparison.Ordinal);
+        Assert.Contains("of 3 active runs (seed-node.limits.runs-max) has been reached (trial, a, b)", refused.Detail, StringComparison.Ordinal);
         Assert.DoesNotContain(_view.Runs(), run => run.RunId == "c");
 
         _state.Queue.End(Done);

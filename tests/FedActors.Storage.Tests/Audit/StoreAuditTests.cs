@@ -171,10 +171,10 @@ public sealed class StoreAuditTests : IDisposable
 
         Assert.Equal(
             [
-                "damage: run run: round 2: the update of client-1 for round 2 counts twice.",
-                "damage: run run: round 2: the update of client-1 for round 2 counts twice.",
-                "damage: run run: round 2: the update of client-1 counts in slot 1, which was not assigned to it.",
-                "damage: run run: round 3: the update of client-1 for round 2 counts twice.",
+                "damage: run run: round 2: the update from client-1 for round 2 is counted twice.",
+                "damage: run run: round 2: the update from client-1 for round 2 is counted twice.",
+                "damage: run run: round 2: the update from client-1 is counted in slot 1, which was not assigned to that site.",
+                "damage: run run: round 3: the update from client-1 for round 2 is counted twice.",
             ],
             Check().Findings.Select(finding => finding.ToString()));
     }

@@ -172,7 +172,7 @@ public sealed class PostgresErrorsTests : IDisposable
 
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => _ground.Second.OpenJournal(SomeSeeds.B).Last(Records.Run));
 
-        Assert.StartsWith(string.Create(CultureInfo.InvariantCulture, $"{Own()}: run run: round 1: the record has the hash "), error.Message);
+        Assert.StartsWith(string.Create(CultureInfo.InvariantCulture, $"{Own()}: run run: round 1: the record's hash is "), error.Message);
     }
 
     [Fact]
@@ -192,7 +192,7 @@ public sealed class PostgresErrorsTests : IDisposable
     {
         StoreException error = Assert.Throws<StoreException>(() => StoreFactory.Open(Own() with { TlsMode = "verify-full" }));
 
-        Assert.Contains("The database offers no encryption. Set ssl = on in its postgresql.conf", error.Message);
+        Assert.Contains("The database does not accept encrypted connections. Set ssl = on in its postgresql.conf", error.Message);
     }
 
     [Fact]
@@ -201,7 +201,7 @@ public sealed class PostgresErrorsTests : IDisposable
         var refused = new NpgsqlException("Exception while performing SSL handshake", new System.Security.Authentication.AuthenticationException("The remote certificate was rejected."));
 
         Assert.Contains(
-            "The database's certificate is not accepted (The remote certificate was rejected). Set PGSSLROOTCERT to its root certificate",
+            "The database's certificate was rejected (The remote certificate was rejected). Set PGSSLROOTCERT to its root certificate",
             PostgresErrors.Of(refused, "postgres://db", "opening the store").Message);
     }
 

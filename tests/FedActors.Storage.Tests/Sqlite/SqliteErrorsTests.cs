@@ -17,7 +17,7 @@ public sealed class SqliteErrorsTests
     {
         Exception error = Of(WriteFailed, Quota);
 
-        Assert.Contains("appending failed. The disk is full, or this user's quota is used up; nothing was changed.", Assert.IsType<StoreException>(error).Message);
+        Assert.Contains("appending failed. The disk is full, or this user's quota is exceeded; nothing was changed.", Assert.IsType<StoreException>(error).Message);
         Assert.Null(_health.Fault);
     }
 
