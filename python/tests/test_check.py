@@ -77,7 +77,7 @@ class CheckTests(InFolder):
 
     def test_a_script_that_fails_or_learns_nothing_or_too_much_is_a_problem(self) -> None:
         for step, words in (
-            ("pass", "changed no tensor"),
+            ("pass", "did not change any tensor"),
             ("1 / 0", "ZeroDivisionError"),
             ("model['w'][1] = 5000", "w changes by"),
         ):

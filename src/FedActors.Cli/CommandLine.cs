@@ -127,6 +127,7 @@ internal static class CommandLine
 /// <summary><c>fedactors version</c>: prints the details that a bug report should include.</summary>
 internal static class VersionCommand
 {
-    public static Command Build() => new DocumentedCommand("version", "Print the version, the runtime and the machine.", "fedactors version").Does(_ =>
+    public static Command Build() => new DocumentedCommand("version", "Print version, runtime and machine "
+        + "information.", "fedactors version").Does(_ =>
         Console.Out.WriteLine($"{HostSoftware.Name} ({RuntimeInformation.FrameworkDescription}, {RuntimeInformation.RuntimeIdentifier}, {Environment.ProcessorCount} cores)"));
 }

@@ -11,13 +11,13 @@ internal static class AkkaSettings
     private static readonly (string[] Settings, string Reason)[] Refused =
     [
         (["actor.serializers", "actor.serialization-bindings", "actor.serialization-identifiers"],
-            "a serializer decides which objects another cluster member can create in this process. Register your own messages "
-            + "in the program instead, with akka.WithMessages (docs/CLUSTER.md)."),
+            "a serializer determines which objects another cluster member can create in this process. Register your own "
+            + "messages in the program instead, with akka.WithMessages (docs/CLUSTER.md)."),
         (["actor.provider", "remote.enabled-transports", "remote.fed", "remote.dot-netty"],
-            "cluster members communicate only over the connection between a node and its seed node. Remove it."),
-        (["cluster.roles"], "a member's role comes from its certificate. Remove it."),
+            "cluster members communicate only over the connection between a node and its seed node. Remove this setting."),
+        (["cluster.roles"], "a member's role comes from its certificate. Remove this setting."),
         (["cluster.seed-nodes", "cluster.downing-provider-class", "cluster.split-brain-resolver", "cluster.run-coordinated-shutdown-when-down", "cluster.failure-detector.implementation-class"],
-            "the seed nodes decide cluster membership, using the lease in their store. Remove it."),
+            "the seed nodes manage cluster membership, using the lease in their store. Remove this setting."),
     ];
 
     public static SettingEntry Entry { get; } = new(

@@ -41,8 +41,8 @@ internal static class DataSetSettings
             + "leaves this site unmasked. A row filter is refused if it differs from an earlier one by fewer rows. The "
             + "threshold also applies without a policy; 1 disables it. See docs/SITES.md.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
-            "manual: each run waits until a person at this site approves it with fedactors site approve. automatic: only the "
-            + "other rules decide.")
+            "manual: each run waits until someone at this site approves it with fedactors site approve. automatic: runs are "
+            + "accepted if they satisfy the other rules.")
         .Set("permissions", PermissionList, o => PermissionNames.Of(o.Permissions),
             (o, v) => o with { Permissions = PermissionNames.Parse(v) },
             "Allows analyses to compute results in which disclosure thresholds and secure aggregation do not protect "
@@ -53,7 +53,7 @@ internal static class DataSetSettings
 
     public static SettingSection<DataSetRules> Rules { get; } = new SettingSection<DataSetRules>()
         .Section("example-privacy", ExamplePrivacy, o => o, (_, v) => v,
-            "The privacy ledger of this node's examples, stored in node.state/example-ledger.json. It is updated before each "
+            "The privacy ledger for this node's examples, stored in node.state/example-ledger.json. It is updated before each "
             + "task that uses training.example-privacy, in any run. Keep the file for as long as you keep the data.")
         .Then((section, o) => HasAllowList(section) ? o with { Policy = o.Policy ?? new SitePolicy() } : o)
         .Section("policy", Policy, o => o, (_, v) => v,

@@ -112,7 +112,7 @@ internal static class NodeSettings
 
     public static SettingSection<NodeOptions> Section { get; } = new SettingSection<NodeOptions>()
         .Set("kit", HostSettings.Place, o => o.Kit,
-            "The directory with this node's certificate and key and the federation's root certificates, as written by "
+            "The directory that contains this node's certificate and key and the federation's root certificates, as written by "
             + "fedactors provision.")
         .Set("seeds", HostSettings.Addresses, o => o.Seeds,
             "The https addresses of one or more seed nodes; required. The node discovers the other seed nodes from the first "

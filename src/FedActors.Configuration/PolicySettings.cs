@@ -13,8 +13,8 @@ internal static class PolicySettings
 
     // A list of models, each identified by its digest or its number of parameters.
     private static readonly SettingType<IReadOnlyList<string>> ModelList = Texts.Unless(names => names.FirstOrDefault(name => !IsDigest(name) && DimensionOf(name) is null) is { } wrong
-        ? $"found \"{wrong}\"; expected SHA-256 digests of {DigestLength} hexadecimal digits, or numbers of parameters, for "
-            + "example models = [199210]."
+        ? $"found \"{wrong}\"; expected SHA-256 digests of {DigestLength} hexadecimal digits, or parameter counts, for example "
+            + "models = [199210]."
         : null);
 
     private static readonly SettingType<IReadOnlyList<string>> MetricList = Texts.Unless(names => names.FirstOrDefault(name => !Metrics.Select(Kebab).Contains(name)) is { } wrong
@@ -37,7 +37,7 @@ internal static class PolicySettings
             + "with no credit for sampling. With this limit, rounds without client-level privacy are refused; any that ran "
             + "before the limit was set are not counted. Rule: total-epsilon-max.")
         .Set("total-delta", Number(above: 0, below: 1), o => o.TotalDelta,
-            "The delta of total-epsilon-max: the probability that the guarantee fails.")
+            "The delta for total-epsilon-max: the probability that the guarantee fails.")
         .Set("clip-max", Bound, o => o.ClipMax, "The largest clipping norm that a run may use; null allows any. Rule: clip-max.")
         .Set("noise-min", Bound, o => o.NoiseMin,
             "The smallest noise multiplier that a run may use; null allows any. Rule: noise-min.");
@@ -76,9 +76,9 @@ internal static class PolicySettings
             + "runs.")
         .Set("models", ModelList, o => [.. o.Models.Select(each => $"{each}"), .. o.Dimensions.Select(each => $"{each}")],
             (o, v) => o with { Models = [.. v.Where(IsDigest).Select(Sha256Digest.Parse)], Dimensions = [.. v.Select(DimensionOf).OfType<int>()] },
-            "The allowed models, by SHA-256 digest or by number of parameters. With digests, the node joins a run only if the "
-            + "run's current model is listed, and then accepts the models of later rounds. An empty list allows any model. "
-            + "Rule: models.")
+            "The allowed models, by SHA-256 digest or by parameter count. With digests, the node joins a run only if the run's "
+            + "current model is listed, and then accepts the models from later rounds. An empty list allows any model. Rule: "
+            + "models.")
         .Set("settings", Texts, o => o.ScriptSettings, (o, v) => o with { ScriptSettings = v },
             "The model.settings that a run may pass to this site's script. A name, such as loss.gamma, allows numbers, true "
             + "and false. A text value must be listed as name=value, such as \"optimizer=adam\". * matches any characters. "

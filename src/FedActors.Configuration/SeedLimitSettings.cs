@@ -8,7 +8,7 @@ internal static class SeedLimitSettings
         .Set("connections", Whole(4, 1_000_000), o => o.ConnectionsMax,
             "The maximum number of connections; a node uses up to two. Further connections are not accepted until one closes.")
         .Set("sessions", Whole(1, 1_000_000), o => o.SessionsMax,
-            "The maximum number of connected nodes. Further nodes are refused as overloaded, with a retry time.")
+            "The maximum number of connected nodes. Further nodes are refused with an overload error and a retry delay.")
         .Set("members", Whole(0, 1000), o => o.MembersMax,
             "The maximum number of nodes that join the Akka.NET cluster. Further nodes take part in rounds as non-member nodes "
             + "(guests). 0 admits no node as a member.")
@@ -42,18 +42,18 @@ internal static class SeedLimitSettings
         .Set("connection-window", SmallSize(65535, int.MaxValue), o => o.ConnectionWindowBytes,
             "The HTTP/2 flow-control window of one connection. It must be at least stream-window.")
         .Set("requests-per-second", Whole(1, 1_000_000), o => (int)o.RequestsPerSecond, (o, v) => o with { RequestsPerSecond = v },
-            "The maximum sustained request rate per certificate. Excess requests are refused with a retry time.")
+            "The maximum sustained request rate per certificate. Excess requests are refused with a retry delay.")
         .Set("requests-burst", Whole(1, 2_000_000).OrNull(2), o => o.RequestsBurst,
             "The maximum burst of requests per certificate. null uses twice requests-per-second.")
         .Set("requests-at-once", Whole(1, 1000), o => o.RequestsPerIdentityMax,
             "The maximum number of concurrent requests per certificate, excluding sessions. Excess requests are refused with a "
-            + "retry time.")
+            + "retry delay.")
         .Set("sessions-at-once", Whole(2, 1000), o => o.SessionsPerIdentityMax,
             "The maximum number of concurrent sessions per certificate, including sessions that have not identified themselves "
             + "yet. It must be at least 2: a node needs one, and briefly a second when it reconnects.")
         .Set("upload-per-second", Size(1, 1L << 46), o => o.UploadBytesPerSecond,
             "The maximum sustained upload rate per certificate, in bytes per second. Excess uploads are refused with a retry "
-            + "time.")
+            + "delay.")
         .Set("upload-burst", Size(1, 1L << 46), o => o.UploadBytesBurst, "The maximum burst of uploaded bytes per certificate.")
         .Set("uploads", Whole(1, 1000), o => o.UploadsPerIdentityMax,
             "The maximum number of concurrent uploads per certificate.")
@@ -68,12 +68,12 @@ internal static class SeedLimitSettings
             "The maximum disk space for updates that are waiting to be aggregated. When it is full, nodes are asked to retry "
             + "later.")
         .Set("updates-per-node", Whole(1, 100), o => o.UpdatesPerClientMax,
-            "The maximum number of waiting updates per node. The oldest is discarded first.")
+            "The maximum number of pending updates per node. The oldest is discarded first.")
         .Set("memory-update", SmallSize(0, 16 << 20), o => o.MemoryUpdateBytesMax,
-            "Updates up to this size wait in memory, which is much faster than on disk. If the seed node fails, the node sends "
-            + "such an update again. Answers to the queries of analyses and trees wait in memory up to at least 1 MiB.")
+            "Updates up to this size are buffered in memory, which is much faster than on disk. If the seed node fails, the "
+            + "node resends such an update. For answers to analysis and tree queries, the limit is at least 1 MiB.")
         .Set("memory-updates", Size(0, 1L << 39), o => o.MemoryUpdatesBytesMax,
-            "The maximum memory for all waiting updates. Further updates are written to disk.")
+            "The maximum memory for all pending updates. Further updates are written to disk.")
         .Set("enclosed", SmallSize(0, ServerLimits.EnclosedBytesTop), o => o.EnclosedBytesMax,
             "Models and updates up to this size are embedded in control messages, which saves one request each. 0 disables "
             + "this; the maximum is 16 KiB.")

@@ -131,14 +131,14 @@ internal static class SeedSettings
 
     public static SettingSection<SeedOptions> Section { get; } = new SettingSection<SeedOptions>()
         .Set("kit", HostSettings.Place, o => o.Kit,
-            "The directory with this seed node's certificate and key, the federation's root certificates and its revocation "
-            + "list, as written by fedactors provision.")
+            "The directory that contains this seed node's certificate and key, the federation's root certificates and its "
+            + "revocation list, as written by fedactors provision.")
         .Set("listen", HostSettings.Endpoint, o => o.Listen,
             "The address and port to listen on. 0.0.0.0 means all IPv4 addresses of the machine, \"[::]:7443\" also includes "
             + "IPv6, and 127.0.0.1 accepts only local connections. Port 0 selects a free port.")
         .Set("advertise", HostSettings.AddressOrNull, o => o.Advertise,
             "The https address at which nodes and other seed nodes reach this one. null uses the certificate's first host name "
-            + "and the port of listen.")
+            + "and the listen port.")
         .Set("store", Store, o => o.Store,
             "The store for rounds, the lease, members and models. sqlite:DIRECTORY supports one seed node. "
             + "postgres://USER@HOST:PORT/DATABASE supports several, with failover. Put the password in "
@@ -159,8 +159,8 @@ internal static class SeedSettings
             + "Models, the random seed and the training settings come from the parent run. null means an independent "
             + "federation.")
         .Set("upstream-kit", HostSettings.Place, o => o.UpstreamKit,
-            "The directory with the region's kit for the parent federation, which the parent's operator issues as a node kit. "
-            + "All seed nodes of the region use the same kit.")
+            "The directory that contains the region's kit for the parent federation, which the parent's operator issues as a "
+            + "node kit. All seed nodes in the region use the same kit.")
             .In(Regions)
         .Set("ask-all-centres", Flag, o => o.AskAllCentres,
             "Whether a region selects all of its sites in every round, regardless of run.cohort. Use it if the region shares "

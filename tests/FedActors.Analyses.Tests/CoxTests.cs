@@ -140,7 +140,7 @@ public sealed class CoxTests
 
     [Theory]
     [InlineData("time", -1, 1, "time has negative values")]
-    [InlineData("event", 2, 1, "state the event")]
+    [InlineData("event", 2, 1, "specify the event")]
     [InlineData("event", 0, 0, "no analysed row has the event")]
     public void Unusable_times_and_events_get_a_message(string column, int first, int others, string message)
     {

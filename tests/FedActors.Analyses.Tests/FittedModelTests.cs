@@ -27,7 +27,7 @@ public sealed class FittedModelTests : IDisposable
         Assert.Equal(Expected, rows[..2].Select(row => row.Scores[1]), (left, right) => Math.Abs(left - right) < 1e-11);
         Assert.Equal([1, 0, -1], rows[..3].Select(row => row.Class));
         Assert.Equal(
-            ["a: the model does not know \"w\"; x is missing", "log(z): a logarithm needs values above 0",
+            ["a: \"w\" is unknown to the model; x is missing", "log(z): a logarithm needs values above 0",
                 "x: \"old\" is not a number", "x is missing"],
             rows[2..].Select(row => row.Problem));
     }

@@ -43,7 +43,7 @@ public sealed class FormulaTests
     [InlineData("y ~ a/b", 6, "a + a:b")]
     [InlineData("y ~ x + (1 | site)", 12, "Random effects are not supported")]
     [InlineData("y ~ poly(x, 2)", 5, "poly() is not supported")]
-    [InlineData("y ~ log(z, 2)", 5, "one argument")]
+    [InlineData("y ~ log(z, 2)", 5, "one unnamed argument")]
     [InlineData("y ~ I(x > 0)", 9, "operator >")]
     [InlineData("y ~ I(x*z)", 5, "one column once")]
     [InlineData("y ~ exp(-(x - 3)^2)", 5, "one function or power")]

@@ -90,7 +90,7 @@ public sealed class GlmTests
         Assert.Equal(slope, SmallTable.Fit("binomial", "code == 2 ~ x").Terms![1].Estimate);
         Assert.Contains("code == 2", Assert.Throws<AnalysisException>(() => SmallTable.Fit("binomial", "code ~ x")).Message);
         Assert.Contains(
-            "State which", Assert.Throws<AnalysisException>(() => SmallTable.Fit("binomial", "factor(code) ~ x")).Message);
+            "Specify which", Assert.Throws<AnalysisException>(() => SmallTable.Fit("binomial", "factor(code) ~ x")).Message);
     }
 
     [Theory]

@@ -42,7 +42,7 @@ public sealed class TreeModelFileTests
     }
 
     [Theory]
-    [InlineData("nodes.value", 1, float.NaN, "not finite")]
+    [InlineData("nodes.value", 1, float.NaN, "non-finite")]
     [InlineData("nodes.feature", 0, 3, "the feature of a node is 3")]
     [InlineData("nodes.feature", 1, 0, "a split without children")]
     [InlineData("nodes.feature", 0, 0, "the number of levels of a node is 2")]
@@ -66,7 +66,7 @@ public sealed class TreeModelFileTests
         ModelVector tensors = TreeTensors.Of(Small.Model);
         var threeClasses = new TreeModelFile(Small.Model with { Label = new("y", ["a", "b", "c"]) }, []);
 
-        Assert.Contains("schema of the columns is missing", Refusal(tensors, new() { [TreeModelFile.Note] = "1" }));
+        Assert.Contains("column schema is missing", Refusal(tensors, new() { [TreeModelFile.Note] = "1" }));
         Assert.Contains("the label needs 3", Refusal(tensors, new(threeClasses.Card.ToNotes()) { [TreeModelFile.Note] = "1" }));
         Assert.Contains("Upgrade", Refusal(tensors, new() { [TreeModelFile.Note] = "2" }));
         Assert.Null(Read(SafetensorsWriter.ToArray(tensors)));

@@ -49,7 +49,7 @@ public sealed class DemoBoardTests
         Assert.Contains("no round since", _board.Second.WhyNotSurvived("m7"), StringComparison.Ordinal);
         Hear("""{"event":"round","round":12,"model":"m12","run":"beside"}""");
         Assert.Equal((3, null), (_board.Second.RoundsAfterKill, _board.Second.WhyNotSurvived("m7")));
-        Assert.Contains("round 7 was committed, and is lost", _board.Second.WhyNotSurvived(null), StringComparison.Ordinal);
+        Assert.Contains("round 7 was committed, but has been lost", _board.Second.WhyNotSurvived(null), StringComparison.Ordinal);
         Hear("""{"event":"run-ended","rounds":12,"reason":"Failed","detail":"nobody came","run":"beside"}""");
         Assert.Equal("it has failed: nobody came", _board.Second.WhyNotSurvived("m7"));
     }

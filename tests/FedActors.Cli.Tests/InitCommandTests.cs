@@ -25,7 +25,7 @@ public sealed class InitCommandTests : IDisposable
 
     [Theory]
     [InlineData("North", "allowed:")]
-    [InlineData("a a", "named twice")]
+    [InlineData("a a", "listed twice")]
     [InlineData("operator", "reserved")]
     [InlineData("a.csv", "write NAME=a.csv")]
     [InlineData("a=nowhere.csv --label age", "does not exist")]
@@ -34,7 +34,7 @@ public sealed class InitCommandTests : IDisposable
     [InlineData("a=a.csv --lable age", "unknown option '--lable'")]
     [InlineData("a=a.csv --label height", "height")]
     [InlineData("a=a.csv --label weight", "--regression")]
-    [InlineData("a=a.csv --label age --analysis describe", "Give only one")]
+    [InlineData("a=a.csv --label age --analysis describe", "Specify only one")]
     [InlineData("a=a.csv --model mlp", "--model applies only with --label")]
     [InlineData("a=a.csv --analysis glm --formula weight~age", "needs --family")]
     [InlineData("a=a.csv --analysis glm --family gaussian --formula weight~height", "height")]
@@ -103,7 +103,7 @@ public sealed class InitCommandTests : IDisposable
 
         Assert.Equal(ExitCode.Failed, up.Code);
         Assert.Contains("a has declined the run: policy: runs", up.Output, StringComparison.Ordinal);
-        Assert.Contains("cannot begin, because a site declines it", up.Errors, StringComparison.Ordinal);
+        Assert.Contains("cannot begin, because a site declined it", up.Errors, StringComparison.Ordinal);
     }
 
     private static int FreePort()

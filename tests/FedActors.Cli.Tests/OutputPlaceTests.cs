@@ -78,7 +78,7 @@ public sealed class OutputPlaceTests : IDisposable
     {
         CliOutcome run = CliProcess.Run(_directory.Path, "partition", _directory.Configuration(2), "--svg", "nowhere/x.svg");
         RunCommandTests.AssertOneError(run, 2);
-        Assert.Contains("--svg is nowhere/x.svg, but there is no directory nowhere", run.Errors, StringComparison.Ordinal);
+        Assert.Contains("--svg is nowhere/x.svg, but the directory nowhere does not exist", run.Errors, StringComparison.Ordinal);
         Assert.DoesNotContain("partial", run.Errors, StringComparison.Ordinal);
         Assert.Empty(run.Output);
     }

@@ -153,7 +153,7 @@ public sealed class PredictCommandTests : IDisposable
         CliOutcome wrong = CliProcess.Run(_directory.Path, "data", "show", "north.csv", "--label", "il"), right = CliProcess.Run(_directory.Path, "data", "show", "north.csv", "--label", "ill");
 
         Assert.Equal((3, ""), (wrong.Code, wrong.Output));
-        Assert.Contains("Is it \"ill\"?", wrong.Errors, StringComparison.Ordinal);
+        Assert.Contains("Did you mean \"ill\"?", wrong.Errors, StringComparison.Ordinal);
         Assert.Matches("patient_id +skipped", right.Output);
         Assert.DoesNotContain("are read as numbers", right.Output, StringComparison.Ordinal);
     }

@@ -111,7 +111,7 @@ public sealed class RunCommandTests : IDisposable
         Assert.Equal(0, Run("上海 医院", "--seed", "8", "--resume", "--set", "run.rounds=2").Code);
         CliOutcome other = Run("third", "--out", "runs/trial");
         AssertOneError(other, 2);
-        Assert.Contains("holds the rounds of the run trial", other.Errors, StringComparison.Ordinal);
+        Assert.Contains("contains the rounds of run trial", other.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

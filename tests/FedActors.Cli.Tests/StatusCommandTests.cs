@@ -22,7 +22,7 @@ public sealed class StatusCommandTests
             "waiting for nodes: 1 of 2 can take part",
             "1 node connected; the run has 2 members",
             "standing by: seed-2, seed-3",
-            "store: postgresql, answers",
+            "store: postgresql, reachable",
         ],
         StatusCommand.Lines(Leading, Now));
 

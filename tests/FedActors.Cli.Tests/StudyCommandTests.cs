@@ -55,7 +55,7 @@ public sealed class StudyCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("y ~ ward + does", 2, "at character 12: .*Is it \"dose\"")]
+    [InlineData("y ~ ward + does", 2, "at character 12: .*Did you mean \"dose\"")]
     [InlineData("y ~ log(dose)", 1, "at character 5: .*above 0")]
     public void An_error_that_only_the_data_show_has_its_place_and_leaves_no_directory(string formula, int code, string message)
     {

@@ -106,7 +106,7 @@ public sealed class TreeRunTests : IDisposable
     [Theory]
     [InlineData("model.trees.increasing = [home]", "trees.conf:3:26: model.trees.increasing: \"home\" is a category")]
     [InlineData("training.class-weights = [1, 2, 3]", "trees.conf:3:26: training.class-weights: expected 2 weights")]
-    [InlineData("model.trees.levels.hmoe = [w, x]", "Is it \"home\"?")]
+    [InlineData("model.trees.levels.hmoe = [w, x]", "Did you mean \"home\"?")]
     public void A_setting_that_does_not_fit_the_table_is_refused_at_its_place(string setting, string message)
     {
         CliOutcome outcome = Run("run", setting);

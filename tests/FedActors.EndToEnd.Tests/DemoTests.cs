@@ -36,7 +36,7 @@ public sealed class DemoTests : IDisposable
         using Process demo = Start();
         Task<string> errors = demo.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
         using var patience = new CancellationTokenSource(Patience);
-        while (await demo.StandardOutput.ReadLineAsync(patience.Token) is { } line && !line.Contains("is started while the runs continue", StringComparison.Ordinal))
+        while (await demo.StandardOutput.ReadLineAsync(patience.Token) is { } line && !line.Contains(" while the runs continue", StringComparison.Ordinal))
         {
             Assert.DoesNotContain("client-", line, StringComparison.Ordinal);
         }

@@ -152,7 +152,7 @@ public sealed class IncludeTests
     public void Too_large_file_is_refused()
     {
         var options = new HoconParseOptions { ReadFile = _ => new byte[16 * 1024 * 1024 + 1] };
-        Assert.Contains("a configuration may have at most 16777216", Assert.Throws<HoconException>(() => HoconDocument.ParseFile("x.conf", options)).Message);
+        Assert.Contains("a configuration file must not exceed 16777216", Assert.Throws<HoconException>(() => HoconDocument.ParseFile("x.conf", options)).Message);
     }
 
     [Fact]

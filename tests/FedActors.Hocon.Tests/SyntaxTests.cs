@@ -78,7 +78,7 @@ public sealed class SyntaxTests
     [InlineData("a..b = 1", "found a path with an empty name")]
     [InlineData("x { a. = 1 }", "t:1:5: x: found a path with an empty name")]
     [InlineData("a = user@site", "t:1:9: a: found the reserved character '@' outside quotes")]
-    [InlineData("a = \"open\nb = 1", "t:1:5: a: found a quoted text without its closing quote")]
+    [InlineData("a = \"open\nb = 1", "t:1:5: a: found a quoted string without its closing quote")]
     [InlineData("a = \"\"\"open", "t:1:5: a: found \"\"\" without a closing \"\"\"")]
     [InlineData("a = \"\\x\"", "t:1:6: a: found an unknown escape")]
     [InlineData("a = \"\\u12g4\"", "found an unknown escape")]

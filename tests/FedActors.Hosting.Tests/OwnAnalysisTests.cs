@@ -55,7 +55,7 @@ public sealed class OwnAnalysisTests
     public void An_assembly_without_a_method_is_refused_and_none_reaches_the_stored_settings()
     {
         string Named(Type type) => $"{Study}analysis-assembly = \"{type.Assembly.Location}\"";
-        Assert.Contains("the assembly has no analysis method", Assert.Throws<HoconException>(
+        Assert.Contains("the assembly contains no analysis method", Assert.Throws<HoconException>(
             () => FederationReader.ReadText(Named(typeof(FedActorsOptions)), "run.conf")).Message, StringComparison.Ordinal);
         Assert.DoesNotContain("KMeans", Configuration.Sections.EffectiveConfiguration.Json(
             FederationReader.ReadText(Named(typeof(KMeansMethod)), "run.conf")), StringComparison.Ordinal);

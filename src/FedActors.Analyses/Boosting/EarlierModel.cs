@@ -97,5 +97,5 @@ internal static class EarlierModel
         $"\"{label.Name}\" as {(label.Levels is { } levels ? $"one of {Cells.List(levels)}" : "a number")}";
 
     private static AnalysisException Mismatch(string problem) =>
-        new($"the earlier model does not fit: {problem} Use matching tables, or remove model.from.") { Setting = "from" };
+        new($"the earlier model is incompatible: {problem} Use matching tables, or remove model.from.") { Setting = "from" };
 }

@@ -99,7 +99,8 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
     {
         int cellMin = problem.Study.CellMin, rare = Array.FindIndex(Classes, rows => rows > 0 && rows < cellMin);
         return Rows < problem.LeafRowsMin
-            ? $"there are fewer training rows than one leaf needs ({problem.LeafRowsMin}). Add rows, or lower data.csv.test-share."
+            ? $"there are fewer training rows than the minimum for one leaf ({problem.LeafRowsMin}). Add rows, or lower "
+                + "data.csv.test-share."
             : Rows > BoostSetup.RowsMax ? $"there are {Rows} training rows; the limit is {BoostSetup.RowsMax}."
             : Classes.Count(rows => rows > 0) == 1
             ? $"all training rows have the same class in \"{problem.Label.Name}\". Add a site that has another class."

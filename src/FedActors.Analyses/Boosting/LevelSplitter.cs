@@ -69,7 +69,7 @@ internal sealed class LevelSplitter(SplitFinder finder)
         if (totals.Sum != sum)
         {
             throw new AnalysisException("the histograms of a tree node do not add up to its parent's. A site's rows changed "
-                + "during training, or an answer is damaged. Start the run again.");
+                + "during training, or an answer is corrupt. Start the run again.");
         }
 
         if (!finder.CanSplit(totals) || finder.Find(totals, histogram, layout) is not var (split, left, right))

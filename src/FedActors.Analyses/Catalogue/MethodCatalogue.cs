@@ -25,5 +25,5 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
 
     /// <summary>Returns a copy of the catalogue with a custom method added.</summary>
     public MethodCatalogue With(IAnalysisMethod method) => Find(method.Kind) is null ? new([.. methods, method])
-        : throw new ArgumentException($"A method of the kind \"{method.Kind}\" is already installed.", nameof(method));
+        : throw new ArgumentException($"A method of kind \"{method.Kind}\" is already installed.", nameof(method));
 }

@@ -11,8 +11,8 @@ internal sealed class CoxMethod : IPredictiveMethod
     public IReadOnlyList<AnalysisSetting> Settings { get; } =
     [
         new("formula", "The model in R's notation, such as Surv(time, event) ~ age + treatment + strata(sex)."),
-        new("event", "The value in the event column that means that the event occurred. It is not needed if that value is 1, "
-            + "yes or true."),
+        new("event", "The value in the event column that indicates an event. It can be omitted if that value is 1, yes or "
+            + "true."),
         new("ties", "How tied event times are handled: efron (the default) or breslow."),
         new("baseline",
             "Whether each site has its own baseline hazard (site, the default) or all sites share one (common). A common "
@@ -57,6 +57,6 @@ internal sealed class CoxMethod : IPredictiveMethod
     private static TimeGrid? SharedGrid(AnalysisSettings settings) =>
         settings.Choice("baseline", ["site", "common"], "site") == "site" ? null
         : TimeGrid.Read(settings) ?? throw new AnalysisException(
-            "a common baseline needs a time grid, because exact event times identify people. State its width in the unit of the "
-            + "time column, such as grid = 30.") { Setting = "baseline" };
+            "a common baseline needs a time grid, because exact event times can identify individuals. Specify the grid width "
+            + "in the units of the time column, such as grid = 30.") { Setting = "baseline" };
 }

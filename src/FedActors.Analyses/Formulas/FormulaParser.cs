@@ -44,7 +44,8 @@ internal sealed class FormulaParser
     {
         if (++_nesting > NestingMax || ++_nodes > NodesMax)
         {
-            throw FormulaNode.ErrorAt(_at + 1, $"the formula has over {NestingMax} levels or {NodesMax} parts. Simplify it.");
+            throw FormulaNode.ErrorAt(_at + 1, $"the formula has more than {NestingMax} nesting levels or {NodesMax} parts. "
+                + "Simplify it.");
         }
 
         FormulaNode left = Operand();

@@ -18,7 +18,7 @@ internal sealed class ModelFrame
         List<FormulaNode> nodes = [.. terms.Terms.SelectMany(term => term).Distinct()];
         if (nodes.Find(node => left.Contains(node.Columns.First().Text)) is { } repeated)
         {
-            throw repeated.Error($"{repeated} uses the outcome as a term. Remove it after ~.");
+            throw repeated.Error($"{repeated} uses the outcome as a term. Remove it from the right-hand side of ~.");
         }
 
         Variables = [.. nodes.Select(node => new Variable(node, study))];
@@ -57,7 +57,7 @@ internal sealed class ModelFrame
     public static bool IsUsable(double value) => Math.Abs(value) < 1e30;
 
     public static string Undefined(Variable variable) => $"{variable.Name} cannot be computed for every row: "
-        + $"{Transform.Requirement(variable.Node)}. Change the term, or correct or leave out those rows.";
+        + $"{Transform.Requirement(variable.Node)}. Change the term, or correct or exclude those rows.";
 
     public double[] Outcome(ISiteData data) => Response.Values(data);
 

@@ -26,7 +26,7 @@ internal sealed class Response
             Event = value.Text;
             _event = Variable.Levels is not null ? Variable.LevelOf(Event, value.Error)
                 : Variable.NumberOf(Event) is var number && double.IsFinite(number) ? number
-                : throw value.Error($"\"{Variable.Column.Name}\" holds numbers, so it never equals \"{Event}\".");
+                : throw value.Error($"\"{Variable.Column.Name}\" is numeric, so it never equals \"{Event}\".");
         }
         else if (Variable.Levels is not null || eventLevel is not null)
         {
@@ -51,10 +51,10 @@ internal sealed class Response
     /// <summary>The error message for a row that <see cref="Allows"/> rejects.</summary>
     public string Problem => Kind switch
     {
-        OutcomeKind.Binary => $"{Label} has values other than 0 and 1. If it has two codes, such as 1 and 2, state the event: "
+        OutcomeKind.Binary => $"{Label} has values other than 0 and 1. If it has two codes, such as 1 and 2, specify the event: "
             + $"write {Variable.Name} == 2 in the formula.",
-        OutcomeKind.Count => $"{Label} has values that are negative or not whole, so it is not a count. "
-            + "For a rate, use the count as the outcome and add offset(log(time)).",
+        OutcomeKind.Count => $"{Label} has negative or fractional values, so it is not a count. For a rate, use the count as "
+            + "the outcome and add offset(log(time)).",
         _ => ModelFrame.Undefined(Variable),
     };
 
@@ -83,7 +83,7 @@ internal sealed class Response
             : Wording.AreYesNo(levels) ? (Wording.YesOrNo(levels[0]) == true ? 0 : 1)
             : !isSurvival && levels.All(level => double.IsNaN(Variable.NumberOf(level))) ? 1
             : throw Variable.Node.Error(
-                $"{Label} has the values {Variable.Examples}. State which is the event: "
-                    + $"write {Variable.Column.Name} == \"{levels[1]}\".");
+                $"{Label} has the values {Variable.Examples}. Specify which one is the event: write {Variable.Column.Name} == "
+                + $"\"{levels[1]}\".");
     }
 }

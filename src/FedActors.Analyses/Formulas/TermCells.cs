@@ -14,7 +14,8 @@ internal sealed class TermCells
     {
         (Name, _axes) = (name, axes);
         Length = axes.Aggregate(1.0, (product, axis) => product * axis.States) is <= LengthMax and var length ? (int)length
-            : throw new AnalysisException($"{name} has too many combinations of levels. Use fewer.") { Setting = "formula" };
+            : throw new AnalysisException($"{name} has too many combinations of levels. Use fewer "
+                + "levels.") { Setting = "formula" };
     }
 
     private delegate ReadOnlySpan<double> Reader(ISiteData data);

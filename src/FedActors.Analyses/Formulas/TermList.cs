@@ -62,7 +62,7 @@ internal sealed class TermList
 
         if (node.Text is not (":" or "*" or "^"))
         {
-            throw node.Error($"the operator {node.Text} is not supported among terms. " + node.Text switch
+            throw node.Error($"the operator {node.Text} is not supported between terms. " + node.Text switch
             {
                 "/" or "%in%" => "For nesting, write a + a:b; to divide, write I(x/10).",
                 "|" or "||" => "Random effects are not supported; to give each site its own intercept, add site as a term.",
@@ -90,7 +90,7 @@ internal sealed class TermList
             { Kind: NodeKind.Number, Number: 2 or 3 or 4 or 5 }]
             || (terms.Count == 1 && !node.Descendants.Any(part => part.Kind == NodeKind.Dot)))
         {
-            throw node.Error("among terms, ^ forms interactions, as in (a + b + c)^2. For a power, write I(x^2).");
+            throw node.Error("between terms, ^ creates interactions, as in (a + b + c)^2. For a power, write I(x^2).");
         }
 
         List<BigInteger> product = terms;

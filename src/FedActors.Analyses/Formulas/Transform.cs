@@ -83,7 +83,7 @@ internal static class Transform
     {
         "poly" => "Write x + I(x^2).",
         "scale" => "Write the centre and scale as numbers: I((x - 50)/10).",
-        "cbind" => "Give one row for each observation, with one outcome column.",
+        "cbind" => "Use one row per observation, with a single outcome column.",
         "ln" => "Write log().",
         _ => $"Use {string.Join(", ", Functions)}, I, factor, relevel or offset, or add a computed column to the tables. If a "
             + "column name contains spaces or symbols, put it in `backquotes`.",
@@ -95,7 +95,7 @@ internal static class Transform
             $"{node.Text}() is not supported in this position.",
         NodeKind.Call when !node.IsCall(Functions) && !node.IsCall("I") =>
             $"the function {node.Text}() is not supported. {AlternativeTo(node.Text)}",
-        NodeKind.Call when node.Parts is not [{ ArgumentName: null }] => $"{node.Text}() takes one argument, without a name.",
+        NodeKind.Call when node.Parts is not [{ ArgumentName: null }] => $"{node.Text}() takes exactly one unnamed argument.",
         NodeKind.Operator when node.Text == "^" && (node.Parts[1].Columns.Any() || node.Parts[1].Descendants.Any(part =>
             part.Kind is NodeKind.Text or NodeKind.Dot) || !(Math.Abs(Compile(node.Parts[1])(0)) <= ExponentMax)) =>
             $"an exponent must be a number from -{ExponentMax} to {ExponentMax}.",

@@ -38,7 +38,7 @@ internal static class ValueChecks
         .. frame.Variables.Concat(frame.Offsets).Append(frame.Time).OfType<Variable>().Select(variable => new Check(
             data => AreUsable(variable.Values(data)), () => variable.Node.Error(ModelFrame.Undefined(variable)))),
         new(data => frame.Time is null || frame.Times(data).All(time => time >= 0), () => frame.Time!.Node.Error(
-            $"{frame.Time.Name} has negative values. Follow-up times must be 0 or more: correct or leave out those rows.")),
+            $"{frame.Time.Name} has negative values. Follow-up times must be non-negative: correct or exclude those rows.")),
     ];
 
     private static bool AreUsable(ReadOnlySpan<double> values) =>

@@ -61,7 +61,8 @@ internal sealed class Variable
         else if (node.Text != "relevel" && node.Parts is not [{ Kind: NodeKind.Column, ArgumentName: null }])
         {
             throw node.Error(
-                $"{node.Text}() takes one column and nothing else. For a reference level, write relevel(x, ref = \"a\").");
+                $"{node.Text}() takes a single column as its only argument. For a reference level, write relevel(x, ref = "
+                + "\"a\").");
         }
         else if (node.Text == "relevel")
         {

@@ -12,8 +12,8 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
     [
         new("formula", "The formula: Surv(time, event) ~ group for one curve per group, or Surv(time, event) ~ 1 for a single "
             + "curve. A strata() term stratifies the log-rank test."),
-        new("event", "The value in the event column that means that the event occurred. It is not needed if that value is 1, "
-            + "yes or true."),
+        new("event", "The value in the event column that indicates an event. It can be omitted if that value is 1, yes or "
+            + "true."),
         new("grid",
             "The interval width of the time grid. Times are rounded up to multiples of this width. The default is a round "
             + "number that is at least a tenth of the mean follow-up time."),
@@ -53,7 +53,7 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         static bool IsAllowed(FormulaNode node) => node.IsOperator("+") || node.IsCall("strata", "factor", "as.factor")
             || node is { Kind: NodeKind.Column or NodeKind.Parentheses } or { Kind: NodeKind.Number, Number: 1 };
         return formula.Right.Descendants.FirstOrDefault(node => !IsAllowed(node)) is not { } other ? formula
-            : throw other.Error($"expected the columns that form the groups, joined by +, or 1 for one curve; found {other}.");
+            : throw other.Error($"expected grouping columns joined by +, or 1 for a single curve; found {other}.");
     }
 
     private static string? EventOf(AnalysisSettings settings) => settings.Has("event") ? settings.Text("event") : null;

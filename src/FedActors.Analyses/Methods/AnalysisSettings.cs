@@ -42,7 +42,8 @@ public sealed class AnalysisSettings(IReadOnlyDictionary<string, IReadOnlyList<s
 
     /// <summary>Returns a setting that must be one of the choices. The setting is required if there is no fallback.</summary>
     public string Choice(string name, IReadOnlyList<string> choices, string? fallback = null) =>
-        !Has(name) && fallback is null ? throw Wrong(name, $"it is required; choose one of {string.Join(", ", choices)}.")
+        !Has(name) && fallback is null ? throw Wrong(name, "this setting is required; choose one of "
+            + $"{string.Join(", ", choices)}.")
         : Text(name, fallback) is var text && choices.Contains(text) ? text
         : throw Wrong(name, $"expected one of {string.Join(", ", choices)}, found \"{text}\".");
 

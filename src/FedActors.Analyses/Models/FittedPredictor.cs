@@ -94,7 +94,7 @@ internal sealed class FittedPredictor : IPredictor
 
     private static string ProblemOf(ColumnEncoder encoder, int found, string cell) => encoder.Column.Name + (
         found == ColumnEncoder.Missing ? " is missing"
-        : encoder.Column.HasCategories ? $": the model does not know \"{Cells.Shorten(cell)}\""
+        : encoder.Column.HasCategories ? $": \"{Cells.Shorten(cell)}\" is unknown to the model"
         : $": \"{Cells.Shorten(cell)}\" is not a {(encoder.Column.Kind == ColumnKind.Date ? "date" : "number")}");
 
     private static IEnumerable<string> UnknownLevels(ColumnEncoder encoder)
@@ -102,7 +102,7 @@ internal sealed class FittedPredictor : IPredictor
         string[] words = !encoder.Column.HasCategories ? [] : [.. (encoder.Profile?.Categories ?? []).Select(word => word.Value)
             .Where(word => encoder.Rank(word) == ColumnEncoder.Unknown).Take(WordsNamedMax).Select(Cells.Shorten)];
         return words.Length == 0 ? []
-            : [$"{encoder.Column.Name} has values that the model does not know. If the model uses other names for them, "
+            : [$"{encoder.Column.Name} has values that are unknown to the model. If the model uses other names for them, "
             + ColumnAdvice.HowToMap(encoder.Column.Name, words, encoder.Column.Categories)];
     }
 
@@ -116,7 +116,8 @@ internal sealed class FittedPredictor : IPredictor
         return _encoder.Columns.FirstOrDefault(encoder => encoder.Column.Name == name)
             is { Column.Kind: ColumnKind.Number, Profile: { Present: >= 5, Mean: var mean } }
             && mean / fitted is < 2.0 / 3 or > 1.5 && Math.Abs(_model.Coefficients[index] * (mean - fitted)) > 3 * _model.Scale
-            ? $"the mean of {name} is {mean:G4} here and was {fitted:G4} in the fit. If its unit differs, the predictions are wrong"
+            ? $"the mean of {name} is {mean:G4} here but was {fitted:G4} when the model was fitted. If the units differ, the "
+                + "predictions are wrong"
             : null;
     }
 

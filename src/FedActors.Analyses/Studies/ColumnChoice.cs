@@ -57,7 +57,7 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
     /// </summary>
     private DataRequestException NotOffered(string name, string[] offered)
     {
-        string near = Wording.Nearest(name, offered) is { } nearest ? $" Is it \"{nearest}\"?" : "";
+        string near = Wording.Nearest(name, offered) is { } nearest ? $" Did you mean \"{nearest}\"?" : "";
         string? whole = offered.FirstOrDefault(column => column.Split(' ', '-', '+', '/', ':', '*', '(').Contains(name));
         near = near.Length == 0 && whole is not null ? $" For the column \"{whole}\", write `{whole}` in backquotes." : near;
         string problem = table.Profile.Find(name) is not null

@@ -39,8 +39,8 @@ internal static class StudyNeeds
     {
         IReadOnlyList<string> kinds = methods.Kinds;
         return methods.Find(analysis.Kind) ?? throw new AnalysisException($"the method \"{analysis.Kind}\" is not installed "
-            + $"here.{(Wording.Nearest(analysis.Kind, kinds) is { } near ? $" Is it \"{near}\"?" : "")} Installed methods: "
-            + $"{string.Join(", ", kinds)}.")
+            + $"here.{(Wording.Nearest(analysis.Kind, kinds) is { } near ? $" Did you mean \"{near}\"?" : "")} Installed "
+            + $"methods: {string.Join(", ", kinds)}.")
         {
             Setting = "kind",
         };

@@ -157,7 +157,7 @@ internal sealed class StudySource : IQuerySource
         }
         catch (AnalysisException error)
         {
-            throw new MalformedInputException("study", $"the analyses together are too large: {error.Message}");
+            throw new MalformedInputException("study", $"the combined analyses are too large: {error.Message}");
         }
     }
 

@@ -13,7 +13,8 @@ internal sealed class Crossing
         double count = columns.Aggregate(1.0, (product, column) => product * Math.Max(1, column.Levels!.Count));
         Columns = columns;
         Count = count <= CountMax ? (int)count : throw new AnalysisException(
-            $"the levels of {Names} have {count} combinations; the limit is {CountMax}. Use fewer.") { Setting = "formula" };
+            $"the levels of {Names} have {count} combinations; the limit is {CountMax}. Use fewer "
+            + "levels.") { Setting = "formula" };
     }
 
     public IReadOnlyList<StudyColumn> Columns { get; }

@@ -13,7 +13,7 @@ internal sealed record TimeGrid(double Width)
     public static TimeGrid? Read(AnalysisSettings settings) => !settings.Has("grid") ? null
         : settings.Number("grid") is var width && width > 0 ? new TimeGrid(width)
         : throw new AnalysisException(
-            $"expected a width above 0, in the unit of the time column, found {width}.") { Setting = "grid" };
+            $"expected a positive width, in the units of the time column, found {width}.") { Setting = "grid" };
 
     /// <summary>
     /// Adds the field from which <see cref="ReadBound"/> derives the grid's length without disclosing any exact time.

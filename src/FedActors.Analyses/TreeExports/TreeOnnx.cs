@@ -34,7 +34,7 @@ internal sealed class TreeOnnx
     public static byte[] Write(TreeModelFile file) => file.Model.Trees.SelectMany(tree => tree.Nodes)
         .Sum(node => ValuesPerNode + (node.RightLevels is null ? 0L : file.Model.Features[node.Feature].Levels!.Count)) <= ValuesMax
         ? new TreeOnnx(file).Write()
-        : throw new MalformedInputException("ONNX", "the trees exceed the limit of 2 GB for one file. Use --format xgboost.");
+        : throw new MalformedInputException("ONNX", "the trees exceed the 2 GB file size limit. Use --format xgboost.");
 
     private static string KeyOf(TreeNode split) => split.RightLevels is not { } levels ? $"{split.Feature}"
         : $"{split.Feature} {split.MissingGoesLeft} {string.Join(' ', levels)}";

@@ -61,7 +61,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
         try
         {
             Schema schema = ModelCard.Read(notes, source).Schema is { Picture: null } table ? table
-                : throw new InvalidDataException("the schema of the columns is missing");
+                : throw new InvalidDataException("the column schema is missing");
             var label = new StudyColumn(schema.Label.Name, schema.Label.IsClass ? schema.Label.Classes : null);
             return new TreeModelFile(
                 TreeTensors.Read(SafetensorsReader.ReadModel(file, source), label, [.. schema.Columns.Select(ColumnOf)]),

@@ -48,10 +48,11 @@ internal sealed class TreeTensors
         var reader = new TreeTensors(features, [.. NodeTensors.Select(tensor => Values(tensor.Name))], Values(RightLevels));
         int outputs = label.Levels is { Count: > 2 } classes ? classes.Count : 1;
         double nodes = sizes.Sum(size => (double)size);
-        Require(Array.TrueForAll(tensors.Values.ToArray(), float.IsFinite), "a tensor has a value that is not finite");
+        Require(Array.TrueForAll(tensors.Values.ToArray(), float.IsFinite), "a tensor contains a non-finite value");
         Require(margins.Length == outputs, $"{BaseMargins} has {margins.Length} values, but the label needs {outputs}");
         Require(sizes.Length % outputs == 0, $"{sizes.Length} trees cannot be divided among {outputs} classes");
-        Require(reader._nodes.All(values => values.Length == nodes), $"{Sizes} lists {nodes} nodes, but a tensor has another length");
+        Require(reader._nodes.All(values => values.Length == nodes), $"{Sizes} lists {nodes} nodes, but a tensor has a "
+            + $"different length");
         Tree[] trees = [.. sizes.Select(reader.ReadTree)];
         Require(reader._nextLevel == reader._levels.Length, $"{RightLevels} has more values than the splits use");
         TreeObjective objective = label.Levels is null ? TreeObjective.SquaredError

@@ -72,7 +72,7 @@ internal sealed class TreeProblem
         {
             int feature = NumericFeature(name, setting);
             string? problem = Objective == TreeObjective.Softmax
-                ? $"a monotone constraint needs two classes or a number as the label, but \"{Label.Name}\" has {Outputs} classes."
+                ? $"a monotone constraint requires a binary or numeric label, but \"{Label.Name}\" has {Outputs} classes."
                 : Monotone[feature] == -direction ? $"\"{name}\" cannot be both increasing and decreasing." : null;
             Monotone[feature] = problem is null ? direction : throw new AnalysisException(problem) { Setting = setting };
         }

@@ -31,7 +31,7 @@ internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, Si
         catch (Exception error) when (error is not (QueryRefusedException or OperationCanceledException or OutOfMemoryException))
         {
             throw new QueryRefusedException(error is DisclosureException ? error.Message
-                : "the query does not fit the site's model");
+                : "the query does not match the site's model");
         }
     }
 

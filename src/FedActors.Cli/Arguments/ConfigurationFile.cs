@@ -15,7 +15,7 @@ internal static class ConfigurationFile
             // length 0, but may contain settings.
             if (new FileInfo(path) is { Length: 0, LinkTarget: null })
             {
-                Console.Error.WriteLine($"fedactors: warning: {path} is empty, so every setting has its default.");
+                Console.Error.WriteLine($"fedactors: warning: {path} is empty; using the default for every setting.");
             }
 
             return path;

@@ -9,13 +9,13 @@ internal static class Options
     public static readonly Option<bool> Json = Flag("--json", "Print exactly one JSON object on stdout.");
 
     public static readonly Option<string[]> Set =
-        SettingChanges("Override a setting of the file, for example --set run.cohort=20. The last value for a setting wins.");
+        SettingChanges("Override a setting in the file, for example --set run.cohort=20. The last value for a setting wins.");
 
     public static readonly Option<string?> Run = Text("--run", "NAME", "The name of the run. Default: the current run of the "
         + "queue.");
 
     public static readonly Option<string?> Report = Text("--report", "DIR", "Write a report to this directory: an HTML page "
-        + "with charts, and tables of the rounds.");
+        + "with charts, and per-round tables.");
 
     public static readonly Option<string?> TensorBoard = Text("--tensorboard", "DIR", "Write TensorBoard event files to this "
         + "directory, one folder for each run. Same as the setting export.tensorboard.");

@@ -14,8 +14,8 @@ internal static class CheckCommand
         Option<string?> dataSet = Options.Text("--data-set", "NAME", "With a node.conf: the entry of node.data-sets to check.");
         Option<int?> centre = new("--centre")
         {
-            Description = "The part of partitioned data to check, counted from 0. Default: node.centre, or the largest "
-                + "part.", HelpName = "N",
+            Description = "The zero-based index of the data partition to check. Default: node.centre, or the largest "
+                + "partition.", HelpName = "N",
         };
         Option<double?> seconds = Options.Positive(
             "--seconds", $"Stop training after this many seconds and estimate the rest. Default: {SecondsDefault}.");

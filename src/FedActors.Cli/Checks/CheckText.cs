@@ -21,8 +21,8 @@ internal static class CheckText
         "",
         .. report.Warnings.Select(warning => $"warning: {warning}"),
         .. report.Problems.Select(problem => $"problem: {problem}"),
-        report.Problems.Count > 0 ? $"The check has failed, with {Figures.Count(report.Problems.Count, "problem")}."
-            : $"The check has passed{(report.Warnings.Count > 0 ? $", with {Figures.Count(report.Warnings.Count, "warning")}" : "")}.",
+        report.Problems.Count > 0 ? $"The check failed with {Figures.Count(report.Problems.Count, "problem")}."
+            : $"The check passed{(report.Warnings.Count > 0 ? $" with {Figures.Count(report.Warnings.Count, "warning")}" : "")}.",
     ];
 
     public static string Names(IReadOnlyList<string> names) =>
@@ -35,8 +35,9 @@ internal static class CheckText
         + $"{(report.Examples is { } count ? $"{count}" : "an unknown number of")} training examples"
         + (report.TestExamples is { } tests ? $", {tests} test examples" : "");
 
-    private static string Time(CheckReport report) => report.RoundSeconds is not { } seconds ? "the time of a round is unknown"
-        : $"the first round takes {(report.IsEstimated ? "an estimated " : "")}{Figures.Seconds(seconds)} here, without the network";
+    private static string Time(CheckReport report) => report.RoundSeconds is not { } seconds ? "the round time is unknown"
+        : $"the first round takes {(report.IsEstimated ? "an estimated " : "")}{Figures.Seconds(seconds)} here, excluding "
+            + "network time";
 
     private static string Bytes(long bytes) =>
         bytes < 1000 ? $"{bytes} bytes" : bytes < 1_000_000 ? $"{bytes / 1e3:0.0} kB" : $"{bytes / 1e6:#,0.0} MB";

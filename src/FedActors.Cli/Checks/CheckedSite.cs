@@ -31,8 +31,8 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
 
         FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root);
         return options is { Data.Source: DataSource.Declared, DrawsUpdates: false }
-            ? throw new UsageException($"{file} has data.source = declared, so the data are at the sites. "
-                + $"Check it at a site: {CommandText.Of("check", "node.conf", "--run", file)}")
+            ? throw new UsageException($"{file} has data.source = declared, so the data is held by the sites. Run the check at "
+                + $"a site: {CommandText.Of("check", "node.conf", "--run", file)}")
             : new CheckedSite(options with { Threads = 1 });
     }
 

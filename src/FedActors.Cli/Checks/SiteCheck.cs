@@ -84,7 +84,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
 
         if (task.ExamplesPerClassOf(centre) is { } counts && counts.Count(count => count > 0) == 1)
         {
-            _warnings.Enqueue("all training examples of this site have the same class. Check the label and the partitioning.");
+            _warnings.Enqueue("all training examples at this site have the same class. Check the label and the partitioning.");
         }
     }
 
@@ -132,7 +132,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         catch (OperationCanceledException)
         {
             bool isLate = patience >= _run.Deadline;
-            Note(isLate, $"the task did not end within {Figures.Seconds(patience.TotalSeconds)}"
+            Note(isLate, $"the task did not finish within {Figures.Seconds(patience.TotalSeconds)}"
                 + (isLate ? ", so it would miss run.deadline. Raise run.deadline or train less in each round."
                     : ", and only a loop over task.batches() can be stopped early. Allow more time with --seconds."));
             return null;
@@ -145,8 +145,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
     {
         if (trainer.Norm == 0)
         {
-            _problems.Add("training has changed no tensor. Check that the optimizer was given this model's parameters and that "
-                + "its step is called.");
+            _problems.Add("training did not change any tensor. Check that the optimizer was given this model's parameters and "
+                + "that its step() method is called.");
         }
         else if (trainer.Unchanged is [_, ..] unchanged)
         {
@@ -197,8 +197,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         }
         else if (seconds is null)
         {
-            _warnings.Enqueue($"{found}; the remaining time cannot be estimated because the data have no length. Raise "
-                + "--seconds to run a whole task.");
+            _warnings.Enqueue($"{found}; the remaining time cannot be estimated because the length of the data is unknown. "
+                + "Raise --seconds to run a whole task.");
         }
         else if (least > deadline / 2 && !_run.TaskSizing.Enabled)
         {

@@ -67,8 +67,8 @@ internal static class StudyCheck
                 "",
                 .. warnings.Select(warning => SafeText.Line($"warning: {warning}")),
                 .. problems.Select(problem => SafeText.Line($"problem: {problem}")),
-                problems.Length > 0 ? "The check has failed."
-                    : $"The check has passed: the node would {(waits ? "wait for a person's approval" : "take part")}.",
+                problems.Length > 0 ? "The check failed."
+                    : $"The check passed: the node would {(waits ? "wait for manual approval" : "take part")}.",
             ]);
         return problems.Length == 0 ? ExitCode.Done : ExitCode.Failed;
     }

@@ -4,8 +4,8 @@ internal sealed class ClusterConnection : IDisposable
 {
     private const string Variable = "FEDACTORS_KIT";
 
-    private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", "The kit of an operator or a seed node. "
-        + $"Default: ${Variable}.");
+    private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", "An operator or seed node kit. Default: "
+        + $"${Variable}.");
     private static readonly Option<string?> Config = Options.Text("--config", "FILE", "An operator.conf or seed.conf to use "
         + "instead of a kit.");
     private static readonly Option<string[]> Seeds = Options.Several("--seed", "URL", "The https address of a seed node, "
@@ -31,8 +31,8 @@ internal sealed class ClusterConnection : IDisposable
     /// <param name="isForNodes">Whether a node's kit is also accepted.</param>
     public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false) => Open(
         parsed.GetValue(Config) ?? InKit(parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable)
-            ?? throw new UsageException($"this command needs an operator's kit: give --kit DIR, --config FILE or ${Variable}. "
-                + "To create one, use fedactors provision issue --role operator."), isForNodes),
+            ?? throw new UsageException("this command needs an operator's kit: pass --kit DIR or --config FILE, or set "
+                + $"${Variable}. To create one, use fedactors provision issue --role operator."), isForNodes),
         parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null);
 
     public static ClusterConnection Open(string kit) => Open(InKit(kit, isForNodes: false), []);
@@ -46,8 +46,8 @@ internal sealed class ClusterConnection : IDisposable
         IReadOnlyList<string> seeds = given.Length > 0 ? [.. given.Select(KitSettings.RequireSeed)] : settings.Seeds;
         if (seeds.Count == 0)
         {
-            throw new UsageException($"{file} names no seed node. Give --seed https://HOST:PORT, or set operator.seeds in that "
-                + "file.");
+            throw new UsageException($"{file} does not list any seed nodes. Pass --seed https://HOST:PORT, or set "
+                + "operator.seeds in that file.");
         }
 
         SiteKit kit = SiteKit.Load(settings.Kit);
@@ -107,8 +107,8 @@ internal sealed class ClusterConnection : IDisposable
         {
             throw new MalformedInputException(
                 "--now",
-                $"seed node {earlier.Seed} runs an earlier release ({earlier.Software}), which leads one run at a time. Upgrade "
-                + "the seed nodes, or remove --now to queue the run.");
+                $"seed node {earlier.Seed} runs an earlier release ({earlier.Software}), which supports only one run at a time. "
+                + "Upgrade the seed nodes, or remove --now to queue the run.");
         }
 
         if (run.Model.From is { Digest: { } first } from)

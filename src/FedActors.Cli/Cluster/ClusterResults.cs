@@ -32,7 +32,7 @@ internal static class ClusterResults
             catch (Exception error) when (waits && error is NoSeedException or ProblemException { Problem.Retryable: true }
                 && Stopwatch.GetElapsedTime(answered) < OutageMax)
             {
-                state = $"Trying again for up to {OutageMax.TotalSeconds:0} s: {error.Message}";
+                state = $"Retrying for up to {OutageMax.TotalSeconds:0} s: {error.Message}";
                 Thread.Sleep(OutagePause);
             }
 

@@ -38,7 +38,7 @@ internal static partial class RunSubmission
                 if (!Dispensable.Contains(path) && !JsonNode.DeepEquals(At(settings, names), At(defaults, names)))
                 {
                     throw new MalformedInputException(
-                        path, "the seed node runs an earlier release, which does not have this setting. Upgrade the seed "
+                        path, "the seed node runs an earlier release, which does not support this setting. Upgrade the seed "
                             + "nodes, or remove the setting.");
                 }
 

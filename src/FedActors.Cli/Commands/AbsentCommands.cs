@@ -29,7 +29,7 @@ internal static class AbsentCommands
     /// Lists a command that only the launcher script implements, because it builds the sources or starts other programs.
     /// </summary>
     public static Command BuildForLauncher(string name, string description) => Build(name, description, $"./fedactors {name}")
-        .Does(int (_) => throw new UsageException($"{name} is a command of the launcher script: run ./fedactors {name} in a "
+        .Does(int (_) => throw new UsageException($"{name} is provided by the launcher script: run ./fedactors {name} in a "
             + "clone of the repository."));
 
     /// <summary>Declares a program for the command list and for completion. The program parses its own arguments.</summary>

@@ -21,8 +21,8 @@ internal static class AttackCommands
     private static DocumentedCommand BuildOne(string name, string description, int sets, Action<AttackImages[], ulong, ParseResult, AttackPage> run)
     {
         Option<ulong?> seed = Options.Seed("The random seed for images, models and noise. Default: 1.");
-        Option<string?> data = Options.Text("--data", "DIR", "The directory of Fashion-MNIST. Default: search for it, and "
-            + "generate images if it is not found.");
+        Option<string?> data = Options.Text("--data", "DIR", "The directory that contains the Fashion-MNIST data set. Default: "
+            + "search for the data set; if it is not found, synthetic images are used.");
         Option<string?> report = Options.Text("--report", "DIR", "Write an HTML page with results and images to this "
             + "directory.");
         return new DocumentedCommand(name, description, $"fedactors attack {name} --report runs/attack-{name}") { seed, data, Options.Json, report }.Does(parsed =>

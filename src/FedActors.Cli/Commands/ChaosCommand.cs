@@ -44,8 +44,8 @@ internal static class ChaosCommand
 
             if (parsed.GetValue(analyses) && parsed.GetValue(runs) is not null)
             {
-                throw new UsageException("--runs counts training runs, and simulations with --analyses have none; remove one "
-                    + "of the two options.");
+                throw new UsageException("--runs applies only to training runs, and simulations with --analyses have none; "
+                    + "remove one of the two options.");
             }
 
             return Run(first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.WantsJson);

@@ -60,7 +60,7 @@ internal static class ClusterTables
                 run.Configuration[..Math.Min(12, run.Configuration.Length)]);
         }
 
-        table.WriteOr("there is no run yet");
+        table.WriteOr("there are no runs yet");
         foreach (RunRow run in runs.Where(run => run is { Detail: not null, State: not "ended" }))
         {
             Console.Out.WriteLine(Screen.Printable($"{run.RunId}: {run.Detail}"));

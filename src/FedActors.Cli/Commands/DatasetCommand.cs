@@ -9,8 +9,8 @@ internal static class DatasetCommand
         Option<string?> to = Options.Text("--to", "DIR", $"The target directory. Default: data/{manifest.Name}.");
         Option<string?> from = Options.Text("--from", "URL", "Download from this mirror instead of the official address. The "
             + "checksums are still verified.");
-        DocumentedCommand fetch = new DocumentedCommand(manifest.Name, "Download and verify the four files of Fashion-MNIST. "
-            + "An interrupted download resumes.",
+        DocumentedCommand fetch = new DocumentedCommand(manifest.Name, "Download and verify the four Fashion-MNIST files. An "
+            + "interrupted download resumes.",
             $"fedactors data {manifest.Name} --to data/{manifest.Name}") { to, from }.Does(parsed => Fetch(At(manifest, parsed.GetValue(from)), parsed.GetValue(to) ?? Path.Combine("data", manifest.Name)));
         return new DocumentedCommand("data", "Inspect tables, or download a published data "
             + "set.", "fedactors data show patients.csv --label sick", $"fedactors data {manifest.Name} --to data/{manifest.Name}")
@@ -31,7 +31,7 @@ internal static class DatasetCommand
 
     private static int Fetch(DatasetManifest manifest, string directory) => Session.Interruptible(stop =>
     {
-        stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the downloaded part is kept. To resume: "
+        stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the partial download was kept. To resume: "
             + $"{CommandText.Of("data", manifest.Name, "--to", directory)}");
         IReadOnlyList<string> files = DownloadedImages.Fetch(manifest, directory, Console.Out, stop.Token);
         Console.Out.WriteLine($"{manifest.Name}: {files.Count} files in {directory}, all verified");

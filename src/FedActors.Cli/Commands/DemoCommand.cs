@@ -23,7 +23,7 @@ internal static class DemoCommand
         OutputPlace.RequireDirectory("--out", output);
         Prepare(output);
         Screen screen = Screen.For(wantsJson);
-        stop.SayGoodbye = () => screen.SayAfterAll("stopped; the demo's processes are stopped too.");
+        stop.SayGoodbye = () => screen.SayAfterAll("stopped; the demo's processes were also stopped.");
         long began = Stopwatch.GetTimestamp();
         var board = new DemoBoard(() => Stopwatch.GetElapsedTime(began).TotalSeconds);
         using var demo = new DemoRun(output, board);

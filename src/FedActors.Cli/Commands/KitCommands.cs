@@ -15,8 +15,8 @@ internal static class KitCommands
         Option<string> role = Options.Required("--role", "ROLE", "node, seed or operator.");
         role.CompletionSources.Add("node", "seed", "operator");
         Option<string> name = Options.Required("--name", "NAME", "The member's name: a-z, 0-9 and hyphen, at most 63 characters.");
-        Option<string> to = Options.Required("--to", "DIR", "The kit's directory: a new one, or the one in which the request "
-            + "was created.");
+        Option<string> to = Options.Required("--to", "DIR", "The kit directory: either a new directory, or the one in which "
+            + "the signing request was created.");
         Option<string[]> hosts = Options.Several("--host", "HOST", "A host name or address at which nodes reach the seed "
             + "node."), seeds = Options.Several("--seed", "URL",
             "The https address of a seed node, for the kit's settings.");
@@ -32,7 +32,7 @@ internal static class KitCommands
             + "postgres://USER@HOST:PORT/DATABASE for several seed nodes. Default: a SQLite store in the kit.");
         Option<string?> listen = Options.Text("--listen", "ADDRESS", "The address and port that the seed node listens on. "
             + "Default: 0.0.0.0:7443.");
-        Option<string?> advertise = Options.Text("--advertise", "URL", "The https address at which the seed node is reached. "
+        Option<string?> advertise = Options.Text("--advertise", "URL", "The https address that the seed node advertises. "
             + "Default: its first --host and its port.");
         return new DocumentedCommand("issue", "Issue a certificate and write the kit for a node, seed node or operator.",
             "fedactors provision issue --ca ca --role seed --name seed-1 --host seed-1.example.org --host 10.0.0.5 --to kits/seed-1",
@@ -110,7 +110,7 @@ internal static class KitCommands
             };
             if (order.WantsNewKey && order.SigningRequest is not null)
             {
-                throw new UsageException("--new-key generates the key here and --csr uses a key generated at the site. Give "
+                throw new UsageException("--new-key generates the key here and --csr uses a key generated at the site. Specify "
                     + "only one of them.");
             }
 
@@ -162,13 +162,13 @@ internal static class KitCommands
         ]);
         if (!parsed.WantsJson && order.Role != PeerRole.Seed && settings.Seeds.Count == 0)
         {
-            ErrorLine.Warn([$"no --seed is given: add the seed nodes' addresses to {file} before you use the kit."]);
+            ErrorLine.Warn([$"no --seed was given: add the seed nodes' addresses to {file} before you use the kit."]);
         }
 
         if (!parsed.WantsJson && settings is { RunFile: { } run, CopiesRun: false })
         {
-            ErrorLine.Warn([$"{run} refers to other files, so the kit includes it by path and has no copy. Move both together, "
-                + "or write the settings into the kit."]);
+            ErrorLine.Warn([$"{run} refers to other files, so the kit includes it by path instead of copying it. Move the kit "
+                + "and the file together, or write the settings into the kit."]);
         }
     }
 
@@ -214,6 +214,6 @@ internal static class KitCommands
         : !File.Exists(path) ? throw new UsageException($"--csr is {path}, which does not exist. The site creates this file "
             + "with `fedactors provision request`.")
         : new FileInfo(path).Length is > RequestBytesMax and var length ? throw new UsageException(
-            $"--csr is {path}, which has {length} bytes and is too large to be a signing request.")
+            $"--csr is {path}, which is {length} bytes long and too large to be a signing request.")
         : File.ReadAllText(path);
 }

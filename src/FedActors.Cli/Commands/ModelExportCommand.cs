@@ -12,7 +12,7 @@ internal static class ModelExportCommand
 
     public static Command Build()
     {
-        Option<int?> round = new("--round") { Description = "The round whose model to export; 0 is the initial model. Only "
+        Option<int?> round = new("--round") { Description = "The round whose model is exported; 0 is the initial model. Only "
             + "recent models are kept. Default: the best round with run.best-by, otherwise the last.", HelpName = "N" };
         Option<string> to = Options.Required("--to", "FILE", "The file to write, or the folder with --format peft.");
         Option<string?> format = Options.Text("--format", "FORMAT", "The output format: safetensors; onnx, which takes a "
@@ -32,8 +32,8 @@ internal static class ModelExportCommand
             string file = parsed.GetValue(to)!;
             if (ModelSource.IsNamed(parsed) && parsed.GetValue(round) is not null && parsed.GetValue(format) == Peft)
             {
-                throw new UsageException("--round chooses a round of a cluster's run, and --model names one model. Remove one "
-                    + "of the two options.");
+                throw new UsageException("--round selects a round of a cluster run, but --model specifies a model file. Remove "
+                    + "one of the two options.");
             }
 
             if (parsed.GetValue(format) == Peft)
@@ -150,9 +150,11 @@ internal static class ModelExportCommand
         FittedModelFile.Models(facts.Plan ?? new StudyPlan([]), result, facts.Run) switch
         {
             [var only] => only,
-            [] => throw new UsageException($"run {facts.Run} has fitted no model; {CommandText.Of("results", "--run", facts.Run)} shows its result."),
-            var several => throw new UsageException($"run {facts.Run} has fitted {several.Count} models. "
-                + $"{CommandText.Of("results", "--run", facts.Run, "--to", "DIR")} writes them all, and --model FILE exports one."),
+            [] => throw new UsageException($"run {facts.Run} did not fit a model; "
+                + $"{CommandText.Of("results", "--run", facts.Run)} shows its result."),
+            var several => throw new UsageException($"run {facts.Run} fitted {several.Count} models. "
+                + $"{CommandText.Of("results", "--run", facts.Run, "--to", "DIR")} writes them all, and --model FILE exports "
+                + "one."),
         };
 
     /// <summary>Fetches the trained tensors and adds the frozen tensors from the run's initial model.</summary>

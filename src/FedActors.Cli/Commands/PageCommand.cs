@@ -38,7 +38,7 @@ internal static class PageCommand
             using PageRelay relay = PageRelay.Start(page, site, parsed.GetValue(port) ?? 0, run);
             if (prepared.Wait(PrepareMax) && prepared.Result is { } trouble)
             {
-                ErrorLine.Warn([$"{trouble} The dashboard shows the run as soon as a seed node answers."]);
+                ErrorLine.Warn([$"{trouble} The dashboard will show the run as soon as a seed node responds."]);
             }
 
             Console.Out.WriteLine($"{relay.Link} opens the dashboard. The link works once, within "
@@ -64,7 +64,7 @@ internal static class PageCommand
         }
         catch (Exception error) when (error is Win32Exception or IOException)
         {
-            ErrorLine.Warn([$"no browser could be started: {error.Message}"]);
+            ErrorLine.Warn([$"could not open a browser: {error.Message}"]);
         }
     }
 }

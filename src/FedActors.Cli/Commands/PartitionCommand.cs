@@ -53,8 +53,8 @@ internal static class PartitionCommand
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new IOException($"the chart could not be written to {file} (--svg); the disk may be full. Name a file "
-                + "elsewhere.", error);
+            throw new IOException($"the chart could not be written to {file} (--svg); the disk may be full. Choose a different "
+                + "location.", error);
         }
     }
 }

@@ -13,28 +13,28 @@ internal static class PeftExport
         if (model.Roles is not { Adapter: { } adapter } roles)
         {
             throw new MalformedInputException(
-                source, "it records no peft adapter. Give fedactors.tasks a peft model with one active adapter, and write a "
-                    + "cluster's initial model with \"fedactors model first\". For a model that is already trained, or for "
-                    + "prompt tuning, call fedactors.load(model, FILE).save_pretrained(FOLDER).");
+                source, "the file does not contain a peft adapter. Pass fedactors.tasks a peft model with one active adapter, "
+                    + "and write a cluster's initial model with \"fedactors model first\". For a model that is already "
+                    + "trained, or for prompt tuning, call fedactors.load(model, FILE).save_pretrained(FOLDER).");
         }
 
         if (adapter.Lacks.Except(roles.Buffers).ToArray() is [_, ..] trained)
         {
             throw new MalformedInputException(source, $"the run also trained {TensorPatterns.Some(trained, 3)}, which the "
-                + "adapter does not hold. Name their modules in the adapter's modules_to_save, "
-                + "or export the whole model with --format safetensors.");
+                + "adapter does not include. List their modules in the adapter's modules_to_save, or export the whole model "
+                + "with --format safetensors.");
         }
 
         if (adapter.Lacks is [_, ..] buffers)
         {
             Console.Error.WriteLine(
-                Screen.Printable($"fedactors: the adapter does not hold the buffers {TensorPatterns.Some(buffers, 3)}. "
-                + "If training changes them, name their modules in the adapter's modules_to_save."));
+                Screen.Printable($"fedactors: the adapter does not include the buffers {TensorPatterns.Some(buffers, 3)}. If "
+                    + "training changes them, list their modules in the adapter's modules_to_save."));
         }
 
         Dictionary<string, StoredTensor> named = model.Stored.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);
         StoredTensor[] tensors = [.. adapter.Names.Select(pair => named.GetValueOrDefault(pair.Key)?.Named(pair.Value)
-            ?? throw new MalformedInputException(source, $"it lacks the adapter's tensor {pair.Key}. Export the model again."))];
+            ?? throw new MalformedInputException(source, $"the adapter tensor {pair.Key} is missing. Export the model again."))];
         string file = Path.Combine(Directory.CreateDirectory(directory).FullName, "adapter_model.safetensors");
         new TensorFile(tensors, new Dictionary<string, string> { ["format"] = "pt" }).Save(file);
         DurableFile.Replace(Path.Combine(directory, "adapter_config.json"), stream =>

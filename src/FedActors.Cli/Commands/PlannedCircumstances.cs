@@ -14,8 +14,8 @@ internal static class PlannedCircumstances
     private static readonly Option<int?> Population = Options.Count("--population", "The total number of "
         + "sites."), Dimension = Options.Count("--dimension",
         "The number of model parameters.");
-    private static readonly Option<double?> Delta = Options.Positive("--delta", "The accepted probability that the guarantee "
-        + "fails; less than 1/population (dp-sgd: 1/examples).");
+    private static readonly Option<double?> Delta = Options.Positive("--delta", "The acceptable probability that the guarantee "
+        + "fails; must be less than 1/population (dp-sgd: 1/examples).");
     private static readonly Option<double?> Clip = Options.Positive("--clip", "The bound on the norm of an update (dp-sgd: of "
         + "an example's gradient). Default: 1.");
     private static readonly Option<string?> Accountant = Options.Text("--accountant", "pld|rdp",

@@ -12,8 +12,8 @@ internal static class PredictCommand
         Option<string> data = Options.Required("--data", "FILE", "The table: delimited text, an Excel workbook, a Parquet file "
             + "or a folder of Parquet parts. Columns are matched by name, and the label column is optional. For an image "
             + "model: an image or a folder of images.");
-        Option<string?> to = Options.Text("--to", "OUT.csv", "The file for the predictions; - is standard output. Default: "
-            + "standard output.");
+        Option<string?> to = Options.Text("--to", "OUT.csv", "The output file for the predictions, or - for standard output. "
+            + "Default: standard output.");
         Option<string[]> keep = Options.Several("--keep", "COLUMN", "A column to copy into the output, such as a patient ID.");
         Option<bool> commas = Options.Flag("--decimal-comma", "Write decimal commas and separate fields with semicolons, as "
             + "spreadsheets expect in many locales.");
@@ -35,8 +35,9 @@ internal static class PredictCommand
             TreeModelFile? trees = ModelSource.OpenTrees(parsed);
             if (trees is null && parsed.GetValue(explain))
             {
-                throw new UsageException("--explain needs boosted trees (model.kind = trees), because exact SHAP values are computed "
-                    + $"from their splits; {path} has another kind of model. For a regression, `fedactors model show` lists the coefficients.");
+                throw new UsageException("--explain needs boosted trees (model.kind = trees), because exact SHAP values are "
+                    + $"computed from their splits; {path} contains a different kind of model. For a regression, `fedactors "
+                    + "model show` lists the coefficients.");
             }
 
             if (card.Schema is { Picture: not null } pictures)

@@ -93,7 +93,7 @@ internal static class PlannedFile
         }
 
         return parsed.GetValue(Examples) || parsed.Settings.Length > 0
-            ? throw new UsageException("--set and --example-level apply to a run file; name it with --config FILE.conf.")
+            ? throw new UsageException("--set and --example-level apply to a run file; specify one with --config FILE.conf.")
             : false;
     }
 
@@ -123,7 +123,7 @@ internal static class PlannedFile
         if (options.Data.Source == DataSource.Declared)
         {
             throw new UsageException($"example-level privacy depends on the number of examples at a site, which {file} does not "
-                + "state (data.source = declared); plan with --mechanism dp-sgd --examples N.");
+                + "specify (data.source = declared); plan with --mechanism dp-sgd --examples N.");
         }
 
         FederatedTask task = FederatedTaskFactory.Create(options);

@@ -62,8 +62,8 @@ internal static class ProvisionCommand
     private static DocumentedCommand BuildRotate()
     {
         Option<int?> days = Options.Count("--days", "The new root certificate's lifetime in days. Default: 3650.");
-        return new DocumentedCommand("rotate", "Start a root rotation: a new root signs from now on, and the old one stays "
-            + "trusted until retire-root.", "fedactors provision rotate --ca ca")
+        return new DocumentedCommand("rotate", "Start a root rotation: a new root signs all new certificates, and the old one "
+            + "remains trusted until retire-root.", "fedactors provision rotate --ca ca")
         {
             Authority, days, Options.Json,
         }.Does(parsed =>
@@ -71,7 +71,7 @@ internal static class ProvisionCommand
             CertificateAuthority authority = Open(parsed);
             IssuedRoot root = authority.Rotate(Days(parsed.GetValue(days), CertificateAuthority.DefaultRootLifetime));
             Answer(parsed, authority,
-                $"Root {root.Number} signs from now on and is valid until {root.NotAfter:u}; the old one stays trusted.",
+                $"Root {root.Number} is now the signing root and is valid until {root.NotAfter:u}; the old root remains trusted.",
                 $"1. {CopyRoots(authority)}. Do this before anything is renewed.",
                 "2. Renew every kit: fedactors provision renew",
                 $"3. Then: {CommandText.Of("provision", "retire-root", "--ca", authority.Directory)}, and copy both files again.");
@@ -90,7 +90,7 @@ internal static class ProvisionCommand
         {
             CertificateAuthority authority = Open(parsed);
             IssuedRoot root = authority.RetireRoot(parsed.GetValue(force));
-            Answer(parsed, authority, $"Root {root.Number} is no longer trusted; its key is deleted.",
+            Answer(parsed, authority, $"Root {root.Number} is no longer trusted; its key has been deleted.",
                 $"{CopyRoots(authority)}. Until then, members still trust the old root.");
         });
     }

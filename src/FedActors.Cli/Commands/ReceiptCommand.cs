@@ -10,8 +10,8 @@ internal static class ReceiptCommand
     // The maximum size of a receipt. The round record of the largest possible cohort is a few tens of megabytes.
     private const long ReceiptBytesMax = 64 << 20;
 
-    private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", "Any kit of the federation, for its root "
-        + "certificates."), Roots = Options.Text("--ca", "FILE",
+    private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", "Any kit from the federation; only its root "
+        + "certificates are used."), Roots = Options.Text("--ca", "FILE",
         "The federation's root certificates: a kit's ca.pem.");
 
     public static IReadOnlyList<Option> Chosen { get; } = [Kit, Roots];
@@ -31,7 +31,7 @@ internal static class ReceiptCommand
         }.Does(parsed =>
         {
             ReceiptChecks checks = ChecksOf(parsed) ?? throw new UsageException("Verifying a receipt needs the federation's "
-                + "root certificates: give either --kit DIR or --ca FILE.");
+                + "root certificates: pass either --kit DIR or --ca FILE.");
             string path = parsed.GetValue(file)!;
             CountersignedReceipt receipt = ReceiptJson.ReadCountersigned(Read(path), path);
             RoundRecord? given = parsed.GetValue(record) is { } place ? RoundRecordJson.Read(Read(place), place) : null;
@@ -49,7 +49,7 @@ internal static class ReceiptCommand
         (null, null) => null,
         ({ } directory, null) => ReceiptChecks.Against(Path.Combine(directory, TrustAnchors.RootsFile)),
         (null, { } file) => ReceiptChecks.Against(file),
-        _ => throw new UsageException("Verifying a receipt needs the federation's root certificates: give either --kit DIR or "
+        _ => throw new UsageException("Verifying a receipt needs the federation's root certificates: pass either --kit DIR or "
             + "--ca FILE."),
     };
 
@@ -58,13 +58,13 @@ internal static class ReceiptCommand
         try
         {
             return new FileInfo(path) is { Exists: true, Length: > ReceiptBytesMax }
-                ? throw new MalformedInputException(path, $"it has more than {ReceiptBytesMax} bytes, which is too large for a "
+                ? throw new MalformedInputException(path, $"the file exceeds {ReceiptBytesMax} bytes, which is too large for a "
                     + "receipt or a record.")
                 : File.ReadAllBytes(path);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(path, $"it cannot be read: {error.Message}");
+            throw new MalformedInputException(path, $"the file cannot be read: {error.Message}");
         }
     }
 

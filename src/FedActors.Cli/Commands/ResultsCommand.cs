@@ -9,14 +9,15 @@ internal static class ResultsCommand
 {
     public static Command Build()
     {
-        Option<string?> run = Options.Text("--run", "NAME", "The name of the run. Default: the newest run of analyses.");
+        Option<string?> run = Options.Text("--run", "NAME", "The name of the run. Default: the most recent analysis run.");
         Option<bool> wait = Options.Flag("--wait", "Wait until the run has ended, and print what it is waiting for.");
         Option<string?> report = Options.Text("--report", "DIR", "Write the report to this directory: an HTML page, and its "
             + "tables as CSV.");
         Option<string?> to = Options.Text("--to", "DIR", "Write the JSON result, the fitted models and the report to this "
             + "directory, as fedactors run does.");
         return new DocumentedCommand(
-            "results", "Fetch the result of a run of analyses from a cluster: estimates, tables, the report and the fitted models.",
+            "results", "Fetch the results of an analysis run from a cluster: estimates, tables, the report and the fitted "
+                + "models.",
             "fedactors results --kit kits/olga", "fedactors results --run heart --wait --to results --kit kits/olga")
         {
             run, wait, report, to,

@@ -31,8 +31,8 @@ internal static class RunCommand
             return !StudyRun.IsIn(root) ? training.Execute(() => FederationJob.Load(request, root))
                 : parsed.GetValue(progress) is null || TreeSettings.AreIn(root)
                 ? new LocalStudySession(parsed, parsed.GetValue(progress)).Execute(request, root)
-                : throw new UsageException("--progress reports the scores of a training run and does not apply to a run of "
-                    + "analyses. Use --json.");
+                : throw new UsageException("--progress reports the scores of a training run and does not apply to an analysis "
+                    + "run. Use --json.");
         });
     }
 }

@@ -13,7 +13,8 @@ internal static class RunControlCommands
             + "privacy.mechanism.");
 
     private static readonly Option<string[]> Without = Options.Several(
-        "--without", "SITE", "Stop a run of analyses, and start it again under a new name without that site. The other sites may refuse.");
+        "--without", "SITE", "Stop an analysis run and restart it under a new name without this site. The other sites may "
+            + "refuse.");
 
     public static Command BuildPause() => Build("pause", RunWish.Pause, "Pause a run. The current round finishes, and no new "
         + "round starts until the run is resumed.",
@@ -65,8 +66,8 @@ internal static class RunControlCommands
         {
             throw new UsageException(
                 "stop ends a run permanently: committed rounds are kept, the current round is abandoned, and the run cannot be "
-                + "resumed. There is no terminal to confirm on: add --yes, and --run NAME for a run other than the current "
-                + "one. To suspend a run instead, use fedactors pause.");
+                + "resumed. There is no terminal to prompt for confirmation: add --yes, and --run NAME for a run other than "
+                + "the current one. To suspend a run instead, use fedactors pause.");
         }
 
         using ClusterConnection connection = ClusterConnection.Open(parsed);
@@ -91,7 +92,7 @@ internal static class RunControlCommands
         WishOrder order = connection.Ask(client => client.WishAsync(run, wanted));
         if (order != wanted)
         {
-            throw new UsageException($"run {run} is resumed, but its seed nodes run an earlier release and cannot change the "
+            throw new UsageException($"run {run} was resumed, but its seed nodes run an earlier release and cannot change the "
                 + "quorum. Upgrade them.");
         }
 

@@ -8,7 +8,8 @@ internal static class StartCommand
         var file = new Argument<string>("FILE.conf") { Description =
             "The run file. Its name setting must differ from those of the cluster's other runs." };
         Option<bool> now = Options.Flag("--now", "Start immediately, concurrently with the active runs, instead of queueing.");
-        Option<bool> wait = Options.Flag("--wait", "Wait for a run of analyses to end, and print its result as fedactors results does.");
+        Option<bool> wait = Options.Flag("--wait", "Wait for an analysis run to finish, and print its result as fedactors "
+            + "results does.");
         return new DocumentedCommand(
             "start",
             "Start another run on a running cluster. It is queued behind earlier runs unless --now is given.",
@@ -22,7 +23,7 @@ internal static class StartCommand
             if (parsed.GetValue(wait) && run.Study is null)
             {
                 throw new UsageException(
-                    "--wait applies only to a run of analyses, and this run trains a model. Remove --wait, and follow the run "
+                    "--wait applies only to an analysis run, and this run trains a model. Remove --wait, and follow the run "
                     + "with fedactors status.");
             }
 
@@ -54,5 +55,5 @@ internal static class StartCommand
 
     private static string Sentence(RunRow started) =>
         $"run {started.RunId} is started{(started.Sites is { } sites ? $" with {string.Join(", ", sites)}" : "")}"
-        + (started.IsConcurrent ? " as a concurrent run" : "; it begins when the earlier runs have ended");
+        + (started.IsConcurrent ? " as a concurrent run" : "; it will begin when the earlier runs have ended");
 }

@@ -202,7 +202,8 @@ internal static class StatusCommand
                 + "the run waits until a seed node is started");
         }
 
-        lines.Add($"store: {status.Store.Kind}, {(status.Store.IsReachable ? "answers" : $"does not answer since {status.Store.Since:HH:mm:ss}")}");
+        lines.Add($"store: {status.Store.Kind}, "
+            + $"{(status.Store.IsReachable ? "reachable" : $"unreachable since {status.Store.Since:HH:mm:ss}")}");
         lines.AddRange(status.Alarms.Select(alarm => $"alarm: {alarm}"));
         return lines;
     }

@@ -46,7 +46,7 @@ internal static class VerifyCommand
             $"{store}: {report.Rounds} committed rounds of {report.Runs} runs, {report.Blobs} models checked, {report.RoundsRecomputed} rounds measured again, {report.Receipts} receipts and {report.Charges} privacy charges checked: {(report.IsSound ? "sound" : "DAMAGED")}"));
         if (report is { Receipts: > 0, HasCheckedSigners: false })
         {
-            Console.Out.WriteLine("The receipts' signers were not checked against a certificate authority. To check them, give "
+            Console.Out.WriteLine("The receipts' signers were not checked against a certificate authority. To check them, pass "
                 + "the root certificates with --kit DIR or --ca FILE.");
         }
     }

@@ -108,7 +108,7 @@ internal sealed class DemoBoard
                 case "resumed" when Number(line, "round") is { } round:
                     study.Round = (int)round;
                     study.ResumedAfter ??= study.Round;
-                    Say($"seed node: run {study.Name} resumes after round {round}");
+                    Say($"seed node: resuming run {study.Name} after round {round}");
                     break;
                 case "joined" or "left" when study == Second: break;
                 case "joined" or "left" or "round-failed" or "stepped-down" or "aggregator-failed" or "store-lost" when !study.Ended.IsCompleted:

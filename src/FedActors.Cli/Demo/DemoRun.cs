@@ -47,9 +47,9 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         {
             Until(() => board.First.Round > 0 || board.First.Ended.IsCompleted, TimeSpan.MaxValue, stop);
             long began = Stopwatch.GetTimestamp();
-            board.Say($"demo: run {board.Second.Name} is started beside run {board.First.Name}, as with fedactors start --now");
+            board.Say($"demo: starting run {board.Second.Name} alongside run {board.First.Name}, as with fedactors start --now");
             Ask(() => seeds.StartNowAsync(DemoFederation.SecondSettings, stop), stop);
-            board.Say($"demo: {Fifth} is started while the runs continue");
+            board.Say($"demo: starting {Fifth} while the runs continue");
             StartNode(Fifth, First.Length);
             Until(() => Site(Fifth) is { Counted: > 0, Cluster: "up" } && board.Second.Round > 0, JoiningMax, stop);
 
@@ -58,7 +58,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
             Kill(Victim);
             Until(() => Site(Victim).Cluster == "away", MissingMax, stop);
 
-            board.Say($"demo: kill -9 of {Seed}, which leads; it is started again, as a service manager would");
+            board.Say($"demo: kill -9 of {Seed}, the leader; restarting it, as a service manager would");
             Kill(Seed);
             _processes[Seed].WaitForLastLine();
             board.KillSeed();
@@ -166,7 +166,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         if (study.WhyNotSurvived(stored is [var found] ? found.Model : null) is { } reason)
         {
             throw new DemoFailedException(
-                $"run {study.Name} has not survived the killed node and seed node: {reason}. The logs are in {output}.");
+                $"run {study.Name} did not survive the loss of a node and the seed node: {reason}. The logs are in {output}.");
         }
     }
 

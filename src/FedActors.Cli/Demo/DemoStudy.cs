@@ -50,7 +50,7 @@ internal sealed class DemoStudy(string name)
     public string? WhyNotSurvived(string? storedModel) =>
         HasFailed ? $"it has failed: {Ended.Result}"
         : BeforeKill is { Round: > 0 } before && before.Model != storedModel
-        ? $"round {before.Round} was committed, and is lost or changed"
+        ? $"round {before.Round} was committed, but has been lost or changed"
         : RoundsAfterKill == 0 ? "it has committed no round since the seed node was restarted"
         : null;
 }

@@ -40,8 +40,8 @@ internal static class OutputPlace
         string directory = Path.GetDirectoryName(Path.GetFullPath(file))!;
         if (!Directory.Exists(directory))
         {
-            throw new UsageException($"{option} is {file}, but there is no directory {Path.GetDirectoryName(file)}; create it "
-                + "or name a file elsewhere.");
+            throw new UsageException($"{option} is {file}, but the directory {Path.GetDirectoryName(file)} does not exist; "
+                + "create it or choose a different location.");
         }
 
         RequireWritable(option, file, directory);

@@ -7,8 +7,8 @@ internal static class InitCommand
     {
         var sites = new Argument<string[]>("SITE[=FILE]")
         {
-            Description = "A site's name (a-z, 0-9 and hyphen) and its table, which is referenced and not copied. Without files, "
-                + "a label or an analysis, the sites use generated data.",
+            Description = "A site's name (a-z, 0-9 and hyphen) and its table, which is referenced rather than copied. If no "
+                + "files, label or analysis are given, the sites use synthetic data.",
             Arity = ArgumentArity.OneOrMore,
         };
         Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. The run is named "
@@ -47,8 +47,8 @@ internal static class InitCommand
         if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Order().FirstOrDefault() is { } entry)
         {
             throw new UsageException(
-                $"--to is {directory}, which contains {Path.GetFileName(entry)}, and init overwrites nothing. "
-                + "Name a new or empty directory.");
+                $"--to is {directory}, which contains {Path.GetFileName(entry)}, and init never overwrites files. Name a new or "
+                + "empty directory.");
         }
     }
 

@@ -11,12 +11,12 @@ internal sealed record InitSite(string Name, string? File)
         InitSite[] sites = [.. arguments.Select(Parse)];
         if (sites.GroupBy(site => site.Name).FirstOrDefault(same => same.Count() > 1) is { } repeated)
         {
-            throw new UsageException($"the site {repeated.Key} is named twice. Give each site a different name.");
+            throw new UsageException($"the site {repeated.Key} is listed twice. Give each site a different name.");
         }
 
         return sites.Where(site => site.File is not null).GroupBy(site => Path.GetFullPath(site.File!))
             .FirstOrDefault(same => same.Count() > 1)?.ToArray() is [var first, var second, ..]
-            ? throw new UsageException($"the sites {first.Name} and {second.Name} both have {first.File}, so its rows would be "
+            ? throw new UsageException($"the sites {first.Name} and {second.Name} both use {first.File}, so its rows would be "
                 + "counted twice. Give each site a different file.")
             : sites;
     }
@@ -41,6 +41,6 @@ internal sealed record InitSite(string Name, string? File)
         }
 
         return site.File is null || Path.Exists(site.File) ? site
-            : throw new UsageException($"the table of site {site.Name} is '{site.File}', which does not exist.");
+            : throw new UsageException($"the table for site {site.Name} is '{site.File}', which does not exist.");
     }
 }

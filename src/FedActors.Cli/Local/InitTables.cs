@@ -56,8 +56,8 @@ internal static class InitTables
         if (request.Regression is null && rows.Table.Options is { IsRegression: false, Label: { } label }
             && DataShowCommand.IsMeasured(rows.Table.Profile.Find(label)))
         {
-            throw new UsageException($"{data.Csv.File}: the label {label} has a different number in many rows. Add --regression "
-                + "to predict a number, or --set data.regression=false to treat each value as a class.");
+            throw new UsageException($"{data.Csv.File}: the label {label} has many distinct numeric values. Add --regression to "
+                + "predict a number, or --set data.regression=false to treat each value as a class.");
         }
 
         return needs is null ? rows.Table.Lines.Length : StudyTable.Read(rows, run.Study!, needs).AllRows;

@@ -49,7 +49,7 @@ internal static class RunChoice
     {
         if (Given(parsed, Label, Analysis, RunFile) is [var first, var second, ..])
         {
-            throw new UsageException($"{first.Name} and {second.Name} each define the run. Give only one of them.");
+            throw new UsageException($"{first.Name} and {second.Name} both define the run. Specify only one of them.");
         }
 
         string? analysis = parsed.GetValue(Analysis);

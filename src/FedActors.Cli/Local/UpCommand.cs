@@ -41,7 +41,7 @@ internal static class UpCommand
         if (exits && parsed.GetValue(DashboardPort) is not null)
         {
             throw new UsageException(
-                "--exit-when-run-ends opens no dashboard, so --dashboard-port has no effect. Remove one of them.");
+                "--exit-when-run-ends does not open the dashboard, so --dashboard-port has no effect. Remove one of them.");
         }
 
         using FileStream held = Lock(federation);
@@ -136,8 +136,8 @@ internal static class UpCommand
         {
             string other = $"{(port is < 1024 or ushort.MaxValue ? LocalFederation.DefaultPort : port + 1)}";
             throw new MalformedInputException($"port {port}",
-                $"the seed node cannot listen on it ({error.Message}). Choose another "
-                + $"port, for example: {CommandText.Of("up", federation.Root, "--port", other)}");
+                $"the seed node cannot listen on this port ({error.Message}). Choose another port, for example: "
+                + $"{CommandText.Of("up", federation.Root, "--port", other)}");
         }
     }
 }

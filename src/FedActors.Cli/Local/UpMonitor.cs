@@ -54,7 +54,7 @@ internal sealed class UpMonitor(
 
                 if (exits && status.Run is { IsDeclined: true } run && _waits.GetValueOrDefault(run.RunId).IsShown)
                 {
-                    ErrorLine.Print($"run {run.RunId} cannot begin, because a site declines it. Correct the run or the site's "
+                    ErrorLine.Print($"run {run.RunId} cannot begin, because a site declined it. Correct the run or the site's "
                         + $"settings, then run: {CommandText.Of("up", federation.Root)}");
                     return ExitCode.Failed;
                 }

@@ -22,8 +22,8 @@ internal sealed class UpResults(LocalFederation federation, ClusterConnection co
 
         string start = CommandText.Of("start", "NEXT.conf", "--kit", federation.OperatorKit);
         Print(["", isStaying
-            ? $"The federation stays up until Ctrl-C. To start another run, copy {federation.RunFile}, change its name and "
-                + $"settings, and run: {start}"
+            ? $"The federation keeps running until you press Ctrl-C. To start another run, copy {federation.RunFile}, change "
+                + $"its name and settings, and run: {start}"
             : $"For the dashboard or further runs: {CommandText.Of("up", federation.Root)}"]);
     }
 

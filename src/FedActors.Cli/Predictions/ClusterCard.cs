@@ -13,8 +13,8 @@ internal static class ClusterCard
             ModelCard card = ModelCard.ReadJson(told.RootElement.GetRawText(), $"the schema of run {place.RunId}");
             if (card.Schema is { IsScaled: false } schema && !IsAgreed(schema))
             {
-                Say($"each site of run {place.RunId} scales numbers by its own rows, so the file cannot record how features are "
-                    + "computed. Allow column-sums in the sites' node.policy.metrics.");
+                Say($"each site in run {place.RunId} scales numeric columns using its own rows, so the file cannot record how "
+                    + "features are computed. Allow column-sums in the sites' node.policy.metrics.");
                 card = card with { Schema = null };
             }
 

@@ -43,11 +43,12 @@ internal static class ModelSource
 
     private static string PathOf(ParseResult parsed)
     {
-        string named = parsed.GetValue(Model) ?? throw new UsageException("name the model with --model FILE.safetensors.");
+        string named = parsed.GetValue(Model) ?? throw new UsageException("specify the model with --model FILE.safetensors.");
         string inRun = Path.Combine(named, "model.safetensors");
         return File.Exists(inRun) ? inRun
             : Directory.Exists(named) && Directory.GetFiles(named, "model-*.safetensors") is { Length: > 1 } several
-            ? throw new UsageException($"{named} has several models. Name one: {string.Join(", ", several.Order(StringComparer.Ordinal))}.")
+            ? throw new UsageException($"{named} contains several models. Specify one: "
+                + $"{string.Join(", ", several.Order(StringComparer.Ordinal))}.")
             : Require("--model", named);
     }
 

@@ -40,7 +40,8 @@ internal sealed class ChildProcess : IDisposable
         _process.WaitForExit();
         lock (_record)
         {
-            string said = _lastLines.Count == 0 ? " It printed nothing." : $" Its last lines:\n{string.Join('\n', _lastLines.Select(line => $"  {line}"))}";
+            string said = _lastLines.Count == 0 ? " It printed nothing." : " Last lines of "
+                + $"output:\n{string.Join('\n', _lastLines.Select(line => $"  {line}"))}";
             return $"{Name} exited with code {_process.ExitCode}; its full log is {recordFile}.{said}";
         }
     }

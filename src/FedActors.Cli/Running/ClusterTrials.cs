@@ -64,7 +64,7 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         {
             if (stop.IsCancellationRequested)
             {
-                Console.Error.WriteLine($"fedactors: run {run} continues; stop it with: "
+                Console.Error.WriteLine($"fedactors: run {run} is still running; stop it with: "
                     + $"{CommandText.Of("stop", "--kit", kit, "--run", run)}");
                 throw new OperationCanceledException(stop);
             }

@@ -15,7 +15,7 @@ internal static class DownloadedImages
 
         DatasetManifest manifest = DatasetManifest.FashionMnist;
         string directory = Path.Combine("data", manifest.Name);
-        Console.Error.WriteLine($"fedactors: the images of {manifest.Name} are not on this machine; downloading them once to "
+        Console.Error.WriteLine($"fedactors: the {manifest.Name} images are not on this machine; downloading them once to "
             + $"{directory} (31 MB)");
         try
         {
@@ -58,8 +58,8 @@ internal static class DownloadedImages
             output.WriteLine(value.Stage switch
             {
                 DownloadStage.Kept => $"{value.File}: already present and verified",
-                DownloadStage.Done => $"{value.File}: complete and checked",
-                DownloadStage.Retrying => $"{value.File}: the connection failed at byte {value.Received}; trying again",
+                DownloadStage.Done => $"{value.File}: downloaded and verified",
+                DownloadStage.Retrying => $"{value.File}: the connection failed at byte {value.Received}; retrying",
                 _ => $"{value.File}: {value.Received}{total} bytes",
             });
         }

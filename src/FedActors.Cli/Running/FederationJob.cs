@@ -47,7 +47,7 @@ internal static class FederationJob
             [
                 .. summary.CommittedRounds == 0 ? Array.Empty<string>() :
                 [
-                    $"{CommandText.Of("model", "show", directory.ModelPath)}   the tensors of the model",
+                    $"{CommandText.Of("model", "show", directory.ModelPath)}   list the model's tensors",
                     .. task.Card.Schema is null ? Array.Empty<string>() : [$"{CommandText.Of(["predict", "--model", directory.ModelPath, "--data", TableOf(options, request), .. task.Processes is null || options.Model.IsBuiltInNetwork ? Array.Empty<string>() : ["--config", request.File]])} "
                         + "  predict each row of a table"],
                     $"{CommandText.Of("verify", "--store", $"{directory.Store}")}   check its rounds, models and privacy charges",

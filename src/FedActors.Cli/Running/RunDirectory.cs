@@ -54,19 +54,20 @@ internal sealed class RunDirectory
         {
             string remedy = request.Store is null ? "name another directory with --out, or rename the run in its file (name = "
                 + "NAME)" : "give this run another name with --set name=NAME";
-            throw new UsageException($"{store.Directory} holds the rounds of an earlier run {name}. Add --resume to continue "
+            throw new UsageException($"{store.Directory} contains the rounds of an earlier run {name}. Add --resume to continue "
                 + $"it, or {remedy}.");
         }
 
         if (committed is null && request.IsResumed)
         {
-            throw new UsageException($"--resume found no run in {store.Directory}: {store.DatabasePath} does not exist. Name "
-                + $"the directory of the run with --out, or remove --resume to start {name} there.");
+            throw new UsageException($"--resume found no run in {store.Directory}: {store.DatabasePath} does not exist. Specify "
+                + $"the run's directory with --out, or remove --resume to start {name} there.");
         }
 
         if (committed == 0 && request.Store is null && RunFolder.RunsIn(store) is [var other, ..])
         {
-            throw new UsageException($"{path} holds the rounds of the run {other}, whose model this run would replace. Name another directory with --out.");
+            throw new UsageException($"{path} contains the rounds of run {other}, whose model this run would replace. Name "
+                + "another directory with --out.");
         }
 
         if (committed is null || (committed == 0 && request.Store is not null))

@@ -13,7 +13,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
     public int Execute(Func<TrainingJob> load) => Interruptible(stop =>
     {
         Screen screen = Screen.For(WantsJson);
-        stop.SayGoodbye = () => screen.SayAfterAll("stopped; nothing was committed yet.");
+        stop.SayGoodbye = () => screen.SayAfterAll("stopped; nothing has been committed yet.");
         using ProgressFile? follower = progress is null ? null : new ProgressFile(progress);
         TrainingJob job = load();
         foreach (string line in job.DataLines)
@@ -125,6 +125,6 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
     };
 
     private static string Committed(int rounds, TrainingJob job) => rounds == 0
-        ? "no round was committed yet."
+        ? "no round has been committed yet."
         : $"{rounds} of {job.Rounds} rounds {(rounds == 1 ? "is" : "are")} committed.";
 }

@@ -206,8 +206,8 @@ internal static class LossTrend
         double Mean(int back) => losses[^(back * quarter)..^((back - 1) * quarter)].Average();
         double last = Mean(1), before = Mean(2), least = Math.Min(before, Mean(3));
         return !double.IsFinite(last) || last > Math.Max(Rose * least, least + RoseMin)
-            ? $"the loss rose, from {Figures.Loss(least)} to {Figures.Loss(last)}: either the steps are too large (lower "
-                + "training.learning-rate) or the model overfits (run.best-by = loss keeps the best model)"
+            ? $"the loss rose from {Figures.Loss(least)} to {Figures.Loss(last)}: either the steps are too large (lower "
+                + "training.learning-rate) or the model is overfitting (run.best-by = loss keeps the best model)"
             : last < StillFalls * before
             ? $"the loss was still falling, by {Figures.Percent(1 - (last / before))} in the last {quarter} rounds: more rounds "
                 + "(run.rounds) or epochs (training.epochs) should improve the model"

@@ -26,7 +26,7 @@ internal static class DecisionCommands
     {
         if (name is null)
         {
-            throw Refusal("name the run or the digest of a request.", all);
+            throw Refusal("specify a run name or a request digest.", all);
         }
 
         RequestStatus[] ofRun = [.. all.Where(request => request.Run == name)];
@@ -39,7 +39,7 @@ internal static class DecisionCommands
         return meant switch
         {
             [{ } one] when ofRun.Length > 0 && one.Run != name =>
-                throw Refusal($"'{name}' is both a run and the start of a digest; give more of the digest.", [.. ofRun, one]),
+                throw Refusal($"'{name}' is both a run name and a digest prefix; give more of the digest.", [.. ofRun, one]),
             [{ } one] => one.Allows(verdict) ? one
                 : throw Refusal("only an approved request can be withdrawn; use reject for any other request.", meant),
             [_, ..] => throw Refusal($"'{name}' matches {meant.Length} requests; name one by its digest.", meant),
@@ -54,7 +54,7 @@ internal static class DecisionCommands
     {
         var name = new Argument<string?>("RUN-OR-DIGEST")
         {
-            Description = "A run's name, or the start of a request's digest as site pending shows it.",
+            Description = "A run name, or a prefix of a request digest as shown by site pending.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Option<string?> reason = Options.Text("--reason", "TEXT", "The reason for the decision. It is recorded in the site's "
@@ -71,7 +71,7 @@ internal static class DecisionCommands
             string person = parsed.GetValue(by) ?? Environment.UserName;
             if (string.IsNullOrWhiteSpace(person))
             {
-                throw new UsageException("the log needs the name of the person who decides; give it with --by NAME.");
+                throw new UsageException("the log must record who made the decision; specify a name with --by NAME.");
             }
 
             RequestStatus chosen = Choose(site.Requests(), parsed.GetValue(name), verdict);
@@ -82,6 +82,6 @@ internal static class DecisionCommands
     }
 
     private static UsageException Refusal(string problem, IReadOnlyList<RequestStatus> choices) => new(SafeText.Line(problem)
-        + (choices.Count == 0 ? " This site has received no request."
+        + (choices.Count == 0 ? " This site has not received any requests."
             : string.Concat(choices.Select(choice => $"\n  {RequestText.Title(choice)}"))));
 }

@@ -8,7 +8,7 @@ internal static class SiteCommand
     private const string Variable = "FEDACTORS_KIT";
 
     private static readonly Option<string?> Kit =
-        Options.Text("--kit", "DIR", $"The kit of the site's node. Default: ${Variable}.");
+        Options.Text("--kit", "DIR", $"The site's node kit. Default: ${Variable}.");
     private static readonly Option<string?> Config =
         Options.Text("--config", "FILE", "A node configuration to use instead of a kit's node.conf.");
 
@@ -50,14 +50,14 @@ internal static class SiteCommand
     ]);
 
     private static string KitOf(ParseResult parsed) => parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable)
-        ?? throw new UsageException($"name the site's node with --kit DIR, --config FILE or ${Variable}.");
+        ?? throw new UsageException($"specify the site's node with --kit DIR, --config FILE or ${Variable}.");
 
     private static string FileOf(ParseResult parsed)
     {
         if (parsed.GetValue(Config) is { } given)
         {
             return parsed.GetValue(Kit) is null ? ConfigurationFile.Require(given)
-                : throw new UsageException("--kit and --config both name the node; give one of them.");
+                : throw new UsageException("--kit and --config both specify the node; use only one of them.");
         }
 
         string kit = KitOf(parsed), file = Path.Combine(kit, KitDirectory.ConfigurationFile(PeerRole.Node));

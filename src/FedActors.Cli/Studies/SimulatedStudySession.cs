@@ -11,8 +11,8 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
         stop.SayGoodbye = () => ErrorLine.Print("stopped without a result.");
         if (new[] { "concurrent.runs", "table" }.FirstOrDefault(root.HasValue) is { } several)
         {
-            throw root.Error(several, "this setting compares or schedules training runs, but a run of analyses or trees is "
-                + "simulated alone; remove it.");
+            throw root.Error(several, "this setting compares or schedules training runs, but an analysis or tree run is "
+                + "simulated on its own; remove the setting.");
         }
 
         StudyFile file = Load(root, SettingPlace.Simulate, overrides);

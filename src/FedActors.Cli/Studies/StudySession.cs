@@ -13,8 +13,8 @@ internal abstract class StudySession : Session
         if (parsed.GetValue(Options.Contributions))
         {
             throw new UsageException(
-                "--contributions measures model updates, and a run of analyses or trees has none. Use validation.folds to "
-                    + "compare the sites.");
+                "--contributions measures model updates, and an analysis or tree run has none. Use validation.folds to compare "
+                + "the sites.");
         }
     }
 

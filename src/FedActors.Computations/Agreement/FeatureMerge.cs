@@ -18,7 +18,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         var targets = sites.GroupBy(each => (Wording.Key(each.Table.Label), each.Table.Classes is null)).ToArray();
         SiteTable first = sites[0].Table;
         return targets.Length == 1 ? needs.WithLabel(needs.Outcome ?? first.Label, isRegression: first.Classes is null)
-            : throw new AgreementException("the sites' own settings predict different things: "
+            : throw new AgreementException("the sites are configured to predict different targets: "
                 + string.Join("; ", targets.Select(
                     same => $"{Target(same.First().Table)} at {SchemaMerge.Names(same.Select(each => each.Site))}"))
                 + ". Set data.label and data.regression in the run file.");

@@ -29,7 +29,7 @@ internal static class ModelFit
                 _ => null,
             }
             : !schema.Label.IsClass && kind is ModelKind.Softmax or ModelKind.Logistic
-            ? $"the sites predict the number \"{schema.Label.Name}\"; model.kind = {kind.ToString().ToLowerInvariant()} "
+            ? $"the sites predict the numeric label \"{schema.Label.Name}\"; model.kind = {kind.ToString().ToLowerInvariant()} "
                 + "predicts classes. Set model.kind = linear or mlp at the seed node, or data.csv.regression = false at the "
                 + "sites."
             : schema.Label.IsClass && kind == ModelKind.Linear

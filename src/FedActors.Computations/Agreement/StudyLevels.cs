@@ -55,8 +55,9 @@ internal static class StudyLevels
 
         int first = new CategoryIndex(levels).Of(reference);
         return first >= 0 ? [levels[first], .. levels.Where((_, i) => i != first)] : throw new AgreementException(
-            $"analysis.reference gives \"{reference}\" for the column \"{name}\", whose complete rows have the levels {Cells.List(levels)}."
-            + $"{(Wording.Nearest(reference, levels) is { } near ? $" Is it \"{near}\"?" : "")} Choose one of them.")
+            $"analysis.reference specifies \"{reference}\" for the column \"{name}\", whose complete rows have the levels "
+            + $"{Cells.List(levels)}.{(Wording.Nearest(reference, levels) is { } near ? $" Did you mean \"{near}\"?" : "")} "
+            + "Choose one of them.")
         {
             Setting = StudySettings.Reference,
         };

@@ -82,7 +82,7 @@ internal sealed class StudyMerge
             throw new AgreementException(
                 (_features is null ? $"analysis.{setting} names the column \"{unused}\", which no analysis uses."
                     : $"model.trees.{setting} names the column \"{unused}\", which is neither the label nor a feature.")
-                + $"{(Wording.Nearest(unused, names) is { } near ? $" Is it \"{near}\"?" : "")} Correct or remove it.")
+                + $"{(Wording.Nearest(unused, names) is { } near ? $" Did you mean \"{near}\"?" : "")} Correct or remove it.")
             {
                 Setting = setting,
             };

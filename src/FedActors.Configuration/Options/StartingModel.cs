@@ -51,7 +51,7 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
         if (Stored is null && IsStored)
         {
             throw new MalformedInputException($"model.from = {Name}",
-                "these weights are no longer in the store. Set model.from to their file.");
+                "these weights are no longer in the store. Set model.from to the file that contains them.");
         }
 
         try

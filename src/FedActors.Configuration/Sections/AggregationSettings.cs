@@ -27,7 +27,7 @@ internal static class AggregationSettings
                 ? null
                 : $"found {v}; expected a multiple of {PaillierPublicKey.BitsStep}, for example paillier-key-bits = 3072."),
             o => o.KeyBits,
-            "The length of Paillier keys in bits. 2048 gives about 112 bits of security; 3072 gives about 128 and takes three "
+            "The Paillier key length in bits. 2048 gives about 112 bits of security; 3072 gives about 128 and takes three "
             + "times as long.")
             .CountsWhen(o => o.Kind == SecAggKind.Paillier)
             .In(When("aggregation.encryption = paillier", o => o.Run.Encryption?.Kind == SecAggKind.Paillier));

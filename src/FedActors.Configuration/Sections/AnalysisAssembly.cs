@@ -12,8 +12,8 @@ internal static class AnalysisAssembly
 
     public static SettingEntry Entry { get; } = new(
         Name,
-        "A .dll with your own analysis methods (docs/ANALYSES.md). They are installed in this process only, so each "
-        + "participating seed node and node must set it in its own file. The code runs with the privileges of the process.",
+        "A .dll that contains your own analysis methods (docs/ANALYSES.md). They are installed in this process only, so each "
+        + "participating seed node and node must set this in its own file. The code runs with the privileges of the process.",
         SettingType.TextOrNull.Words, "null", []);
 
     public static FederationOptions Read(ConfigSection root, FederationOptions options)
@@ -40,13 +40,13 @@ internal static class AnalysisAssembly
             .Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IAnalysisMethod)))];
         return found.Length > 0 ? found.Aggregate(catalogue, (installed, type) => Install(path, type, installed))
             : throw new MalformedInputException(
-                path, "the assembly has no analysis method; expected a public class that implements IAnalysisMethod.");
+                path, "the assembly contains no analysis method; expected a public class that implements IAnalysisMethod.");
     }
 
     private static MethodCatalogue Install(string path, Type type, MethodCatalogue catalogue)
     {
         ConstructorInfo constructor = type.GetConstructor([])
-            ?? throw new MalformedInputException(path, $"{type.FullName} must have a public constructor without parameters.");
+            ?? throw new MalformedInputException(path, $"{type.FullName} must have a public parameterless constructor.");
         try
         {
             return catalogue.With((IAnalysisMethod)constructor.Invoke([]));

@@ -37,7 +37,8 @@ internal static class CsvSettings
         .Set("label", Text, o => o.Label ?? "", (o, v) => o with { Label = v.Length > 0 ? v : null },
             "The column to predict; required unless data.label is set.").CountsAlways()
             .In(OwnTable | SentToSites)
-        .Set("regression", Flag, o => o.IsRegression, "Whether the label is a number instead of a class.").CountsAlways()
+        .Set("regression", Flag, o => o.IsRegression, "Whether the label is numeric (regression) rather than a "
+            + "class.").CountsAlways()
             .In(OwnTable | SentToSites)
         .Set("key", TextOrNull, o => o.Key,
             "The column that assigns each row to a site, for partition.kind = natural or continuous. It is not used as a "
@@ -49,8 +50,8 @@ internal static class CsvSettings
             + "feature.")
             .In(OwnTable)
         .Set("categorical", Texts, o => o.Categorical,
-            "Columns to treat as categories even if they look like numbers. List a column here also if it looks like a name or "
-            + "row identifier, which would otherwise be excluded from the features.")
+            "Columns to treat as categories even if they look like numbers. Also list any column that looks like a name or row "
+            + "identifier but should be used as a feature; such columns are otherwise excluded.")
             .CountsAlways().In(OwnTable)
         .Set("numeric", Texts, o => o.Numeric,
             "Columns to treat as numbers even if they look like codes, such as 027 or 20240201.")
@@ -61,9 +62,9 @@ internal static class CsvSettings
             + "refuse: fail at startup. Rows without a label are always skipped.")
             .In(OwnTable)
         .Set("missing", Texts, o => o.MissingWords ?? [], (o, v) => o with { MissingWords = v.Count > 0 ? v : null },
-            "Additional words and numbers that mean a missing value, such as -999. The built-in markers are the empty field, "
-            + "?, NA, n/d, null, #DIV/0! and, in numeric columns, - and none. If the list contains \"\", the built-in markers "
-            + "are disabled, so NA can be a real value.")
+            "Additional words and numbers that indicate a missing value, such as -999. The built-in markers are the empty "
+            + "field, ?, NA, n/d, null, #DIV/0! and, in numeric columns, - and none. If the list contains \"\", the built-in "
+            + "markers are disabled, so NA can be a real value.")
             .In(OwnTable)
         .List("spellings", Spellings, new Spelling("", ""), o => o.Spellings,
             "Maps this file's column names and values to those of the run: { died = dead }, or { outcome { died = dead } "
@@ -75,7 +76,7 @@ internal static class CsvSettings
             .In(OwnTable);
 
     private static readonly SettingSection<TableOptions> Format = new SettingSection<TableOptions>()
-        .Set("delimiter", Delimiter, o => o.Delimiter, "The field delimiter; null detects it.")
+        .Set("delimiter", Delimiter, o => o.Delimiter, "The field delimiter; null detects it automatically.")
             .In(When("a text file", o => !HasEnding(o, ".xlsx", ".parquet")))
         .Set("decimal", DecimalMark, o => o.Decimal,
             "The decimal separator. null detects it and rejects columns in which it is ambiguous.")

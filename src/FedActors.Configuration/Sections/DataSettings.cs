@@ -50,8 +50,8 @@ internal static class DataSettings
 
     private static readonly SettingSection<IdxOptions> Idx = new SettingSection<IdxOptions>()
         .Set("directory", TextOrNull, o => o.Directory,
-            "The directory with the IDX files. null looks for fashion-mnist in $FEDACTORS_DATA, then in data/ under the "
-            + "current directory and its parents. If it is not found, fedactors run and simulate download it.")
+            "The directory that contains the IDX files. null looks for fashion-mnist in $FEDACTORS_DATA, then in data/ under "
+            + "the current directory and its parents. If the data set is not found, fedactors run and simulate download it.")
             .CountsNever()
         .Set("mirror", TextOrNull, o => o.Mirror,
             "An http or https address to download from instead of the official one. The contents are verified in either case.")
@@ -129,20 +129,20 @@ internal static class DataSettings
         .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema,
             "Written to the store by seed nodes: the schema that the sites agreed on.")
             .CountsNever().In(WithSchema)
-        .Section("idx", Idx, o => o.Idx, "An image set in the MNIST format: four IDX files.").In(Source(DataSource.Idx))
+        .Section("idx", Idx, o => o.Idx, "An image data set in MNIST format: four IDX files.").In(Source(DataSource.Idx))
         .Section("pictures", ImageSettings.Section, o => o.Pictures, "Images in one folder per class.")
             .In(Source(DataSource.Pictures))
         .Section("text", TextSettings.Section, o => o.Text, "Text for training a model to predict the next character.")
             .In(Source(DataSource.Text))
         .Section("synthetic", Synthetic, o => o.Synthetic,
-            "The Synthetic(alpha, beta) data of the FedProx paper. Sites vary widely in size, and each has its own classifier "
-            + "and feature distribution.")
+            "The Synthetic(alpha, beta) data set from the FedProx paper. Sites vary widely in size, and each has its own "
+            + "classifier and feature distribution.")
             .In(Source(DataSource.Synthetic))
         .Section("linear", Linear, o => o.Linear,
-            "A generated linear regression problem. All sites share one true model, and each has its own examples.")
+            "A synthetic linear regression problem. All sites share one true model, and each has its own examples.")
             .In(Source(DataSource.Linear))
         .Section("blobs", Blobs, o => o.Blobs,
-            "A generated, easy classification problem with one Gaussian blob per class.")
+            "An easy synthetic classification problem with one Gaussian blob per class.")
             .In(Source(DataSource.Blobs))
         .Section("none", None, o => o.None,
             "For runs without data: the number of examples that each site reports, which is the weight of its synthetic update.")

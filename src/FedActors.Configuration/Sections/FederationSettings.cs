@@ -78,9 +78,9 @@ internal static class FederationSettings
             "Client-level differential privacy, which limits how much the models depend on whether any one site took part. "
             + "docs/PRIVACY.md describes the guarantee and its limits.")
             .In(RunOrRegion)
-        .Section("clients", Clients, o => o.Clients, "Heartbeats and retries of the sites.")
+        .Section("clients", Clients, o => o.Clients, "Heartbeat and retry settings for the sites.")
         .Section("export", ExportSettings.Section, o => o.Export,
-            "Export of the run's metrics to other tools (docs/MONITORING.md).")
+            "Exports the run's metrics to other tools (docs/MONITORING.md).")
             .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Region))
         .Set("agreed-cell-min", Whole(1), o => o.CellMin,

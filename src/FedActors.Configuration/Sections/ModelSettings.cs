@@ -83,7 +83,8 @@ internal static class ModelSettings
             + "(node.policy.arguments).")
             .In(ForScripts & Model(ModelKind.Python, ModelKind.Nvflare))
         .Set("assembly", OwnFile, o => o.Assembly,
-            "The .dll with your TorchSharp module, for kind = module. Its code runs with the privileges of this program.")
+            "The .dll that contains your TorchSharp module, for kind = module. Its code runs with the privileges of this "
+            + "program.")
             .CountsNever().In(SiteCode & Model(ModelKind.Module))
         .Set("class", TextOrNull, o => o.Class,
             "With kind = module, the module's class, a torch.nn.Module<Tensor, Tensor>. With kind = nvflare, the Python class "
@@ -97,7 +98,7 @@ internal static class ModelSettings
             + "the FedAvg paper.")
             .CountsAlways().In(Model(ModelKind.Mlp))
         .Set("layers", Layers, o => o.Layers,
-            $"The layers of a cnn, excluding the output layer: {NetworkLayer.Wanted}. The default is the CNN of the FedAvg "
+            $"The layers of a cnn, excluding the output layer: {NetworkLayer.Wanted}. The default is the CNN from the FedAvg "
             + "paper.")
             .In(Model(ModelKind.Cnn))
         .Set("activation", OneOf<Activation>(), o => o.Activation,
@@ -154,7 +155,7 @@ internal static class TrainerSettings
             + "virtual environment.")
             .In(Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare))
         .Set("settings", ModelSettings.FreeSection, o => o.Settings,
-            "This site's own values for the script, such as the path of its data. They override those of model.settings.")
+            "This site's own values for the script, such as the path to its data. They override the values in model.settings.")
             .In(ModelSettings.Script)
         .Set("arguments", Texts, o => o.Arguments,
             "This site's own arguments for the script. They are appended to model.arguments.")

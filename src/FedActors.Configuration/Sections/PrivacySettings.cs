@@ -38,7 +38,8 @@ internal static class PrivacySettings
             + "run.cohort / population-size.")
             .CountsAlways()
         .Set("clip-norm", Number(above: 0, max: 1e12), o => o.ClipNorm,
-            "The maximum Euclidean norm of an update. Larger updates are scaled down to it. The noise is proportional to it.")
+            "The maximum Euclidean norm of an update. Larger updates are scaled down to this norm. The noise is proportional "
+            + "to this value.")
             .CountsAlways()
         .Set("noise-multiplier", Number(above: 0, max: 1e6).OrNull(1), o => o.NoiseMultiplier == 0 ? null : o.NoiseMultiplier, (o, v) => o with { NoiseMultiplier = v ?? 0 },
             "The standard deviation of the noise, divided by the sensitivity to one site. null chooses the value that spends "

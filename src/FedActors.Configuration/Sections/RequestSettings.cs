@@ -19,11 +19,11 @@ internal static class RequestSettings
             + "table's own label is a feature only if data.columns lists it.")
             .In(Tables)
         .Set("regression", Flag.OrNull(true), o => o.Request.Regression, (o, v) => o with { Request = o.Request with { Regression = v } },
-            "Whether the label is a number instead of a class. null uses the table's setting for the table's own label, and "
-            + "false for any other label.")
+            "Whether the label is numeric (regression) rather than a class. null uses the table's setting for the table's own "
+            + "label, and false for any other label.")
             .In(Tables)
         .Set("columns", Texts, o => o.Request.Columns, (o, v) => o with { Request = o.Request with { Columns = v } },
-            "The columns that the run uses as features. An empty list uses all columns that the table offers.").In(Tables)
+            "The columns that the run uses as features. An empty list uses all available columns.").In(Tables)
         .Set("ignored", Texts, o => o.Request.Ignored, (o, v) => o with { Request = o.Request with { Ignored = v } },
             "Columns that the run does not use as features. data.where can still refer to them.").In(Tables)
         .Set("test-share", Number(0, below: 1).OrNull(0.2), o => o.Request.TestShare, (o, v) => o with { Request = o.Request with { TestShare = v } },

@@ -6,8 +6,8 @@ namespace FedActors.Configuration.Sections;
 internal static class RunSettings
 {
     private static readonly SettingType<string?> BestByName = TextOrNull.Unless(name => name is null || NamedMetric.IsName(name) ? null
-        : $"a metric name must have 1 to {NamedMetric.NameBytesMax} bytes and no control characters, for example best-by = "
-            + "dice.") with
+        : $"a metric name must be 1 to {NamedMetric.NameBytesMax} bytes long and contain no control characters, for example "
+            + "best-by = dice.") with
     {
         Words = $"{string.Join(", ", ModelMeasures.Names)}, a script's metric, or null",
         Text = name => name is null || ModelMeasures.Names.Contains(name) ? name ?? "null" : TextOrNull.Text(name),
@@ -73,7 +73,7 @@ internal static class RunSettings
         .With(VersionSettings.Mode, o => o.Versions).In(TheRun)
         .Set("rounds", Whole(0), o => o.IsEvaluation ? 0 : o.RoundsMax, (o, v) => o with { RoundsMax = v },
             "The number of committed rounds after which the run stops. The default for tables is 200, unless the run uses "
-            + "differential privacy. A finished run can be extended later. 0 skips training and evaluates the model of "
+            + "differential privacy. A finished run can be extended later. 0 skips training and evaluates the model in "
             + "model.from at every site.")
             .CountsWhen(o => o.IsEvaluation)
             .In(TheRun)
@@ -152,9 +152,9 @@ internal static class RunSettings
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),
             (o, _) => o.Sites.Count == 0 ? [] : new() { ["sites"] = Texts.Json(o.Sites) },
             () => [new("sites",
-                "The sites of a run of analyses or trees, by the names of their kits. The run waits for all of them and "
-                + "accepts no others. If it is not set, members-min gives the number of sites to wait for. If neither is set, "
-                + "\"fedactors start\" lists all sites that the seed node knows.", "list of texts, or null", "null", [])])
+                "The sites that take part in an analysis or tree run, by kit name. The run waits for all of them and accepts "
+                + "no others. If this is not set, members-min gives the number of sites to wait for. If neither is set, "
+                + "\"fedactors start\" lists all sites known to the seed node.", "list of texts, or null", "null", [])])
             .In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & When("analyses or model.kind = trees",
                 o => o.Study is not null))
         .Set("target-accuracy", Number(above: 0, max: 1).OrNull(1), o => o.TargetAccuracy,
@@ -176,8 +176,8 @@ internal static class RunSettings
             + "median of the sites' test results. null keeps the last model.")
             .CountsNever().In(TheRun)
         .Set("best-direction", OneOf<MetricDirection>().OrNull(MetricDirection.Max), o => o.BestDirection,
-            "Whether the highest (max) or lowest (min) value of best-by is best. It is required for a script's own metric, but "
-            + "not for the built-in metrics, dice, micro-f1 or perplexity.")
+            "Whether the highest (max) or lowest (min) value of best-by is best. Required for a script's own metric, but not "
+            + "for the built-in metrics, dice, micro-f1 or perplexity.")
             .CountsNever().In(TheRun)
         .Set("target", Number().OrNull(0), o => o.Target,
             "With best-by, stops the run when the best model reaches this value or a better one; null disables it.")

@@ -38,7 +38,7 @@ internal static class SqlSettings
         .Set("query", TextOrNull, o => o.Query,
             "The SELECT statement that returns the table; required with source = sql. It is executed once per run.")
         .Set("timeout", Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)), o => o.Timeout,
-            "The timeout of the query.").CountsNever()
+            "The query timeout.").CountsNever()
         .With(CsvSettings.OfQuery, o => o.Table);
 
     /// <summary>
@@ -80,10 +80,11 @@ internal static class SqlSettings
         (string Name, string Problem)? flaw = data.Sql switch
         {
             { Driver: null } => ("driver", "found nothing; expected postgresql, sqlite, odbc or host."),
-            { Driver: SqlDriver.Host } when given.Length > 0 => (given[0], "driver = host connects through the program's DbDataSource; remove it."),
+            { Driver: SqlDriver.Host } when given.Length > 0 => (given[0], "driver = host connects through the program's "
+                + "DbDataSource; remove this setting."),
             { Driver: not SqlDriver.Host, Service: not null } => ("service",
                 "this setting applies only to driver = host; remove it."),
-            _ => given.Length > 1 ? (given[1], $"{given[0]} is set too; remove one of the two.") : null,
+            _ => given.Length > 1 ? (given[1], $"{given[0]} is also set; remove one of the two.") : null,
         };
         return flaw is var (name, problem) ? throw sql.Error(name, problem)
             : given.Length == 0 ? data

@@ -20,7 +20,7 @@ internal static class StrategyAssembly
         if (found.Length == 0)
         {
             throw new MalformedInputException(path,
-                "the assembly has no strategy; expected a public class that derives from Strategy and has the attribute "
+                "the assembly contains no strategy; expected a public class that derives from Strategy and has the attribute "
                 + "[StrategyName(\"...\")].");
         }
 

@@ -47,8 +47,8 @@ internal static class StrategySettings
             + "mean.")
             .CountsAlways().In(TheRun)
         .Set("assembly", TextOrNull, o => o.Assembly,
-            "A .dll with your own strategies (docs/STRATEGIES.md). Each participating node must set it too. Its code runs in "
-            + "the seed node and in the nodes.")
+            "A .dll that contains your own strategies (docs/STRATEGIES.md). Each participating node must also set this. The "
+            + "code runs on the seed node and on the nodes.")
             .CountsNever().In(Everywhere)
         .Several(ReadStrategies, WriteStrategies, DescribeStrategies).In(TheRun);
 

@@ -81,7 +81,7 @@ internal static class StudyReader
             && several.Value.Fields.Keys.Count(other => other.Equals(name, StringComparison.OrdinalIgnoreCase)) == 1 ? name
         : throw several.Error(
             PathOf(name),
-                $"the name of an analysis is used in file names, so it must have 1 to {NameLengthMax} letters, digits, hyphens "
+                $"the analysis name is used in file names, so it must consist of 1 to {NameLengthMax} letters, digits, hyphens "
                 + "or underscores, and must be unique ignoring case.");
 
     private static AnalysisSpec ReadOne(ConfigSection section, string? name, MethodCatalogue methods)

@@ -22,16 +22,17 @@ internal static class TreeSettings
         .Set("depth", Whole(1, TreeOptions.DepthMax), o => o.Depth,
             "The maximum number of splits between a tree's root and a leaf. Each level takes one round.")
         .Set("learning-rate", Number(1e-6, 1), o => o.LearningRate,
-            "The factor that scales each tree's leaf values. A lower rate needs more trees and usually predicts better.")
+            "The factor that scales each tree's leaf values. A lower rate needs more trees and usually gives better "
+            + "predictions.")
         .Set("l2", Number(0, 1e9), o => o.L2, "The L2 penalty on leaf values (lambda in XGBoost).")
-        .Set("min-gain", Number(0, 1e30), o => o.MinGain, "The minimum loss reduction of a split (gamma in XGBoost).")
+        .Set("min-gain", Number(0, 1e30), o => o.MinGain, "The minimum loss reduction required for a split (gamma in XGBoost).")
         .Set("min-child-weight", Number(0, 1e9), o => o.MinChildWeight,
             "The minimum sum of the Hessians in a leaf. For regression, this is a number of rows.")
         .Set("min-rows", Whole(1), o => o.MinRows,
             "The minimum number of training rows in a leaf. On a cluster, the sites' highest node.policy.cell-min applies if it "
             + "is larger.")
         .Set("bins", Whole(2, TreeOptions.BinsMax), o => o.Bins,
-            "The maximum number of bins of a numeric column. Fewer bins mean smaller messages and coarser splits.")
+            "The maximum number of bins per numeric column. Fewer bins mean smaller messages and coarser splits.")
         .Set("row-share", Number(0.001, 1), o => o.RowShare,
             "The fraction of the training rows that each tree uses, sampled using the random seed.")
         .Set("column-share", Number(0.001, 1), o => o.ColumnShare,
@@ -90,7 +91,7 @@ internal static class TreeSettings
             {
                 string path = StudyReader.PathOf(column);
                 lists[column] = StudyNeeds.For(lists, column) is null ? read(columns, path)
-                    : throw columns.Error(path, "this column is listed twice in different spellings; remove one.");
+                    : throw columns.Error(path, "this column is listed twice with different spellings; remove one.");
             }
 
             return lists;

@@ -28,7 +28,7 @@ internal static class ValidationSettings
             + "even with secure aggregation, so every site must permit it.")
         .Then((section, o) => o is { Folds: > 0, FoldColumn: not null }
             ? throw section.Error(
-                "folds", "fold-column is set too, and its values decide the number of folds; remove one of the two.") : o);
+                "folds", "fold-column is also set, and its values determine the number of folds; remove one of the two.") : o);
 
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
         .Several(

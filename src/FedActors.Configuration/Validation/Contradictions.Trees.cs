@@ -9,10 +9,10 @@ internal static partial class Contradictions
         Refuse(root, run.RoundsMax == 0, "run.rounds",
             "found 0, which evaluates a model without training, but trees do not support that. Score the model on a table with "
             + "fedactors predict.");
-        Refuse(root, options.SyntheticTraining, "training.synthetic", "trees are grown from real rows; remove it.");
+        Refuse(root, options.SyntheticTraining, "training.synthetic", "trees are grown from real rows; remove this setting.");
         Refuse(root, options is { Validation: not null, Model.From: not null }, "validation",
-            "the trees of model.from may have been grown on the held-out rows, which would inflate the scores. Remove one of the "
-                + "two.");
+            "the trees in model.from may have been grown on the held-out rows, which would inflate the scores. Remove one of "
+            + "the two settings.");
         RefuseBestWithoutMetric(root, run);
         if (run.BestBy is { } by)
         {

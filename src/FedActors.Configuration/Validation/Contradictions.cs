@@ -281,7 +281,7 @@ internal static partial class Contradictions
 
     private static void RefuseProcess(ConfigSection root, FederationOptions options)
     {
-        string found = $"found {Show(options.Model.Kind)}, which a separate process trains;";
+        string found = $"found {Show(options.Model.Kind)}, which is trained by a separate process;";
         Refuse(root, options.Model.IsKnownToSites && options.SyntheticTraining, "model.kind",
             $"{found} only that process knows the model's parameters, and training.synthetic does not start it. Remove one of "
             + "the two.");

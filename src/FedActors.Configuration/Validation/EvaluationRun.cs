@@ -27,7 +27,7 @@ internal static class EvaluationRun
             return options with { Run = run };
         }
 
-        string? flaw = options.Model.From is null ? "model.from is not set. Set it to the model's file, or set rounds to at "
+        string? flaw = options.Model.From is null ? "model.from is not set. Set it to the model file, or set rounds to at "
             + "least 1"
             : run.Privacy is not null || run.Local.ExamplePrivacy is not null
                 ? "metrics would leave the sites without noise, which violates differential privacy. Remove privacy.mechanism "

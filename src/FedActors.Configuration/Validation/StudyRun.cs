@@ -144,11 +144,12 @@ internal static class StudyRun
             { Run.Encryption.Kind: SecAggKind.Paillier } =>
                 ("aggregation.encryption",
                     "found paillier, which supports only model updates. Set secagg, which also hides each site's answer."),
-            { Run.Rule: not null } => ("aggregation.rule", $"a robust rule alters or drops answers, and {exact}. Remove it."),
+            { Run.Rule: not null } => ("aggregation.rule", $"a robust rule alters or drops answers, and {exact}. Remove this "
+                + "setting."),
             { Run.Versions: not null } => ("run.mode",
-                $"an asynchronous mode does not wait for every site, and {exact}. Remove it."),
+                $"an asynchronous mode does not wait for every site, and {exact}. Remove this setting."),
             _ when run.Local.Compression != UpdateCompression.None || run.Download != UpdateCompression.None =>
-                ("compression", $"compression rounds values, and {exact}. Remove it."),
+                ("compression", $"compression rounds values, and {exact}. Remove this section."),
             { Model.From: not null } when !isTrees =>
                 ("model.from", "a run either computes analyses or uses a model. Remove one of the two."),
             { Data: { IsTable: false, Source: not DataSource.Declared } } => ("data.source",
@@ -161,15 +162,16 @@ internal static class StudyRun
                 ("data.schema", "a schema describes the features of a trained model. Declare categories with analysis.levels."),
             { Data.Request.Columns: [_, ..] } when !isTrees
                 && Needs(options) is { UsesAllColumns: false, FollowsOtherAnalyses: false } =>
-                ("data.columns", "the analyses name their own columns, and no formula contains a \".\". Remove it."),
+                ("data.columns", "the analyses name their own columns, and no formula contains a \".\". Remove this setting."),
             { Validation: not null } when !isTrees && options.Study!.Analyses.All(
                 each => options.Methods.Find(each.Kind) is not (null or IPredictiveMethod)) =>
-                ("validation", "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove it."),
+                ("validation", "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove this "
+                    + "section."),
             _ when run.SilenceMax > TimeSpan.Zero && (heartbeat == TimeSpan.Zero || heartbeat >= run.SilenceMax) =>
                 ("clients.heartbeat",
                     "expected more than zero and less than run.silence-max, after which a silent site is considered lost."),
             _ => root.HasValue("data.csv.files") && options.Data.Csv.File.Length > 0
-                ? ("data.csv.files", "data.csv.file is set too; remove one of the two.") : null,
+                ? ("data.csv.files", "data.csv.file is also set; remove one of the two.") : null,
         };
     }
 

@@ -81,7 +81,7 @@ public sealed class ExampleSet
     /// <exception cref="ArgumentException">The shape does not match the number of features.</exception>
     public ExampleSet WithPicture(PictureShape? shape) => shape is not null && shape.Length != FeatureCount
         ? throw new ArgumentException(
-            $"Images of {shape} have {shape.Length} features; the examples have {FeatureCount}.", nameof(shape))
+            $"Images of shape {shape} have {shape.Length} features; the examples have {FeatureCount}.", nameof(shape))
         : new(_features, FeatureCount, _labels, ClassCount, _targets, TargetCount, Count) { TargetMean = TargetMean, TargetDeviation = TargetDeviation, Picture = shape };
 
     /// <summary>Returns the same examples, recording that their targets were scaled as (y - mean) / deviation.</summary>

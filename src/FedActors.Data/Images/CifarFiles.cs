@@ -40,7 +40,8 @@ internal sealed class CifarFiles
     /// <exception cref="MalformedInputException">The options request a different image size.</exception>
     public PictureShape ShapeFor(ImageOptions options) => options.Size is [int height, int width] && (height, width) != (Shape.Height, Shape.Width)
         ? throw new MalformedInputException(_directory,
-            $"CIFAR has images of {Shape.Height} x {Shape.Width} pixels; data.pictures.size is [{height}, {width}]. Remove it.")
+            $"CIFAR images are {Shape.Height} x {Shape.Width} pixels, but data.pictures.size is [{height}, {width}]. Remove "
+            + "that setting.")
         : options.Grey ? Shape with { Channels = 1 } : Shape;
 
     public string[] Names()
@@ -48,7 +49,7 @@ internal sealed class CifarFiles
         string file = Path.Combine(_directory, _names);
         string[] names = File.Exists(file) ? [.. File.ReadLines(file).Select(line => line.Trim()).Where(line => line.Length > 0)] : [.. Enumerable.Range(0, _classes).Select(number => $"{number}")];
         return names.Length == _classes ? names : throw new MalformedInputException(file,
-            $"the file names {names.Length} classes; expected {_classes}. Download the data set again.");
+            $"the file lists {names.Length} classes; expected {_classes}. Download the data set again.");
     }
 
     /// <exception cref="MalformedInputException">
@@ -64,7 +65,8 @@ internal sealed class CifarFiles
         int[] wanted = [.. options.Classes.Select(name => Array.FindIndex(names, known => CategoryKey.Of(known) == CategoryKey.Of(name)))];
         if (wanted.Length > 0 && wanted.Max() < 0)
         {
-            throw new MalformedInputException("data.pictures.classes", $"none of {ImageFolder.Some(options.Classes)} is a class of {_directory}; it has {ImageFolder.Some(names)}.");
+            throw new MalformedInputException("data.pictures.classes", $"none of {ImageFolder.Some(options.Classes)} is a class "
+                + $"in {_directory}; the available classes are {ImageFolder.Some(names)}.");
         }
 
         ExampleSet Chosen(ExampleSet all) => wanted.Length == 0 ? all : all.OfClasses(wanted);
@@ -88,8 +90,8 @@ internal sealed class CifarFiles
             if (bytes.Length == 0 || bytes.Length % record != 0)
             {
                 throw new MalformedInputException(file,
-                    $"the file has {bytes.Length} bytes; expected a multiple of {record}, the size of one image. Download the "
-                    + "data set again.");
+                    $"the file is {bytes.Length} bytes long; expected a multiple of {record}, the size of one image. Download "
+                    + "the data set again.");
             }
 
             for (int start = 0; start < bytes.Length; start += record)

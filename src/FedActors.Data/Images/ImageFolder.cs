@@ -154,9 +154,9 @@ internal sealed class ImageFolder
                 if (found != (first ??= found))
                 {
                     throw new MalformedInputException(path,
-                        $"the image has {found.Height} x {found.Width} pixels, but others have {first.Value.Height} x "
-                        + $"{first.Value.Width}. Set the height and width to scale all images to, for example "
-                        + "data.pictures.size = [64, 64].");
+                        $"the image is {found.Height} x {found.Width} pixels, but others are {first.Value.Height} x "
+                        + $"{first.Value.Width}. Set a common height and width for all images, for example data.pictures.size = "
+                        + "[64, 64].");
                 }
             }
             catch (InvalidDataException)
@@ -166,7 +166,7 @@ internal sealed class ImageFolder
         }
 
         return first is { } own ? new PictureShape(channels, own.Height, own.Width) : throw new MalformedInputException(Directory,
-            "none of its images can be read: they are damaged, or are not PNG or JPEG files.");
+            "none of the images can be read: they are damaged, or are not PNG or JPEG files.");
     }
 
     internal static string Some(IEnumerable<string> names) => names.ToArray() is var all && all.Length > NamesMax ? $"{string.Join(", ", all.Take(NamesMax))} and {all.Length - NamesMax} more" : string.Join(", ", all);

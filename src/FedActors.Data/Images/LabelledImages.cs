@@ -84,8 +84,8 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
         if ((long)files.Count * shape.Length > Array.MaxLength)
         {
             throw new MalformedInputException(folder.Directory,
-                $"{files.Count} images of {shape} need {(long)files.Count * shape.Length * sizeof(float) >> 30} GB as float32, "
-                + "which exceeds the capacity of one data set. Use a smaller data.pictures.size.");
+                $"{files.Count} images of shape {shape} need {(long)files.Count * shape.Length * sizeof(float) >> 30} GB as "
+                + "float32, which exceeds the capacity of one data set. Use a smaller data.pictures.size.");
         }
 
         var pixels = new float[files.Count * shape.Length];

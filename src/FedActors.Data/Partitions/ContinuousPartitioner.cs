@@ -35,8 +35,8 @@ internal sealed class ContinuousPartitioner(double correlation) : IPartitioner
     private static double[] NumbersOf(PartitionInput input)
     {
         IReadOnlyList<string> keys = input.Keys ?? throw PartitionSteps.Refusal(
-            "The continuous partition needs a number for every example, and this data set has none. Name the column of the CSV "
-            + "file in data.csv.key.");
+            "The continuous partition needs a number for every example, and this data set has none. Set data.csv.key to a "
+            + "numeric column in the CSV file.");
         return [.. keys.Select((key, row) => double.TryParse(key, NumberStyles.Float, NumberFormatInfo.InvariantInfo, out double number) && double.IsFinite(number)
             ? number
             : throw PartitionSteps.Refusal($"The continuous partition needs a finite number for every example; example {row + 1} has \"{key}\" in the key column. Use the natural partition for names."))];

@@ -64,7 +64,7 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         }
         catch (InvalidDataException broken)
         {
-            return $"the gzip data are damaged after {length} bytes of contents: {broken.Message}";
+            return $"the gzip data is damaged after {length} decompressed bytes: {broken.Message}";
         }
 
         if (length != expected.ContentLength || (statedLength is { } stated && stated != (uint)length))
@@ -74,7 +74,8 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
         }
 
         var found = new Sha256Digest(hash.GetHashAndReset());
-        return found == expected.ContentDigest ? null : $"the contents have SHA-256 {found}; expected {expected.ContentDigest}.";
+        return found == expected.ContentDigest ? null : $"the SHA-256 digest of the contents is {found}; expected "
+            + $"{expected.ContentDigest}.";
     }
 
     private async Task<string> FetchFileAsync(

@@ -40,7 +40,7 @@ internal sealed class IdxReader
         }
         catch (InvalidDataException broken)
         {
-            throw new MalformedInputException(path, $"the gzip data are damaged: {broken.Message} {Fix}");
+            throw new MalformedInputException(path, $"the gzip data is damaged: {broken.Message} {Fix}");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -56,7 +56,7 @@ internal sealed class IdxReader
             if (statedLength is { } stated && stated != (uint)_offset)
             {
                 throw Damaged(
-                    $"the gzip trailer declares {stated} bytes of contents, but there are {_offset}: the file is truncated or "
+                    $"the gzip trailer declares {stated} uncompressed bytes, but there are {_offset}: the file is truncated or "
                     + "has trailing data");
             }
 

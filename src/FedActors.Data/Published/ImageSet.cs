@@ -66,7 +66,8 @@ internal sealed class ImageSet
         IdxArray images = IdxReader.Read(imagePath), labels = IdxReader.Read(labelPath);
         if (images.Dimensions.Count != 3)
         {
-            throw new MalformedInputException(imagePath, $"images have 3 dimensions (count, rows, columns); found {images.Dimensions.Count}.");
+            throw new MalformedInputException(imagePath, "the image array must have 3 dimensions (count, rows, columns); found "
+                + $"{images.Dimensions.Count}.");
         }
 
         if (images.Values.AsSpan().IndexOfAnyExceptInRange(0, byte.MaxValue) is var odd and >= 0)
@@ -77,8 +78,8 @@ internal sealed class ImageSet
 
         if (labels.Dimensions.Count != 1 || labels.Dimensions[0] != images.Dimensions[0])
         {
-            throw new MalformedInputException(labelPath, $"found {string.Join(" x ", labels.Dimensions)} labels for the {images.Dimensions[0]} images " +
-                $"of {Path.GetFileName(imagePath)}; every image has one label.");
+            throw new MalformedInputException(labelPath, $"found {string.Join(" x ", labels.Dimensions)} labels for the "
+                + $"{images.Dimensions[0]} images in {Path.GetFileName(imagePath)}; expected one label per image.");
         }
 
         var classes = new int[labels.Values.Length];

@@ -62,18 +62,18 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
         {
             Delete();
             throw new HttpRequestException(
-                $"the server cannot resume at byte {have} (it answered {(int)status}, range {range}); starting over");
+                $"the server cannot resume at byte {have} (it returned {(int)status}, range {range}); starting over");
         }
 
         if ((int)status >= 500 || status is HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests)
         {
-            throw new HttpRequestException($"the server answered {(int)status} ({response.ReasonPhrase})");
+            throw new HttpRequestException($"the server returned {(int)status} ({response.ReasonPhrase})");
         }
 
         if (isOtherPart || status is not (HttpStatusCode.OK or HttpStatusCode.PartialContent))
         {
-            throw new MalformedInputException($"{address}", $"the server answered {(int)status} ({response.ReasonPhrase}); "
-                + "expected 200 or 206. Check the address, or copy the file into place by hand.");
+            throw new MalformedInputException($"{address}", $"the server returned {(int)status} ({response.ReasonPhrase}); "
+                + "expected 200 or 206. Check the address, or copy the file into place manually.");
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
                 if (have > LengthMax)
                 {
                     throw new MalformedInputException($"{address}", $"the server sent more than {LengthMax} bytes, which is "
-                        + "larger than any file of the data set. Check the address.");
+                        + "larger than any file in the data set. Check the address.");
                 }
 
                 OnDisk(() => file.Write(buffer, 0, read));
@@ -125,7 +125,8 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(Path, $"cannot be written: {e.Message} Free space there, or choose another directory.");
+            throw new MalformedInputException(Path, $"cannot be written: {e.Message} Free up disk space, or choose another "
+                + "directory.");
         }
     }
 }

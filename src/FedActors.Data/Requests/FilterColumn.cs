@@ -95,8 +95,8 @@ internal sealed class FilterColumn
         bool isFlag = _profile.Kind == ColumnKind.Number && _profile.Quantiles.All(number => number is 0 or 1);
         (ColumnKind Kind, double)? read = isFlag && FilterValue.YesOrNo(value) is { } yes ? (ColumnKind.Number, yes ? 1 : 0) : FilterValue.Ordered(value);
         return read is { } found && (HasWords || found.Kind == _profile.Kind) ? found : throw Misfit(_profile.Kind == ColumnKind.Date
-            ? "holds dates. Compare it with a date such as 2024-02-01."
-            : "holds numbers. Compare it with a number such as 1.5.");
+            ? "contains dates. Compare it with a date such as 2024-02-01."
+            : "contains numbers. Compare it with a number such as 1.5.");
     }
 
     /// <summary>
@@ -115,7 +115,7 @@ internal sealed class FilterColumn
         {
             ColumnEncoder.Missing => null,
             ColumnEncoder.Unknown => throw Misfit(
-                $"has \"{Cells.Shorten(row[_place].ToString())}\" in line {row.Line}, which is not a "
+                $"contains \"{Cells.Shorten(row[_place].ToString())}\" on line {row.Line}, which is not a "
                 + $"{(kind == ColumnKind.Date ? "date" : "number")}. Compare text with =, != or in."),
             _ => number,
         };
@@ -133,7 +133,7 @@ internal sealed class FilterColumn
         _table.Readings[_place], new Cells(_table.Options.MissingWords), _table.Options);
 
     private DataRequestException Misfit(string problem) => new(
-        _table.Profile.Source, $"data.where has {_condition}, but column \"{_profile.Name}\" {problem}",
-        $"data.where has {_condition}, which does not match the type of that column at the site. Compare numbers with numbers, "
-        + "dates with dates such as 2024-02-01, and text with =, != or in. The site's log has the details.");
+        _table.Profile.Source, $"data.where contains {_condition}, but column \"{_profile.Name}\" {problem}",
+        $"data.where contains {_condition}, which does not match the type of that column at the site. Compare numbers with "
+        + "numbers, dates with dates such as 2024-02-01, and text with =, != or in. See the site's log for details.");
 }

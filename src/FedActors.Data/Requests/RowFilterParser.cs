@@ -75,7 +75,7 @@ internal sealed class RowFilterParser(string text)
 
         if (!Take("("))
         {
-            return Condition(Word("the name of a column",
+            return Condition(Word("a column name",
                 $"A filter looks like {Example}. Put a name with spaces or symbols in single quotes."));
         }
 
@@ -135,7 +135,7 @@ internal sealed class RowFilterParser(string text)
 
         _at = start;
         throw Error("a number such as 1.5 or a date such as 2024-02-01",
-            "Text has no order, and one column cannot be compared with another.");
+            "Text values cannot be ordered, and one column cannot be compared with another.");
     }
 
     private string Word(string wanted, string fix)

@@ -82,7 +82,7 @@ internal sealed record Schema
             : !column.HasCategories && column.Categories.Count > 0 ? $"column \"{column.Name}\" has values but is not a category."
             : column.Kind == ColumnKind.YesNo && column.Categories.Count != 2 ? $"column \"{column.Name}\" is yes-no but has "
                 + $"{column.Categories.Count} values."
-            : Twice(column.Categories) is { } value ? $"column \"{column.Name}\" has the value \"{value}\" twice."
+            : Twice(column.Categories) is { } value ? $"column \"{column.Name}\" lists the value \"{value}\" twice."
             : column.FillCategory is { } fill && !column.Categories.Contains(fill) ? $"column \"{column.Name}\" has the fill "
                 + $"value \"{fill}\", which is not one of its values."
             : column.OtherCategory is { } other && !column.Categories.Contains(other) ? $"column \"{column.Name}\" has other = "
@@ -95,7 +95,7 @@ internal sealed record Schema
     private static string? FlawOf(SchemaLabel label) =>
         ScaleFlaw(label.Name, label.Mean, label.Deviation)
         ?? (label.Classes.Count == 1 ? $"\"{label.Name}\" has one class; two or more are needed." : null)
-        ?? (Twice(label.Classes) is { } value ? $"\"{label.Name}\" has the class \"{value}\" twice." : null);
+        ?? (Twice(label.Classes) is { } value ? $"\"{label.Name}\" lists the class \"{value}\" twice." : null);
 
     private static string? ScaleFlaw(string name, double mean, double deviation) =>
         double.IsFinite(mean) && double.IsFinite(deviation) && deviation > 0 ? null

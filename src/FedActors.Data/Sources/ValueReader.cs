@@ -76,7 +76,7 @@ internal sealed class ValueReader
 
     private DataRequestException Unknown(SchemaColumn column, string text, long line)
     {
-        string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" Is it \"{nearest}\"?" : "";
+        string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" Did you mean \"{nearest}\"?" : "";
         return Refusal(column.Name, $"line {line}: \"{Cells.Shorten(text)}\" " + (column.HasCategories
             ? $"is not one of its declared levels {Cells.List(column.Categories)}.{near} Declare it too, map it with "
                 + "data.csv.spellings, "
@@ -87,7 +87,7 @@ internal sealed class ValueReader
 
     private DataRequestException Refusal(string column, string problem, string forOperator) => new(
         _table.Profile.Source, $"column \"{column}\": {problem}",
-        $"the column \"{column}\" {forOperator}. The site's log has the details.");
+        $"the column \"{column}\" {forOperator}. See the site's log for details.");
 
     private ColumnEncoder EncoderOf(ColumnProfile column, IReadOnlyList<string>? levels)
     {

@@ -62,11 +62,12 @@ internal static class SqlConnections
         {
             return sql.ConnectionFile is { } file ? File.ReadAllText(Path.Combine(sql.BaseDirectory, file)) : sql.Connection
                 ?? throw new MalformedInputException("data.sql.connection",
-                    "no connection string is set. Set it, or data.sql.connection-file.");
+                    "no connection string is configured. Specify one here or in data.sql.connection-file.");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException("data.sql.connection-file", "the file is missing or cannot be read. Name a file that holds the connection string.");
+            throw new MalformedInputException("data.sql.connection-file", "the file is missing or cannot be read. Specify a "
+                + "file that contains the connection string.");
         }
     }
 

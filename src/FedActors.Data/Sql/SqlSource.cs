@@ -42,7 +42,7 @@ internal static class SqlSource
             throw !isOpen ? new MalformedInputException("data.sql.connection", $"the database cannot be opened: {cause}. Check the server, the driver and the connection string.")
                 : error is IOException or UnauthorizedAccessException
                     ? new MalformedInputException(Name,
-                        $"the result cannot be stored in {Path.GetTempPath()}: {cause}. Free space there, or set TMPDIR.")
+                        $"the result cannot be stored in {Path.GetTempPath()}: {cause}. Free up disk space, or set TMPDIR.")
                 : new MalformedInputException(Name,
                     $"the query failed: {cause}. Expected one SELECT statement that completes within data.sql.timeout.");
         }

@@ -89,10 +89,12 @@ internal static class SchemaFit
         }
 
         bool isUnnamed = profile.Columns.Index().All(known => known.Item.Name == $"c{known.Index + 1}");
-        string near = Wording.Nearest(name, profile.Columns.Select(known => known.Name)) is { } nearest ? $" Is it \"{nearest}\"?" : "";
+        string near = Wording.Nearest(name, profile.Columns.Select(known => known.Name)) is { } nearest
+            ? $" Did you mean \"{nearest}\"?" : "";
         throw new MalformedInputException(profile.Source, isUnnamed
             ? $"there is no column \"{name}\": the file seems to have no header line, so its columns are called c1 to "
-                + $"c{profile.Columns.Count}. Use these names, or set data.csv.header = true if its first line holds names."
+                + $"c{profile.Columns.Count}. Use these names, or set data.csv.header = true if its first line contains column "
+                + "names."
             : $"there is no column \"{name}\"; the file has {Cells.List(profile.Columns.Select(known => known.Name))}.{near}");
     }
 
@@ -146,7 +148,7 @@ internal static class SchemaFit
         if (!isSaid && label.Categories.Count > MeasurementsMin && label.Categories.Count * 10L > label.Present && label.HasNumbersOnly)
         {
             throw new MalformedInputException(profile.Source,
-                $"column \"{label.Name}\" has {label.Categories.Count} different numbers in {label.Present} rows. Set "
+                $"column \"{label.Name}\" has {label.Categories.Count} distinct values in {label.Present} rows. Set "
                 + "data.csv.regression = true and model.kind = linear to predict a number, or list the column in "
                 + "data.csv.categorical if these are classes.");
         }
@@ -180,7 +182,7 @@ internal static class SchemaFit
         return classes.Count > 0 ? new SchemaLabel(label.Name) { Classes = classes, IsYesNo = label.Kind == ColumnKind.YesNo && classes.Count == 2 }
             : throw new MalformedInputException(profile.Source, label.PassedOver is { } why
                 ? $"column \"{label.Name}\": {why}, which is too many for classes. Set data.csv.regression = true if it is a number to predict."
-                : $"column \"{label.Name}\": it is empty, so there is nothing to learn. Set data.csv.label to the column with "
-                    + "the known outcomes.");
+                : $"column \"{label.Name}\" is empty, so there is nothing to learn. Set data.csv.label to the column with the "
+                    + "known outcomes.");
     }
 }

@@ -151,8 +151,8 @@ internal sealed class TableReader
 
     private MalformedInputException MissingColumn(string name)
     {
-        string near = Wording.Nearest(name, _table.Layout.Names) is { } nearest ? $" Is it \"{nearest}\"? If so, map it with "
-            + "data.csv.spellings." : "";
+        string near = Wording.Nearest(name, _table.Layout.Names) is { } nearest ? $" Did you mean \"{nearest}\"? If so, map it "
+            + "with data.csv.spellings." : "";
         return new MalformedInputException(_table.Profile.Source, $"there is no column \"{name}\"; the file has {Cells.List(_table.Layout.Names)}.{near}");
     }
 
@@ -240,7 +240,7 @@ internal sealed class TableReader
             return rows.Refuse(
                 $"column \"{column.Name}\": \"{Cells.Shorten(text)}\" is not a "
                 + $"{(column.Kind == ColumnKind.Date ? "date" : "number")}. Correct it, or list it in data.csv.missing if it "
-                + "means a missing value.");
+                + "represents a missing value.");
         }
 
         string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" The closest match is \"{nearest}\"." : "";

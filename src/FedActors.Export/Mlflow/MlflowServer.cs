@@ -50,8 +50,8 @@ internal sealed class MlflowServer(MlflowSettings settings) : IDisposable
                 + $"\"{name}\"; set only one of them");
         }
 
-        return IsDeleted(found) ? throw new IOException($"the experiment \"{found["name"]}\" is deleted; restore it in MLflow, "
-            + "or choose another experiment") : found["experiment_id"]!.GetValue<string>();
+        return IsDeleted(found) ? throw new IOException($"the experiment \"{found["name"]}\" has been deleted; restore it in "
+            + "MLflow, or choose another experiment") : found["experiment_id"]!.GetValue<string>();
     }
 
     /// <summary>Whether the run has been deleted in MLflow.</summary>

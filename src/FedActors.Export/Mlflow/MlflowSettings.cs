@@ -27,7 +27,7 @@ internal sealed record MlflowSettings(Uri Server, AuthenticationHeaderValue? Cre
         if (!Uri.TryCreate(written, UriKind.Absolute, out Uri? server) || (server.Scheme != Uri.UriSchemeHttp && server.Scheme != Uri.UriSchemeHttps))
         {
             // The address may contain a password, so the warning does not include it.
-            say("This run is not exported to MLflow: MLFLOW_TRACKING_URI must be an http or https address, for example "
+            say("This run will not be exported to MLflow: MLFLOW_TRACKING_URI must be an http or https address, for example "
                 + "http://127.0.0.1:5000");
             return null;
         }
@@ -48,7 +48,7 @@ internal sealed record MlflowSettings(Uri Server, AuthenticationHeaderValue? Cre
         }
         catch (IOException error)
         {
-            say($"This run is not exported to MLflow: {error.Message}");
+            say($"This run will not be exported to MLflow: {error.Message}");
             return null;
         }
     }

@@ -208,8 +208,8 @@ internal sealed class ReceiverQueue : IDisposable
         if (_waiting.HasThinned && !_hasSaidThinned)
         {
             _hasSaidThinned = true;
-            _say($"{_receiver.Name}: metrics arrive faster than they can be exported. Per-site series skip some rounds; "
-                + "run-level series have every round");
+            _say($"{_receiver.Name}: metrics are arriving faster than they can be exported. Per-site series will skip some "
+                + "rounds; run-level series include every round");
         }
     }
 

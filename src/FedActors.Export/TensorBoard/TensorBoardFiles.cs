@@ -45,8 +45,8 @@ internal sealed class TensorBoardFiles(string directory) : IRunReceiver
         string plain = Path.Combine(directory, NameOf(name));
         return Enumerable.Range(1, FoldersMax).Select(number => number == 1 ? plain : $"{plain}-{number}")
             .FirstOrDefault(folder => !EventFolder.FilesIn(folder).Any() || EventFolder.FilesIn(folder).Any(file => file.EndsWith(_run, StringComparison.Ordinal)))
-            ?? throw new IOException($"the directory already has {FoldersMax} runs named {name}; remove some, or choose another "
-                + "directory");
+            ?? throw new IOException($"the directory already contains {FoldersMax} runs named {name}; remove some, or choose "
+                + "another directory");
     }
 
     private EventFolder FolderOfSite(string? site)

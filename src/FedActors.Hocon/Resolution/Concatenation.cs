@@ -36,7 +36,8 @@ internal static class Concatenation
         if (items.Count > ItemsMax)
         {
             throw new HoconException(
-                node.Origin, node.Place.ToString(), $"found a joined list of more than {ItemsMax} values; shorten the list.");
+                node.Origin, node.Place.ToString(), $"found a concatenated list of more than {ItemsMax} values; shorten the "
+                    + "list.");
         }
 
         return View.Of(new HoconArray(items, present[0].Leaf!.Origin));
@@ -51,8 +52,8 @@ internal static class Concatenation
             if (text.Length > TextMax)
             {
                 throw new HoconException(
-                    node.Origin, node.Place.ToString(), $"found a joined text of more than {TextMax} characters; shorten the "
-                        + "text.");
+                    node.Origin, node.Place.ToString(), $"found a concatenated string of more than {TextMax} characters; "
+                        + "shorten the string.");
             }
         }
 

@@ -269,7 +269,7 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         var chain = string.Join(" -> ", _following.Append(_following[0]).Select(r => $"{r} ({r.Origin})"));
         return new HoconException(
             reference.Origin, reference.Place.ToString(),
-            $"found {reference}, which leads back to itself: {chain}; give one of these settings a literal value.");
+            $"found {reference}, which refers back to itself: {chain}; give one of these settings a literal value.");
     }
 
     private static HoconException UndefinedError(ReferenceNode reference) => new(

@@ -343,7 +343,7 @@ internal sealed class Parser
         if (_path.Count > NestingMax)
         {
             throw new HoconException(
-                origin, "", $"found settings nested more than {NestingMax} levels deep; write a flatter configuration.");
+                origin, "", $"found settings nested more than {NestingMax} levels deep; reduce the nesting.");
         }
     }
 

@@ -26,8 +26,7 @@ internal static class PropertiesText
             if (depth + path.Length > Parser.NestingMax)
             {
                 throw new HoconException(
-                    origin, "", $"found settings nested more than {Parser.NestingMax} levels deep; write a flatter "
-                        + "configuration.");
+                    origin, "", $"found settings nested more than {Parser.NestingMax} levels deep; reduce the nesting.");
             }
 
             settings.Add((path, new ScalarNode(new HoconScalar(HoconKind.String, value, origin))));

@@ -14,8 +14,8 @@ internal sealed class SourceFiles(HoconParseOptions options)
     private int _includes;
 
     public static string TooLarge(long length) =>
-        $"found {length} bytes; a configuration may have at most {FileBytesMax}. Move any data that is not a setting to a "
-        + "separate file.";
+        $"found {length} bytes; a configuration file must not exceed {FileBytesMax} bytes. Move any data that is not a setting "
+        + "to a separate file.";
 
     public ObjectNode LoadRoot(string path)
     {

@@ -138,7 +138,7 @@ internal sealed class Tokenizer(Source source)
                 var escaped = _text.AsSpan(start, _at - start).TrimEnd().EndsWith("\\\"")
                     ? "the last \\\" is an escaped quote, so write a path with / instead of \\."
                     : "close it on the same line, or use triple quotes.";
-                throw new HoconException(origin, "", $"found a quoted text without its closing quote; {escaped}");
+                throw new HoconException(origin, "", $"found a quoted string without its closing quote; {escaped}");
             }
 
             var c = _text[_at];
@@ -155,7 +155,7 @@ internal sealed class Tokenizer(Source source)
                     break;
                 case < ' ' and not '\t':
                     throw new HoconException(
-                        Here(), "", $"found the control character U+{(int)c:X4} in a quoted text; write it as \\u{(int)c:x4}.");
+                        Here(), "", $"found the control character U+{(int)c:X4} in a quoted string; write it as \\u{(int)c:x4}.");
                 default:
                     text.Append(c);
                     break;

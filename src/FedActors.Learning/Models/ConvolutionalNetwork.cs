@@ -44,8 +44,8 @@ internal sealed class ConvolutionalNetwork : BuiltInNetwork
         {
             (int, int) Shrunk(int sideMin, Func<int, int> shrink) => Math.Min(height, width) >= sideMin ? (shrink(height), shrink(width))
                 : throw new ArgumentException(
-                    $"model.layers has \"{layer}\" at a point where images of {picture.Height} x {picture.Width} pixels have "
-                    + $"shrunk to {height} x {width}. Use less pooling");
+                    $"model.layers contains \"{layer}\" at a point where {picture.Height} x {picture.Width} images have shrunk "
+                    + $"to {height} x {width}. Use less pooling");
 
             switch (layer)
             {
@@ -55,8 +55,8 @@ internal sealed class ConvolutionalNetwork : BuiltInNetwork
                     break;
                 case var _ when units > 0:
                     throw new ArgumentException(
-                        $"model.layers has \"{layer}\" after a dense layer, whose output is not an image. Put convolutions and "
-                        + "pooling first");
+                        $"model.layers contains \"{layer}\" after a dense layer, whose output is not an image. Put convolutions "
+                        + "and pooling first");
                 case NetworkLayer.Conv(var next, var window, var isPadded):
                     weights.Add(($"conv{++convolutions}", [next, channels, window, window]));
                     channels = next;

@@ -17,7 +17,7 @@ internal static class OnnxExport
         if (model.Parameters.Dimension > ParametersMax)
         {
             throw new MalformedInputException("ONNX",
-                $"the model has {model.Parameters.Dimension} parameters; one file holds at most {ParametersMax}. Use the "
+                $"the model has {model.Parameters.Dimension} parameters; the limit for one file is {ParametersMax}. Use the "
                 + "safetensors file.");
         }
 

@@ -7,7 +7,7 @@ internal sealed class ColumnAdvice(Table table)
 
     /// <summary>Creates the error for a file that lacks a column which the model needs.</summary>
     public MalformedInputException MissingFeature(string name) => Missing(name,
-        Wording.Nearest(name, table.Layout.Names) is { } nearest ? $"Is it \"{nearest}\"? If so, "
+        Wording.Nearest(name, table.Layout.Names) is { } nearest ? $"Did you mean \"{nearest}\"? If so, "
             + $"{HowToName(nearest, name)}." : $"If it has another name there, {HowToName("NAME", name)}.");
 
     /// <summary>Creates the error for a file that lacks a column requested with <c>--keep</c>.</summary>
@@ -15,7 +15,7 @@ internal sealed class ColumnAdvice(Table table)
     {
         string key = Wording.Key(name);
         return Missing(name, (table.Layout.Names.FirstOrDefault(known => Wording.Key(known).Split(' ').Contains(key)) ?? Wording.Nearest(name, table.Layout.Names)) is { } near
-            ? $"Is it \"{near}\"? If so, use --keep "
+            ? $"Did you mean \"{near}\"? If so, use --keep "
                 + $"{(!ArePlain(near) ? "with this name" : near.Contains(' ', StringComparison.Ordinal) ? $"'{near}'" : near)}." : "Name one of these in --keep.");
     }
 

@@ -97,7 +97,7 @@ internal sealed class RowEncoder
         if (isEncoded && !HasValue(rows))
         {
             _problem = _gapsOfRow.TrueForAll(gap => gap.Unknown is null) ? "the row has no value in any column of the model"
-                : "the row has no value that the model knows";
+                : "the row has no value that is known to the model";
         }
 
         foreach ((string column, string? unknown) in _gapsOfRow.Where(gap => _problem is null || gap.Unknown is not null))
@@ -161,8 +161,8 @@ internal sealed class RowEncoder
         SchemaColumn column = encoder.Column;
         return !column.HasCategories && column is not { Mean: 0, Deviation: 1 } && encoder.Serials is null && encoder.Profile is { Present: >= FarRowsMin } found
             && Math.Abs(found.Mean - column.Mean) > FarDeviations * column.Deviation && column.Kind == ColumnKind.Number
-            ? $"the mean of {column.Name} is {found.Mean:0.###} here and was {column.Mean:0.###} in training: is it in another "
-                + "unit? If so, the predictions are wrong"
+            ? $"the mean of {column.Name} is {found.Mean:0.###} here but was {column.Mean:0.###} in training: are the units "
+                + "different? If so, the predictions are wrong"
             : null;
     }
 
@@ -184,7 +184,7 @@ internal sealed class RowEncoder
             CellGap.Unknown when !encoder.Column.HasCategories =>
                 $"{name}: \"{text}\" is not a {(encoder.Column.Kind == ColumnKind.Date ? "date" : "number")}",
             _ when mayFill => null,
-            CellGap.Unknown => $"{name}: the model does not know \"{text}\"",
+            CellGap.Unknown => $"{name}: \"{text}\" is unknown to the model",
             _ => $"{name} is missing",
         };
         if (_problem is null)

@@ -95,8 +95,9 @@ internal sealed unsafe class PrivateRun : IDisposable
         return TensorPrimitives.IsFiniteAll<float>(update)
             ? new TrainingOutcome.Trained(_examples, steps, loss, received)
             : new TrainingOutcome.Failed(
-                $"Training of {_task.Client} in round {_task.Round} ended after {steps} steps with a parameter that is not finite. "
-                + $"Lower the learning rate ({_local.LearningRate} now) or the noise multiplier ({_local.ExamplePrivacy!.NoiseMultiplier} now).");
+                $"Training of {_task.Client} in round {_task.Round} ended after {steps} steps with a non-finite parameter. "
+                + $"Lower the learning rate (currently {_local.LearningRate}) or the noise multiplier (currently "
+                + $"{_local.ExamplePrivacy!.NoiseMultiplier}).");
     }
 
     private void WriteUpdate(ReadOnlySpan<float> model, Span<float> update)

@@ -24,8 +24,8 @@ internal static class ModelDescription
     {
         ModelShape shape = ShapeOf(ready);
         IEnumerable<string> names = ready.Parameters.Select(tensor => tensor.Name);
-        return ready.Protocol != TrainerMessage.Protocol ? $"the trainer uses version {ready.Protocol} of the protocol; "
-            + $"expected version {TrainerMessage.Protocol}. Use the fedactors.py of this release."
+        return ready.Protocol != TrainerMessage.Protocol ? $"the trainer uses protocol version {ready.Protocol}; expected "
+            + $"version {TrainerMessage.Protocol}. Use the fedactors.py from this release."
             : shape.Dimension == 0 && ready.Others is null or [] ? "the trainer's model has no parameters, so there is nothing "
                 + "to train."
             : !names.SequenceEqual(names.Order(StringComparer.Ordinal)) ? $"the trainer's parameters are {shape}; they must be "
@@ -33,8 +33,8 @@ internal static class ModelDescription
             : first.Length != shape.Dimension ? $"the trainer's initial model has {first.Length} values; its parameters {shape} "
                 + $"need {shape.Dimension}."
             : shape.Tensors.FirstOrDefault(tensor => !TensorPrimitives.IsFiniteAll<float>(first.AsSpan(tensor.Offset, tensor.Length))) is { } odd
-                ? $"the trainer's initial model has values that are not finite in {odd.Name}. Initialise that tensor, or make "
-                    + "it a buffer if it is a constant mask."
+                ? $"the trainer's initial model has non-finite values in {odd.Name}. Initialise that tensor, or make it a "
+                    + "buffer if it is a constant mask."
             : start.Features == 0 && ready.Examples.Count != start.Centres
                 ? $"the trainer has examples for {ready.Examples.Count} sites; expected {start.Centres}. Pass the training data "
                     + "to fedactors.tasks, or set data.source."

@@ -46,7 +46,8 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         (IReadOnlyList<NamedMetric>? metrics, string? problem) = ScriptMetrics.Admit(trained.Metrics, trained.Problem);
         processes.WarnOnce(problem, toOutput: true);
         return trained.Loss is { } loss && !double.IsFinite(loss) ? Diverged($"the loss is {loss}")
-            : processes.Tensors.MakeUpdate(task, trained, model, update) is { } tensor ? Diverged($"{tensor} has values that are not finite")
+            : processes.Tensors.MakeUpdate(task, trained, model, update) is { } tensor ? Diverged(
+                $"{tensor} contains non-finite values")
             : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} used no examples. Check the script's batches.")
             : trained.Examples > Examples && processes.Ready.HasState ? new TrainingOutcome.Failed(
                 $"{what} used more examples than the site announced, so its weight does not fit in the round's sum. Set "
@@ -56,7 +57,8 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
                 Metrics = metrics?.Select(metric => metric with { IsOfTraining = true }).OrNull(), HasMetricProblem = problem is not null,
             });
 
-        TrainingOutcome.Failed Diverged(string found) => new($"{what} diverged: {found}. Lower the learning rate ({local.LearningRate} now) or check that the features and the model are finite.");
+        TrainingOutcome.Failed Diverged(string found) => new($"{what} diverged: {found}. Lower the learning rate (currently "
+            + $"{local.LearningRate}) or check that the features and the model are finite.");
     }
 
     /// <summary>Returns null if the process can perform the task, or otherwise the reason without a final full stop.</summary>

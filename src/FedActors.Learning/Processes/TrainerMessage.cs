@@ -8,7 +8,7 @@ public static class TrainerMessage
     /// <summary>The version of the protocol.</summary>
     public const int Protocol = 1;
 
-    private const string WholeBatches = "the trainer returns the gradients of whole batches, not of single examples";
+    private const string WholeBatches = "the trainer returns per-batch gradients, not per-example gradients";
 
     /// <summary>The first message that a trainer receives.</summary>
     public sealed record Start

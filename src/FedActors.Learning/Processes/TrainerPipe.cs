@@ -105,7 +105,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         bytes &= ~IsShared;
         if (got < HeadBytes || (isShared && bytes / sizeof(float) > (ulong)(_shared?.Values.Length ?? 0)) || !Enum.IsDefined((FrameKind)kind) || length > TextMax || bytes % sizeof(float) != 0)
         {
-            throw new IOException("the received data is not a frame of this protocol (docs/PROTOCOL.md)");
+            throw new IOException("the received data is not a valid protocol frame (docs/PROTOCOL.md)");
         }
 
         if (bytes / sizeof(float) > ModelShape.DimensionMax)

@@ -63,7 +63,7 @@ internal sealed class TrainerProcesses : IDisposable
         {
             Dispose();
             string advice = error.Message.Contains("No module named", StringComparison.Ordinal) ?
-                " Install the module, or set trainer.python to a Python that has it." : "";
+                " Install the module, or set trainer.python to a Python interpreter that has it installed." : "";
             throw new MalformedInputException($"{command}", $"{error.Message}.{advice}") { Data = { [typeof(TrainerProcesses)] = error } };
         }
 
@@ -333,7 +333,7 @@ internal sealed class TrainerProcesses : IDisposable
             if (_own.Values.Sum(own => own.Bytes) is var held && held > _command.MemoryBytesMax)
             {
                 string flaw =
-                    $"the processes of {_own.Count} simulated sites hold {held >> 20} MB, more than trainer.memory-max. A site "
+                    $"the processes of {_own.Count} simulated sites use {held >> 20} MB, more than trainer.memory-max. A site "
                     + "keeps its process if the script modifies an object that it created before its loop, such as an "
                     + "optimizer. Create that object inside the loop, or keep it in task.state";
                 throw new TrainerException(flaw, isOver: false, told: flaw);

@@ -65,7 +65,7 @@ internal sealed class TrainerTensors
         {
             bool isFrozen = taken.FrozenDigest != Arranged.FrozenDigest;
             string flaw =
-                $"{Describe(isFrozen)} differ between two starts of the script, so the sites would train different models. Load "
+                $"{Describe(isFrozen)} differ between two runs of the script, so the sites would train different models. Load "
                 + "them from one file, or initialise them with a fixed random seed";
             throw new TrainerException(flaw, isOver: true, told: flaw);
         }

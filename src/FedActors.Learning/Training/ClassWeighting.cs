@@ -8,7 +8,7 @@ internal static class ClassWeighting
     public static string? FlawOf(ClassWeights weights, ExampleSet examples, LocalTraining local) =>
         weights.Flaw() is { } flaw ? $"training.class-weights: {flaw}"
         : !examples.IsClassification ? "training.class-weights is set, but this site's examples have regression targets, not "
-            + "classes. Remove it"
+            + "classes. Remove the setting"
         : weights.IsBalanced && local.ExamplePrivacy is not null
             ? "training.class-weights = balanced depends on the class counts, which example privacy hides. Give a weight for "
                 + "each class, or remove it"

@@ -197,7 +197,7 @@ internal sealed unsafe class LocalRun : IDisposable
 
     private TrainingOutcome.Failed Diverged(string found, int epoch, int step) => Failed(
         $"diverged in epoch {epoch} at step {step}: {found}",
-        $"Lower the learning rate ({_local.LearningRate} now) or check that the features and the model are finite.");
+        $"Lower the learning rate (currently {_local.LearningRate}) or check that the features and the model are finite.");
 
     private TrainingOutcome.Failed Failed(string what, string fix) =>
         new($"Training of {_task.Client} in round {_task.Round} {what}. {fix}");

@@ -14,7 +14,7 @@ internal static class PrivacyPlanText
             new("epsilon", $"{plan.Epsilon:0.000}", $"after {plan.RoundsWithinBudget} rounds, {plan.Accountant}"),
             new("noise multiplier", $"{plan.NoiseMultiplier:0.000}", "of the clip bound"),
             .. plan.Shares is { } shares ? (PlanFigure[])[new("noise per site", $"{shares.NoiseMultiplier:0.000}", "of the clip bound")] : [],
-            new("noise on the mean", $"{plan.StddevOfMean:0.###e+0}", "standard deviation of a coordinate"),
+            new("noise on the mean", $"{plan.StddevOfMean:0.###e+0}", "standard deviation per coordinate"),
             Signal(plan.CoordinateSignal, plan.VectorSignal, "whole update"),
         ],
         [.. Signal(plan), Sampling(plan)],
@@ -30,7 +30,7 @@ internal static class PrivacyPlanText
         [
             new("epsilon", $"{plan.Epsilon:0.000}", $"after {plan.Rounds} rounds, {plan.Accountant}"),
             new("noise multiplier", $"{plan.NoiseMultiplier:0.000}", "of the clip bound"),
-            new("noise on the mean", $"{plan.StddevOfMean:0.###e+0}", "standard deviation of a coordinate"),
+            new("noise on the mean", $"{plan.StddevOfMean:0.###e+0}", "standard deviation per coordinate"),
             Signal(plan.CoordinateSignal, plan.VectorSignal, "whole gradient"),
         ],
         [

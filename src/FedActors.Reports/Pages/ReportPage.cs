@@ -183,7 +183,7 @@ internal sealed class ReportPage(ReportContents contents)
         string note = $"<p class=\"soft\">{shown}Bars show seconds since the round "
             + $"began{(chart.HasOneScale ? "" : ", each round on its own scale")}, and are labelled with site numbers. At most "
             + $"{TimelineChart.BarsMax} sites are drawn per round.{left}</p>\n";
-        Section("Timeline of the rounds",
+        Section("Round timeline",
             note + SvgCanvas.Legend([.. OutcomeText.Ended.Select(outcome => (OutcomeText.Key(outcome), OutcomeText.Name(outcome)))]) + Broad(chart.Svg));
     }
 

@@ -17,7 +17,7 @@ internal static class TrainingSection
             "Feature importance", ["Feature", "Share of gain", "Splits"],
             [.. shown.Select(feature => new[] { feature.Feature, $"{feature.Share:0.0%}", StudyNumbers.Count(feature.Splits) })])
         {
-            Note = "The gain of a split is the reduction of the training loss."
+            Note = "The gain of a split is the reduction in training loss."
                 + (others == 0 ? ""
                     : $" Not shown: {Figures.Count(others, "feature")} with "
                     + $"{training.Importance.Skip(shown.Length).Sum(each => each.Share):0.0%} of the gain."),

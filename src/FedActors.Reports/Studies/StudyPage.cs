@@ -81,7 +81,7 @@ internal static class StudyPage
         page.Paragraph(
             $"{Count(result.Participants.Analysed)} rows analysed at {Figures.Count(result.Study.Sites.Count, "site")}."
             + (facts.Finished is { } finished ? $" Finished on {finished.UtcDateTime:d MMMM yyyy}." : "")
-            + (warnings > 0 ? $" The results have {Figures.Count(warnings, "warning")}." : ""), "soft");
+            + (warnings > 0 ? $" The results include {Figures.Count(warnings, "warning")}." : ""), "soft");
     }
 
     private static void DrawAnalysis(ResultDocument page, AnalysisResult analysis, string title, Study study)

@@ -66,7 +66,7 @@ internal static class StudyProse
 
         if (facts.Receipts is > 0 and { } receipts)
         {
-            yield return ("Receipts", $"The journal holds the sites' signatures for {Figures.Count(receipts, "answer")}.");
+            yield return ("Receipts", $"The journal contains the sites' signatures for {Figures.Count(receipts, "answer")}.");
         }
 
         yield return ("Differential privacy", "None. No noise was added.");

@@ -23,7 +23,8 @@ internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Run
         double count = settings.Aggregate(1.0, (product, setting) => product * setting.Values.Count);
         IEnumerable<IReadOnlyList<string>> all = settings.Aggregate(
             (IEnumerable<IReadOnlyList<string>>)[[]], (sets, setting) => sets.SelectMany(_ => setting.Values, (set, value) => (IReadOnlyList<string>)[.. set, setting.Assign(value)]));
-        return count > TrialsMax ? throw new FormatException($"{count:0} combinations are more than {TrialsMax}; try fewer values, or --search random.") : Number(all);
+        return count > TrialsMax ? throw new FormatException($"{count:0} combinations exceed the limit of {TrialsMax}; try "
+            + "fewer values, or --search random.") : Number(all);
     }
 
     /// <summary>

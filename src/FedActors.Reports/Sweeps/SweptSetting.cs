@@ -69,7 +69,8 @@ internal sealed record SweptRange(double Low, double High, bool IsWhole, bool Is
 
         return units[0] != units[1] ? throw new FormatException($"{path}={text}: write both ends of a range with the same unit, for example 500ms..60000ms.")
             : low >= high || (isLogarithmic && low <= 0)
-            ? throw new FormatException($"{path}={text}: a range goes from a lower number to a higher one{(isLogarithmic ? ", both above 0 with :log" : "")}.")
+            ? throw new FormatException($"{path}={text}: a range must go from a lower number to a higher "
+                + $"one{(isLogarithmic ? ", both above 0 with :log" : "")}.")
             : new SweptRange(low, high, ends.All(end => long.TryParse(end, NumberStyles.AllowLeadingSign | NumberStyles.AllowLeadingWhite | NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out _)), isLogarithmic, units[0]);
     }
 

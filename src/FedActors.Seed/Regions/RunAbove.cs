@@ -153,7 +153,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     }
 
     /// <summary>
-    /// Waits briefly and then returns a decision to decline the run. Decisions must be repeated and the parent responds
+    /// Declines the run after a short delay. The region resends its decision after every reply from the parent, which replies
     /// immediately, so the delay prevents a busy loop.
     /// </summary>
     private static async Task<byte[]> DeclineLaterAsync(Alarm.PassedOver passed, CancellationToken cancellation)

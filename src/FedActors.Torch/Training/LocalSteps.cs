@@ -61,7 +61,8 @@ internal sealed unsafe class LocalSteps : IDisposable
                 (loss, seen) = (loss + sum, seen + rows);
                 if (!double.IsFinite(sum))
                 {
-                    throw new ShareableException($"the loss is {sum} in step {turn.Steps + 1}. Lower the learning rate ({_task.LearningRate} now) or check that the features are finite");
+                    throw new ShareableException($"the loss is {sum} in step {turn.Steps + 1}. Lower the learning rate "
+                        + $"(currently {_task.LearningRate}) or check that the features are finite");
                 }
 
                 if (_task.GradientOnly)

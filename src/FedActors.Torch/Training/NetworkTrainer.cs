@@ -27,8 +27,8 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         if (start.Classes > 1 && answer.Min() >= 0 && Math.Abs(answer.Sum() - 1) < 1e-4)
         {
             Console.Error.WriteLine(
-                "the network's outputs add up to 1, as after a softmax. The loss applies softmax itself, so return the logits "
-                + "instead");
+                "the network's outputs sum to 1, as if a softmax had been applied. The loss applies softmax itself, so return "
+                + "the logits instead");
         }
 
         var ready = new TrainerMessage.Ready

@@ -73,14 +73,14 @@ public sealed class SiteCommandTests
         Assert.Equal(digest, DecisionCommands.Choose(Several(), name, Enum.Parse<Verdict>(verdict)).Digest);
 
     [Theory]
-    [InlineData(null, "Approved", "name the run", 5)]
+    [InlineData(null, "Approved", "specify a run name", 5)]
     [InlineData("hart", "Approved", "no run is named 'hart'", 5)]
     [InlineData("ccc", "Approved", "4 or more digits", 5)]
     [InlineData("aaaa", "Approved", "matches 2 requests", 2)]
     [InlineData("heart", "Withdrawn", "matches 2 requests", 2)]
     [InlineData("lung", "Approved", "no current request", 1)]
     [InlineData("cccc3", "Withdrawn", "only an approved request", 1)]
-    [InlineData("dddd", "Approved", "both a run and the start of a digest", 2)]
+    [InlineData("dddd", "Approved", "both a run name and a digest prefix", 2)]
     public void An_unknown_or_ambiguous_name_is_refused_with_the_choices(
         string? name, string verdict, string problem, int choices)
     {

@@ -25,7 +25,7 @@ public sealed class SiteStudyTests
             [
                 "rows where age >= 30, if they have a value in each needed column (45 of 50 at present)", "needs age, ill, ward",
                 "ill ~ age + ward", "family = binomial", "none are needed", "only sums over 4 or more sites",
-                    "wait for a person's approval",
+                    "wait for manual approval",
             ],
             text => Assert.Contains(text, checkedRun.Output, StringComparison.Ordinal));
         Assert.Empty(Directory.GetFileSystemEntries(site.State));

@@ -144,7 +144,7 @@ public sealed class MlflowTests
     [Theory]
     [InlineData("", "7", "", "MLFLOW_EXPERIMENT_ID is 7, but there is no such experiment")]
     [InlineData("", "0", "banks", "set only one of them")]
-    [InlineData("", "", "old", "the experiment \"old\" is deleted")]
+    [InlineData("", "", "old", "the experiment \"old\" has been deleted")]
     [InlineData("/experiments", "", "", "the address is not an MLflow tracking server")]
     public void A_place_that_takes_no_run_is_an_alarm_that_names_the_cause(string path, string id, string name, string words)
     {

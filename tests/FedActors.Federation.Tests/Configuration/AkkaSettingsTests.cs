@@ -20,7 +20,7 @@ public sealed class AkkaSettingsTests
     [InlineData("actor { serializers.mine = \"X, Y\" }", "akka.actor.serializers", "akka.WithMessages")]
     [InlineData("actor.provider = remote", "akka.actor.provider", "only over the connection")]
     [InlineData("cluster.roles = [seed]", "akka.cluster.roles", "certificate")]
-    [InlineData("cluster.seed-nodes = []", "akka.cluster.seed-nodes", "the seed nodes decide")]
+    [InlineData("cluster.seed-nodes = []", "akka.cluster.seed-nodes", "the seed nodes manage")]
     public void What_trust_rests_on_is_refused_with_the_reason_and_the_place(string setting, string path, string reason)
     {
         HoconException error = Assert.Throws<HoconException>(() => Node($"akka {{\n {setting}\n}}"));

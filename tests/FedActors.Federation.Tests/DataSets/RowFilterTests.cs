@@ -32,7 +32,7 @@ public sealed class RowFilterTests
     [Theory]
     [InlineData("age >= ", 8, "a value")]
     [InlineData("age > 1,5", 8, "decimals with a point")]
-    [InlineData("age > old", 7, "Text has no order")]
+    [InlineData("age > old", 7, "Text values cannot be ordered")]
     [InlineData("seen > 01/02/2024", 8, "2024-02-01")]
     [InlineData("seen > 2024-02-30", 8, "2024-02-01")]
     [InlineData("age = null", 7, "is missing")]

@@ -107,7 +107,7 @@ public sealed class StudyColumnTests
     {
         var error = Assert.Throws<DataRequestException>(() => new StudyTrial(Glm("y ~ wieght"), ["y,weight,secret\n1,2,3"]));
 
-        Assert.Contains("Is it \"weight\"?", error.ForOperator);
+        Assert.Contains("Did you mean \"weight\"?", error.ForOperator);
         Assert.DoesNotContain("secret", error.ForOperator);
     }
 
@@ -115,7 +115,7 @@ public sealed class StudyColumnTests
     [InlineData("y ~ .", "", "y,z\n1,2\n2,3", "b has no column \"x\"")]
     [InlineData("y ~ x", "", "y,x\n1,low\n2,high", "numbers at a and text at b")]
     [InlineData("y ~ x", "", "y,x\n1,5 lb\n2,7 lb\n3,9 lb", "kg at a, lb at b")]
-    [InlineData("y ~ x", "analysis.reference.xx = 2", "y,x\n1,5\n2,7", "no analysis uses. Is it \"x\"?")]
+    [InlineData("y ~ x", "analysis.reference.xx = 2", "y,x\n1,5\n2,7", "no analysis uses. Did you mean \"x\"?")]
     public void Tables_that_do_not_go_together_are_refused(string formula, string settings, string table, string message) =>
         Assert.Contains(
         message, Assert.Throws<AgreementException>(() =>

@@ -208,7 +208,7 @@ public sealed class FederatedTaskFactoryTests
         File.WriteAllText(directory["a.csv"], "x,z,y\n3,1,\n7,4,\n2,9,\n");
         FederationOptions options = Texts.Options("data { source = csv, centres = 1, csv { file = a.csv, label = y } }, run.cohort = 1");
 
-        Assert.Contains("it is empty, so there is nothing to learn", Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(options, directory.Path)).Message);
+        Assert.Contains("\" is empty, so there is nothing to learn", Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(options, directory.Path)).Message);
     }
 
     [Fact]

@@ -62,7 +62,7 @@ public sealed class ProcessTaskTests : IDisposable
     [InlineData("os._exit(0)", "", "exited before its task was finished")]
     [InlineData("time.sleep(1000)", "trainer.silence-max = 3 s", "it sent nothing for 3 s")]
     [InlineData("eaten = b'x' * (1 << 29); time.sleep(1000)", "trainer.memory-max = 256M", "the limit is 256 MB")]
-    [InlineData("bias[0] = float('inf')", "", "layers.0.bias has values that are not finite")]
+    [InlineData("bias[0] = float('inf')", "", "layers.0.bias contains non-finite values")]
     public void A_fault_costs_its_task_and_the_next_one_is_trained(string fault, string settings, string reason, string own = "")
     {
         using TrainerProcesses? processes = Task(Script.Replace("BAD", fault), out _, out FederatedTask task, settings);

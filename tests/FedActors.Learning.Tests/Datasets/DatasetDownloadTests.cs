@@ -145,7 +145,7 @@ public sealed class DatasetDownloadTests : IDisposable
         { IdxFiles.Compress([.. Contents, 1]), "more than the expected 50000 bytes" },
         { [.. File, 7], "the file states" },
         { File[..^20], "not the expected 50000 bytes" },
-        { [.. File[..10], 0xFF, .. File[11..]], "the gzip data are damaged" },
+        { [.. File[..10], 0xFF, .. File[11..]], "the gzip data is damaged" },
         { [], "0 bytes" },
     };
 
@@ -167,7 +167,7 @@ public sealed class DatasetDownloadTests : IDisposable
         using var server = new ScriptedServer(ScriptedServer.Always("404 Not Found"));
         var refusal = await Assert.ThrowsAsync<MalformedInputException>(() => Fetch(server));
 
-        Assert.Contains($"{server.Address}images.gz: the server answered 404 (Not Found); expected 200 or 206", refusal.Message);
+        Assert.Contains($"{server.Address}images.gz: the server returned 404 (Not Found); expected 200 or 206", refusal.Message);
         Assert.Single(server.Requests);
         Assert.Empty(_time.Waits);
     }

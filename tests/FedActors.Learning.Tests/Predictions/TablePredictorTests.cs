@@ -91,7 +91,7 @@ public sealed class TablePredictorTests : IDisposable
     public void Numbers_in_another_unit_than_in_training_are_told()
     {
         _ = Predict("id,temp,ward\na,97.7,a\nb,98.6,b\nc,101.3,a\nd,99.1,b\ne,98.2,b\n", out TablePredictor predictor).Count();
-        Assert.Contains("the mean of temp is 98.98 here and was ", predictor.Notes.Single());
+        Assert.Contains("the mean of temp is 98.98 here but was ", predictor.Notes.Single());
     }
 
     [Fact]
@@ -127,10 +127,10 @@ public sealed class TablePredictorTests : IDisposable
     public void A_missing_column_and_numbers_of_two_readings_are_refused_with_the_fix()
     {
         var absent = Assert.Throws<MalformedInputException>(() => Predict("id,tmp,ward\n1,38.5,a\n", out _));
-        Assert.Contains("there is no column \"temp\"; the file has \"id\", \"tmp\", \"ward\". Is it \"tmp\"?", absent.Message, StringComparison.Ordinal);
+        Assert.Contains("there is no column \"temp\"; the file has \"id\", \"tmp\", \"ward\". Did you mean \"tmp\"?", absent.Message, StringComparison.Ordinal);
 
         var kept = Assert.Throws<MalformedInputException>(() => Predict("patient_id,temp,ward\n1,38.5,a\n", out _));
-        Assert.EndsWith("Is it \"patient_id\"? If so, use --keep patient_id.", kept.Message, StringComparison.Ordinal);
+        Assert.EndsWith("Did you mean \"patient_id\"? If so, use --keep patient_id.", kept.Message, StringComparison.Ordinal);
 
         var unclear = Assert.Throws<MalformedInputException>(() => Predict("id;temp;ward\n1;38.500;a\n2;36.500;b\n", out _));
         Assert.Contains("data.csv.decimal", unclear.Message, StringComparison.Ordinal);

@@ -50,12 +50,12 @@ public sealed class FoundTableTests : IDisposable
     [Theory]
     [InlineData("30,36.5,no\n61,39.1,yes\n33,36.7,no\n", "the file seems to have no header line, so its columns are called c1 to c3")]
     [InlineData("age,temp\n30,36.5\n", "there is no column \"sick\"; the file has \"age\", \"temp\"")]
-    [InlineData("age,sikc\n30,no\n31,yes\n", "Is it \"sikc\"?")]
+    [InlineData("age,sikc\n30,no\n31,yes\n", "Did you mean \"sikc\"?")]
     [InlineData("temp,sick\n36,5,no\n39,1,yes\n", "Quote fields that contain the delimiter")]
     [InlineData("a,b,a\n1,2,3\n", "line 1: columns 1 and 3 are both named \"a\"")]
     [InlineData("a,sick\n1,no\n2,yes,3\n4,no\n", "line 3: the row has 3 fields; the header has 2")]
     [InlineData("a,sick\n1,\"no\n2,yes\n", "a quote that opens here is never closed")]
-    [InlineData("a,sick\n", "the file has a header and no rows")]
+    [InlineData("a,sick\n", "the file has a header but no rows")]
     [InlineData("", "the file is empty")]
     [InlineData("<html><table><tr><td>1</td></tr></table></html>", "this is a web page. Save the table as CSV")]
     [InlineData("[\n {\"a\": 1, \"sick\": 0}]", "this is JSON")]
@@ -211,7 +211,7 @@ public sealed class FoundTableTests : IDisposable
     public void A_row_of_units_below_the_names_is_no_row(string text, int rows)
     {
         Table table = Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" });
-        Assert.Equal((rows, rows == 3), (table.Profile.Rows, table.Profile.Notes.Contains("line 2 has units and is skipped")));
+        Assert.Equal((rows, rows == 3), (table.Profile.Rows, table.Profile.Notes.Contains("line 2 contains units and is skipped")));
         Assert.Equal(rows, table.Read(SchemaFit.Of(table.Profile, table.Options)).Examples.Count);
     }
 

@@ -129,7 +129,7 @@ public sealed class WorkbookTests : IDisposable
         string Refusal(params (string Name, string Text)[] files) => Assert.Throws<MalformedInputException>(() => Table.Open(Archive(files), new TableOptions())).Message;
 
         Assert.Contains("several tables: \"a.csv\", \"b.csv\". Unpack it, and specify one of them", Refusal(("a.csv", "x,y\n1,2\n"), ("b.csv", "x,y\n1,2\n")));
-        Assert.Contains("without a table; it holds \"a.pdf\", \"b.pdf\"", Refusal(("a.pdf", "x"), ("b.pdf", "x")));
+        Assert.Contains("without a table; it contains \"a.pdf\", \"b.pdf\"", Refusal(("a.pdf", "x"), ("b.pdf", "x")));
         Assert.Contains("without a table.", Refusal());
         Assert.Contains("Save the table as CSV", Refusal(("mimetype", "application/vnd.oasis.opendocument.spreadsheet"), ("content.xml", "x")));
     }

@@ -124,7 +124,7 @@ public sealed class ManagedTrainerTests
         TrainingFixtures.Train(spec, examples, new LocalTraining { LearningRate = 1e30, BatchSize = 5 }, new float[6], out TrainingOutcome outcome);
         string reason = Assert.IsType<TrainingOutcome.Failed>(outcome).Reason;
         Assert.StartsWith("Training of client-5 in round 3 diverged in epoch 1 at step 3: the loss is", reason);
-        Assert.EndsWith("Lower the learning rate (1E+30 now) or check that the features and the model are finite.", reason);
+        Assert.EndsWith("Lower the learning rate (currently 1E+30) or check that the features and the model are finite.", reason);
     }
 
     [Theory]

@@ -30,7 +30,7 @@ internal static partial class ParquetFolder
         if (ManagedBy(folder) is { } format)
         {
             throw new MalformedInputException(folder,
-                $"the folder is a table in {format} format, whose files may hold deleted rows. Export the table as plain "
+                $"the folder is a table in {format} format, whose files may contain deleted rows. Export the table as plain "
                 + "Parquet.");
         }
 
@@ -40,7 +40,7 @@ internal static partial class ParquetFolder
             .ToLookup(file => IsPart(Path.Combine(folder, file)));
         if (!files[true].Any())
         {
-            string found = files[false].Any() ? $"; it holds {Cells.List(files[false])}" : "";
+            string found = files[false].Any() ? $"; it contains {Cells.List(files[false])}" : "";
             throw new MalformedInputException(folder, $"this is a folder without Parquet files{found}. Name one table, or a folder of Parquet parts.");
         }
 

@@ -161,7 +161,8 @@ internal sealed class TableBytes
         {
             [var only] => only,
             [] => throw new MalformedInputException(_path,
-                $"the file is a {format} archive without a table{(files.Length == 0 ? "" : $"; it holds {Cells.List(files)}")}."),
+                $"the file is a {format} archive without a "
+                + $"table{(files.Length == 0 ? "" : $"; it contains {Cells.List(files)}")}."),
             _ => throw new MalformedInputException(_path,
                 $"the file is a {format} archive with several tables: {Cells.List(tables)}. Unpack it, and specify one of them."),
         };

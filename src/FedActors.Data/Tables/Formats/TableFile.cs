@@ -113,7 +113,7 @@ internal sealed class TableFile
                 : throw new MalformedInputException(_path,
                     "the file is a ZIP archive inside another archive. Unpack it, and specify the table inside."),
             [0x1F, 0x8B, ..] => throw new MalformedInputException(_path,
-                "the file holds another gzip file. Unpack it, and specify the table inside."),
+                "the file contains another gzip file. Unpack it, and specify the table inside."),
             var text => ForeignFile.KindOf(text) is { } foreign ? throw new MalformedInputException(_path, $"this is {foreign}. Save the table as CSV, as an Excel workbook (.xlsx) or as Parquet.") : TableFileKind.Text,
         };
     }

@@ -24,8 +24,8 @@ internal static class TableNotes
         Say(file.IsDamaged, "some characters are damaged and are replaced by \uFFFD: the text is UTF-8 except for a few bytes");
         Say(file.Kind == TableFileKind.Text && layout.Delimiter != ',' && options.Delimiter is null, $"fields are separated by {NameOf(layout.Delimiter)}");
         Say(layout.HeaderLine == 0, $"there is no header line: the columns are called c1 to c{layout.Names.Count}");
-        Say(layout.HeaderLine > 1, $"the column names are in line {layout.HeaderLine}");
-        Say(layout.HasUnits, $"line {layout.LinesBefore} has units and is skipped");
+        Say(layout.HeaderLine > 1, $"the column names are on line {layout.HeaderLine}");
+        Say(layout.HasUnits, $"line {layout.LinesBefore} contains units and is skipped");
         Say(scan.NamesAgain > 0,
             $"the header is repeated among the rows {scan.NamesAgain} time{(scan.NamesAgain == 1 ? "" : "s")}, and is skipped");
         Say(scan.EmptyRows > 0, $"{scan.EmptyRows} empty row{(scan.EmptyRows == 1 ? " is" : "s are")} skipped");

@@ -221,7 +221,8 @@ internal sealed class TableScan
 
         if (count == 0)
         {
-            throw totals.Refusal ?? new MalformedInputException(rows.Source, "the file has a header and no rows; at least one is needed.");
+            throw totals.Refusal ?? new MalformedInputException(rows.Source, "the file has a header but no rows; at least one "
+                + "row is required.");
         }
 
         Span<float> last = _kept is null ? _unkept : _kept[count - 1];
