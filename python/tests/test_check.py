@@ -79,7 +79,7 @@ class CheckTests(InFolder):
         for step, words in (
             ("pass", "did not change any tensor"),
             ("1 / 0", "ZeroDivisionError"),
-            ("model['w'][1] = 5000", "w changes by"),
+            ("model['w'][1] = 5000", "w changed by"),
         ):
             with self.subTest(step):
                 self.assertIn(words, " ".join(self.check_arrays(step)["problems"]))
@@ -95,7 +95,7 @@ class CheckTests(InFolder):
         )
         text = command("check", "node.conf", "--run", "run.conf")
         self.assertRegex(
-            text, f"(?s)4 tensors, {2 * 7 + 7 + 7 * 2 + 2} values, sent.*first model, sent masked: loss.*clipped to 0.001"
+            text, f"(?s)4 tensors, {2 * 7 + 7 + 7 * 2 + 2} values, sent.*initial model, sent masked: loss.*clipped to 0.001"
         )
         with self.assertRaisesRegex(fedactors.FedActorsError, "check node.conf --run run.conf"):
             fedactors.check("run.conf")

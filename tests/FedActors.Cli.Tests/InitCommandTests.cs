@@ -27,7 +27,7 @@ public sealed class InitCommandTests : IDisposable
     [InlineData("North", "allowed:")]
     [InlineData("a a", "listed twice")]
     [InlineData("operator", "reserved")]
-    [InlineData("a.csv", "write NAME=a.csv")]
+    [InlineData("a.csv", "Write NAME=a.csv")]
     [InlineData("a=nowhere.csv --label age", "does not exist")]
     [InlineData("a=a.csv b=./a.csv --label age", "counted twice")]
     [InlineData("a=a.csv", "--label COLUMN trains a model")]
@@ -67,7 +67,7 @@ public sealed class InitCommandTests : IDisposable
         CliOutcome up = Run("up", "study");
 
         Assert.Contains("save it as study/kits/b/data.csv", init.Output, StringComparison.Ordinal);
-        Assert.Contains("site b: its table", up.Errors, StringComparison.Ordinal);
+        Assert.Contains("site b: the table", up.Errors, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(_directory["study/logs"], "*.log"));
         Assert.All(new LocalFederation(_directory["study"]).Validate().Nodes,
             node => Assert.Equal(ApprovalMode.Manual, node.Rules.Approval));

@@ -100,7 +100,7 @@ public sealed class PredictCommandTests : IDisposable
         CliOutcome show = CliProcess.Run(_directory.Path, "model", "show", "whole.safetensors"), onnx = CliProcess.Run(_directory.Path, "model", "export", "--model", "whole.safetensors", "--to", "m.onnx");
 
         Assert.Contains("predicts ill: no, yes", show.Output, StringComparison.Ordinal);
-        Assert.Contains("crp: number, mean 5, deviation 2; missing counts as 5", show.Output, StringComparison.Ordinal);
+        Assert.Contains("crp: number, mean 5, standard deviation 2; missing values count as 5", show.Output, StringComparison.Ordinal);
         Assert.Equal(0, onnx.Code);
         Assert.True(new FileInfo(_directory["m.onnx"]).Length > 1000);
     }

@@ -296,7 +296,7 @@ public sealed class RunCommandTests : IDisposable
         CliOutcome show = CliProcess.Run(_directory.Path, "model", "show", "norm.safetensors");
         Assert.Equal((0, ""), (show.Code, show.Errors));
         Assert.Contains("1234", show.Output, StringComparison.Ordinal);
-        Assert.Contains("cannot be parameters, which must be F32, F16, BF16 or F64: batches (I64).", show.Output, StringComparison.Ordinal);
+        Assert.Contains("cannot be parameters, because their type is not F32, F16, BF16 or F64: batches (I64).", show.Output, StringComparison.Ordinal);
     }
 
     [Fact]

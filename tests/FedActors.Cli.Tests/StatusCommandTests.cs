@@ -61,7 +61,7 @@ public sealed class StatusCommandTests
     {
         SeedStatus status = Leading with { Cluster = [new("seed-1", "seed", "up"), new("seed-2", "seed", "up"), new("lyon", "centre", "up"), new("wien", "centre", "away")] };
         Assert.Contains("cluster: 2 seed nodes up, 1 site up, 1 site away; the aggregator is at seed-1", StatusCommand.Lines(status, Now));
-        Assert.Equal("seed nodes: seed-1 up, leads and has the aggregator; seed-2 up", ClusterText.Seeds(status));
+        Assert.Equal("seed nodes: seed-1 up, is the leader and hosts the aggregator; seed-2 up", ClusterText.Seeds(status));
         Assert.Null(ClusterText.Seeds(Leading));
         Assert.Equal("not yet in any run: wien away", ClusterText.Newcomers(status, ["lyon"]));
         Assert.Null(ClusterText.Newcomers(status, ["lyon", "wien"]));

@@ -21,8 +21,8 @@ internal static class Options
         + "directory, one folder for each run. Same as the setting export.tensorboard.");
 
     public static readonly Option<bool> Contributions = Flag("--contributions",
-        "Measure each site's contribution by comparing every round's model with and without the site's update. Costs one "
-        + "evaluation for each update, and memory for all updates of a round.");
+        "Measure each site's contribution by comparing every round's model with and without the site's update. This needs one "
+        + "evaluation for each update, and enough memory to hold all updates of a round.");
 
     extension(ParseResult parsed)
     {

@@ -9,7 +9,7 @@ internal static class SettingWarnings
     /// The name of the calling mode, for the warning. Such modes simulate several runs and do not support cross-validation.
     /// </param>
     public static void OfValidation(FederationOptions options, string place) => ErrorLine.Warn(options is { Validation: not null, Study: null }
-        ? [$"validation.folds has no effect in {place}. Simulate a single run to cross-validate it."] : []);
+        ? [$"validation.folds has no effect in {place}. To cross-validate, simulate a single run."] : []);
 
     /// <summary>Reads a run file and warns about settings that have no effect in the given command.</summary>
     public static FederationOptions Read(SettingPlace place, ConfigSection root)

@@ -12,9 +12,10 @@ internal static class CheckText
             $"{role.Key.Role}: {Figures.Count(role.Count(), "tensor")}, {role.Sum(tensor => tensor.Values):#,0} values, "
             + $"{(role.Key.Travels ? "sent" : "kept at the site")}: {Names([.. role.Select(tensor => tensor.Name)])}")),
         .. Section("traffic",
-            [$"{Bytes(report.DownloadBytes)} down{(report.UploadBytes is { } up ? $" and {Bytes(up)} up" : "")} in each round"]),
+            [$"{Bytes(report.DownloadBytes)} downloaded{(report.UploadBytes is { } up ? $" and {Bytes(up)} uploaded" : "")} in "
+                + "each round"]),
         .. Section("metrics", report.Metrics.GroupBy(metric => (metric.Of, metric.Leaves)).Select(group =>
-            $"{(group.Key.Of == "test" ? "test of the first model" : group.Key.Of)}, "
+            $"{(group.Key.Of == "test" ? "test of the initial model" : group.Key.Of)}, "
             + $"{group.Key.Leaves switch { "clear" => "sent", "masked" => "sent masked", _ => "kept at the site" }}: "
             + string.Join(", ", group.Select(metric => $"{metric.Name}{(metric.Value is { } value ? $" {value:0.####}" : "")}")))),
         .. Section("time", [$"{Time(report)}; run.deadline is {Figures.Seconds(report.DeadlineSeconds)}"]),

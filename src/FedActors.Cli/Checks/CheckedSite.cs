@@ -41,7 +41,8 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
     {
         if (Options.Site is { Centre: var own } && given is not null && given != own)
         {
-            throw new UsageException($"this node has part {own} of the data. Remove --centre, or change node.centre with --set.");
+            throw new UsageException($"this node holds part {own} of the data. Remove --centre, or change node.centre with "
+                + "--set.");
         }
 
         int part = given ?? Node?.Centre
@@ -60,8 +61,9 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
     private static CheckedSite Of(NodeOptions all, FederationOptions? run, string? dataSet)
     {
         NodeOptions node = all.WithDataSet(dataSet) ?? throw new UsageException(
-            $"the node has no {(dataSet is null ? "default data set" : $"data set {dataSet}")}. Name one of node.data-sets with "
-            + $"--data-set: {string.Join(", ", all.DataSets.Select(set => set.Name).DefaultIfEmpty("there are none"))}.");
+            $"the node has no {(dataSet is null ? "default data set" : $"data set {dataSet}")}. Use --data-set to select an "
+            + "entry of node.data-sets (available: "
+            + $"{string.Join(", ", all.DataSets.Select(set => set.Name).DefaultIfEmpty("none"))}).");
         FederationOptions own = node.Federation with { Threads = 1 };
         if (node.Centre is not null || own.Data.Centres == 1)
         {

@@ -79,7 +79,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
     {
         if (site.Run is { } run && _rules.Policy is { } policy && Judge(policy, run) is { } broken)
         {
-            _problems.Add($"node.policy refuses the run by its rule {broken.Rule}: {broken.Detail}.");
+            _problems.Add($"node.policy refuses the run under the rule {broken.Rule}: {broken.Detail}.");
         }
 
         if (task.ExamplesPerClassOf(centre) is { } counts && counts.Count(count => count > 0) == 1)
@@ -110,8 +110,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         }
         else if (site.Node is not null && tested.Examples > 0 && tested.Examples < _rules.CellMin)
         {
-            _warnings.Enqueue($"no test metric leaves the site: it has {Figures.Count(tested.Examples, "test example")}, "
-                + $"and node.policy.cell-min is {_rules.CellMin}.");
+            _warnings.Enqueue("test metrics will be withheld: the site has only "
+                + $"{Figures.Count(tested.Examples, "test example")}, and node.policy.cell-min is {_rules.CellMin}.");
         }
 
         return tested;
@@ -134,7 +134,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             bool isLate = patience >= _run.Deadline;
             Note(isLate, $"the task did not finish within {Figures.Seconds(patience.TotalSeconds)}"
                 + (isLate ? ", so it would miss run.deadline. Raise run.deadline or train less in each round."
-                    : ", and only a loop over task.batches() can be stopped early. Allow more time with --seconds."));
+                    : " and could not be stopped early, which requires a loop over task.batches(). Allow more time with "
+                        + "--seconds."));
             return null;
         }
     }
@@ -165,8 +166,9 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             float largest = Math.Abs(System.Numerics.Tensors.TensorPrimitives.MaxMagnitude(update.Values.AsSpan(tensor.Offset, tensor.Length)));
             if (largest > _run.UpdateValueMax)
             {
-                _problems.Add($"a value of {tensor.Name} changes by {largest:G3}, and updates above run.update-value-max "
-                    + $"({_run.UpdateValueMax}) are refused. Scale the inputs, lower the learning rate, or raise that setting.");
+                _problems.Add($"a value in {tensor.Name} changed by {largest:G3}, but updates with a change larger than "
+                    + $"run.update-value-max ({_run.UpdateValueMax}) are refused. Scale the inputs, lower the learning rate, or "
+                    + "raise that setting.");
                 break;
             }
         }
@@ -202,7 +204,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         }
         else if (least > deadline / 2 && !_run.TaskSizing.Enabled)
         {
-            _warnings.Enqueue($"{found}, more than half of run.deadline, which must also cover the network. {Fix}");
+            _warnings.Enqueue($"{found}, more than half of run.deadline, which must also cover network transfers. {Fix}");
         }
     }
 }

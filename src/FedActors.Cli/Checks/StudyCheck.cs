@@ -19,7 +19,7 @@ internal static class StudyCheck
         if (!root.HasValue("node"))
         {
             return runFile is not null || FederationReader.ReadAlone(root).Study is null ? null : throw new UsageException(
-                $"{file} describes analyses, which are checked against a site: "
+                $"{file} describes analyses, which must be checked with a site's configuration: "
                 + $"{CommandText.Of("check", "node.conf", "--run", file)}. To compute them here, use "
                 + $"{CommandText.Of("run", file)}.");
         }

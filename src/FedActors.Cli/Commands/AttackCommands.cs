@@ -14,7 +14,7 @@ internal static class AttackCommands
         "attack", "Demonstrate privacy attacks on models and gradients, with and without "
             + "protection.", "fedactors attack membership", "fedactors attack inversion --report runs/attack")
     {
-        BuildOne("membership", "Infer from a model which examples or sites it was trained on.", ModelsEach, Membership),
+        BuildOne("membership", "Infer which examples or sites a model was trained on.", ModelsEach, Membership),
         BuildOne("inversion", "Reconstruct training images from gradients and from the models of a run.", 1, Inversion),
     };
 
@@ -66,9 +66,9 @@ internal static class AttackCommands
                 .And("epsilon", row.Epsilon).And("accuracy", row.Accuracy).Trials("loss", row.ByLoss).Trials("ratio", row.ByLikelihoodRatio).And("attack", Verdict(row.Succeeds))),
         }, head, cells,
             $"Means over {ModelsEach} models, with 95 % intervals. Guessing has an AUC of 0.5 and a true-positive rate (TPR) of "
-            + "1 % at a false-positive rate (FPR) of 1 %. An attack succeeds if either interval is entirely above "
-            + $"{Figure(MembershipTrials.AucBound, "0.0")}, and fails if both are below. Epsilon is at delta 0.001. Attacks on "
-            + "a run look for whole sites.");
+            + "1 % at a false-positive rate (FPR) of 1 %. An attack succeeds if either AUC interval is entirely above "
+            + $"{Figure(MembershipTrials.AucBound, "0.0")}, and fails if both are below. Epsilon is reported for delta = 0.001. "
+            + "Attacks on a run try to detect whether a site took part.");
     }
 
     private static JsonObject Trials(this JsonObject json, string attack, MembershipTrials trials) => json
@@ -94,8 +94,8 @@ internal static class AttackCommands
                 ["setting"] = row.Setting, ["protected"] = row.IsProtected, ["correlation"] = row.Likeness.Correlation, ["psnr"] = row.Likeness.PeakSignalToNoise, ["attack"] = Verdict(row.Succeeds),
             }),
         }, ["gradient", "correlation", "PSNR", "attack"], cells,
-            "A correlation of 1 is a perfect reconstruction; the attacker's best candidate is scored. An attack succeeds above "
-            + $"{InversionRow.PsnrBound} dB, the typical quality of a photograph after lossy compression.");
+            "A correlation of 1 is a perfect reconstruction; the attacker's best candidate is scored. An attack succeeds if "
+            + $"the PSNR exceeds {InversionRow.PsnrBound} dB, the typical quality of a photograph after lossy compression.");
     }
 
     private static void Say(ParseResult parsed, AttackPage page, Func<JsonObject> answer, string[] head, string[][] cells, string note)

@@ -17,11 +17,11 @@ internal static class ChaosCommand
         Option<ulong?> seed = Options.Seed("The random seed of the first simulation. Without --seeds, replays that simulation "
             + "and prints its options and faults.");
         Option<int?> runs = Options.Count(
-            "--runs", $"The number of concurrent runs in each simulation, 1 to {ConcurrentWorlds.RunsMax}. Default: half of the "
-                + "simulations have more than one run.");
+            "--runs", $"The number of concurrent runs in each simulation, 1 to {ConcurrentWorlds.RunsMax}. By default, half of "
+                + "the simulations have more than one run.");
         Option<bool> analyses = Options.Flag(
-            "--analyses", "Run an analysis instead of training in every simulation. Without this option and --runs, one "
-                + "simulation in eight runs an analysis.");
+            "--analyses", "Run an analysis instead of training in every simulation. If neither this option nor --runs is "
+                + "given, one simulation in eight runs an analysis.");
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
             "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
@@ -92,8 +92,8 @@ internal static class ChaosCommand
 
         if (summary.Failures.Count > 0)
         {
-            ErrorLine.Print($"{summary.Failures.Count} of {summary.Seeds} seeds broke an invariant; the first: {summary.Failures[0].Invariant}. " +
-                $"Replay it: {Replay(summary.Failures[0].Seed)}");
+            ErrorLine.Print($"{summary.Failures.Count} of {summary.Seeds} seeds broke an invariant; first violation: "
+                + $"{summary.Failures[0].Invariant}. Replay it: {Replay(summary.Failures[0].Seed)}");
             return ExitCode.Failed;
         }
 
@@ -105,7 +105,8 @@ internal static class ChaosCommand
         foreach (ChaosFailure failure in summary.Failures)
         {
             Console.Out.WriteLine($"\nseed {failure.Seed} broke {failure.Invariant}: {Screen.Printable(failure.Detail)}");
-            Console.Out.WriteLine($"  needed faults ({failure.Faults.Count} of {failure.FaultsBefore}):");
+            Console.Out.WriteLine($"  faults needed to reproduce the failure ({failure.Faults.Count} of "
+                + $"{failure.FaultsBefore}):");
             foreach (string fault in failure.Faults)
             {
                 Console.Out.WriteLine($"    {Screen.Printable(fault)}");

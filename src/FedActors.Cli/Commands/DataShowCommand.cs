@@ -11,8 +11,8 @@ internal static class DataShowCommand
             + "a folder of Parquet parts, optionally in a gzip, tar or ZIP archive. Also a folder of images with one subfolder "
             + "for each class, or text files if --set names a data.text setting." };
         Option<string?> label = Options.Text("--label", "COLUMN", "The column to predict.");
-        return new DocumentedCommand("show", "Show how a table or a folder of images is read, any anomalies, and the settings "
-            + "for the run file.",
+        return new DocumentedCommand("show", "Show how a table or a folder of images is read, list any anomalies, and suggest "
+            + "settings for the run file.",
             "fedactors data show patients.csv --label sick", "fedactors data show patients.csv --label sick --set data.csv.decimal=','", "fedactors data show photos --set data.pictures.size=[64,64]", "fedactors data show plays --set data.text.by=speaker")
         {
             file, label, Options.Set,
@@ -79,7 +79,8 @@ internal static class DataShowCommand
         PictureShape shape = data.Train.Picture!;
         string[] lines =
         [
-            .. data.Notes, "", .. data.Classes.Select((name, number) => $"  {name}: {data.Train.Labels.Count(number)}{(data.Test is { } test ? $" and {test.Labels.Count(number)} for testing" : "")}"), "",
+            .. data.Notes, "", .. data.Classes.Select((name, number) => $"  {name}: "
+                + $"{data.Train.Labels.Count(number)}{(data.Test is { } test ? $" for training and {test.Labels.Count(number)} for testing" : "")}"), "",
             "For the run file:", "", "data {", "  source = pictures", $"  pictures {{ directory = \"{directory}\", size = [{shape.Height}, {shape.Width}]{(shape.Channels == 1 ? ", grey = true" : "")} }}", "}", "model.kind = cnn",
         ];
         foreach (string line in lines)
@@ -95,9 +96,8 @@ internal static class DataShowCommand
     {
         if (settings.FirstOrDefault(setting => !setting.StartsWith($"data.{section}.", StringComparison.Ordinal)) is { } other)
         {
-            throw new UsageException($"--set is '{other}'; "
-                + $"{section switch { "csv" => "a table is", "text" => "texts are", _ => "images are" }} read by the settings "
-                + $"data.{section}.NAME.");
+            throw new UsageException($"--set is '{other}'; only data.{section}.* settings apply to "
+                + $"{section switch { "csv" => "a table", "text" => "text files", _ => "images" }}.");
         }
 
         HoconObject root = HoconDocument.ParseText("", "(command line)", new HoconParseOptions { Overrides = settings });

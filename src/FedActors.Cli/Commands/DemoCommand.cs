@@ -40,7 +40,7 @@ internal static class DemoCommand
         string[] entries = [.. Directory.EnumerateFileSystemEntries(output).Order(StringComparer.Ordinal)];
         if (entries.FirstOrDefault(entry => Directory.Exists(entry) || !(entry.EndsWith(".log", StringComparison.Ordinal) || Path.GetFileName(entry) == DemoRun.ModelFile)) is { } foreign)
         {
-            throw new UsageException($"--out is {output}, which contains {Path.GetFileName(foreign)}, and the demo replaces "
+            throw new UsageException($"--out is {output}, which contains {Path.GetFileName(foreign)}, but the demo replaces "
                 + "only its own files. Name a new or empty directory.");
         }
 
@@ -83,7 +83,8 @@ internal static class DemoCommand
                 $"demo: {board.Studies.Sum(study => study.Round)} rounds were committed in two runs, and none was lost when a "
                 + $"node and the leader were killed; the demo took {Figures.Seconds(took.TotalSeconds)}",
                 .. board.Studies.Select(study => $"run {study.Name}: {study.Round} rounds, {study.RoundsAfterKill} of them "
-                    + $"after both kills; accuracy {Figures.Percent(study.Accuracy)}, loss {Figures.Loss(study.Loss)}"),
+                    + $"after both processes were killed; accuracy {Figures.Percent(study.Accuracy)}, loss "
+                    + $"{Figures.Loss(study.Loss)}"),
                 .. board.Sites.Select(site => $"  {site.Name}: {site.Examples} examples, {site.Counted} updates "
                     + $"counted{(site.State == "killed" ? ", killed during the run" : "")}"),
                 $"model file {model}",

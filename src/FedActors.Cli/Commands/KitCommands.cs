@@ -22,8 +22,8 @@ internal static class KitCommands
             "The https address of a seed node, for the kit's settings.");
         Option<int?> number = new("--number") { Description = "The node's number. Default: the lowest unused "
             + "number.", HelpName = "N" };
-        Option<string?> csr = Options.Text("--csr", "FILE", "The site's signing request, so that its key never leaves the "
-            + "site. Default: generate a key here.");
+        Option<string?> csr = Options.Text("--csr", "FILE", "The site's signing request, so that the private key never leaves "
+            + "the site. Default: generate a key here.");
         Option<string?> run = Options.Text("--run", "FILE", "A run file to include in the kit's settings, for testing on one "
             + "machine.");
         Option<string?> partition = Options.Text("--partition", "I/N", "For testing: the node trains on part I of N of the "
@@ -93,8 +93,8 @@ internal static class KitCommands
         Option<string> name = Options.Required("--name", "NAME", "The member's name.");
         Option<string> to = Options.Required("--to", "DIR", "The kit to renew in place, or a new directory for the renewed "
             + "files, which you then copy over the kit.");
-        Option<string?> csr = Options.Text("--csr", "FILE", "A new signing request from the site, for a new key. Default: keep "
-            + "the key.");
+        Option<string?> csr = Options.Text("--csr", "FILE", "A signing request for a new key that the site has generated. "
+            + "Default: keep the current key.");
         Option<bool> newKey = Options.Flag("--new-key", "Generate a new key here and put it into the kit.");
         return new DocumentedCommand("renew", "Renew a member's certificate with the same name and number. A running process "
             + "picks it up without a restart.",
@@ -137,8 +137,8 @@ internal static class KitCommands
             [
                 .. revoked.Select(certificate => $"Revoked: {Who(certificate)}, serial {certificate.Serial}, valid until "
                     + $"{certificate.NotAfter:u}."),
-                $"Copy {list} into the kit of every seed node. It takes effect within a second, also for open sessions. Until "
-                + "then the certificate is still accepted.",
+                $"Copy {list} into the kit of every seed node. The revocation takes effect within a second, even for open "
+                + "sessions. Until the file is copied, the certificate is still accepted.",
             ]);
         });
     }
@@ -150,15 +150,16 @@ internal static class KitCommands
         IssuedKit kit = ProvisionCommand.Open(parsed).Issue(order);
         Write(() => KitDirectory.Create(to, kit, settings), to, kit);
         string file = KitDirectory.ConfigurationFile(kit.Entry.Role);
-        string[] needs = [.. new[] { kit.Key is null ? $"it contains {SiteKit.KeyFile}" : null, settings.RunFile is null ?
-            $"you have completed {file}" : null }.OfType<string>()];
+        string[] needs = [.. new[] { kit.Key is null ? $"the kit contains {SiteKit.KeyFile}" : null, settings.RunFile is null ?
+            $"you have filled in {file}" : null }.OfType<string>()];
         Print(parsed, to, kit,
         [
             $"{Who(kit.Entry)} of '{kit.Federation}': kit in {to}, valid until {kit.Entry.NotAfter:u}.",
             kit.Key is null ? $"The key stays where the request was created: copy the files in {to} to the key's directory." :
                 $"{SiteKit.KeyFile} in the kit is secret: move the directory to the machine that will use it, and keep no copy.",
             .. order.Role == PeerRole.Operator ? Array.Empty<string>()
-                : [$"Start there{(needs.Length == 0 ? "" : $", once {string.Join(" and ", needs)}")}: {CommandText.Of(JsonAnswer.Word(kit.Entry.Role), "--kit", to)}"],
+                : [$"Start it on its machine{(needs.Length == 0 ? "" : $", once {string.Join(" and ", needs)}")}: "
+                    + $"{CommandText.Of(JsonAnswer.Word(kit.Entry.Role), "--kit", to)}"],
         ]);
         if (!parsed.WantsJson && order.Role != PeerRole.Seed && settings.Seeds.Count == 0)
         {

@@ -64,8 +64,8 @@ internal static class ModelCommand
         if (model is null)
         {
             IEnumerable<string> others = tensors.Where(tensor => !tensor.IsParameter).Select(tensor => $"{tensor.Name} ({tensor.Type})");
-            Console.Out.WriteLine(Screen.Printable("These tensors cannot be parameters, which must be F32, F16, BF16 or F64: "
-                + $"{string.Join(", ", others)}. For a run, save the model without them."));
+            Console.Out.WriteLine(Screen.Printable("These tensors cannot be parameters, because their type is not F32, F16, "
+                + $"BF16 or F64: {string.Join(", ", others)}. To use the model in a run, save it without them."));
         }
 
         ModelCard card = ModelCard.Read(notes, path);

@@ -13,11 +13,12 @@ internal static class ModelExportCommand
     public static Command Build()
     {
         Option<int?> round = new("--round") { Description = "The round whose model is exported; 0 is the initial model. Only "
-            + "recent models are kept. Default: the best round with run.best-by, otherwise the last.", HelpName = "N" };
+            + "recent models are kept. Default: the best round if run.best-by is set, otherwise the last "
+            + "round.", HelpName = "N" };
         Option<string> to = Options.Required("--to", "FILE", "The file to write, or the folder with --format peft.");
         Option<string?> format = Options.Text("--format", "FORMAT", "The output format: safetensors; onnx, which takes a "
             + "table's raw columns as inputs; xgboost, XGBoost's JSON for boosted trees; or peft, for the adapter of a peft "
-            + "model. Default: from the file extension.");
+            + "model. Default: inferred from the file extension.");
         format.AcceptOnlyFromAmong(Safetensors, Onnx, XGBoost, Peft);
         return new DocumentedCommand("export", "Export a committed model from a running cluster, or convert a model file. An "
             + "interrupted download resumes.",
@@ -122,7 +123,8 @@ internal static class ModelExportCommand
             .Where(each => each.First.Name != each.Second).Select(each => $"\"{each.First.Name}\" is \"{each.Second}\"");
         if (isXGBoost && string.Join(", ", renamed) is { Length: > 0 } names)
         {
-            Console.Error.WriteLine(Screen.Printable($"note: XGBoost forbids [, ] and < in column names, so {names}"));
+            Console.Error.WriteLine(Screen.Printable("note: XGBoost forbids [, ] and < in column names, so in the exported "
+                + $"model {names}"));
         }
 
         Say(wantsJson, new ModelPlace(wantsJson ? run : "", 0, $"{trees.Digest}", ""), file, format == Onnx,
@@ -235,9 +237,9 @@ internal static class ModelExportCommand
         Console.Out.WriteLine(Screen.Printable($"{file}: {run}{new FileInfo(file).Length} bytes, model digest {place.Digest}"));
         if (place is { BestBy: { } by, LastRound: { } last })
         {
-            Console.Out.WriteLine($"This model is the run's best by {by} "
-                + $"({place.Value:0.####}{(place.IsPooled == true ? " over the sites' test data" : place.IsMedian == true ? " as the median of the sites, on their test rows" : " on the seed node's test rows")}) "
-                + $"of {Figures.Count(last, "round")}; --round {last} fetches the last one.");
+            Console.Out.WriteLine($"This is the run's best model by {by} "
+                + $"({place.Value:0.####}{(place.IsPooled == true ? " over the sites' test data" : place.IsMedian == true ? ", the median of the sites' test scores" : " on the seed node's test rows")}) "
+                + $"in {Figures.Count(last, "round")}; --round {last} fetches the last model.");
         }
 
         Console.Out.WriteLine(next ?? (isOnnx ? "Use it: docs/PREDICTIONS.md has an example in "

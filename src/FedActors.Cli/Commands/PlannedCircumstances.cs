@@ -21,9 +21,9 @@ internal static class PlannedCircumstances
     private static readonly Option<string?> Accountant = Options.Text("--accountant", "pld|rdp",
         "The privacy accountant: pld (tight; the default) or rdp (fast; required for skellam and dp-sgd).");
     private static readonly Option<double?> Dropouts = Options.Rate("--dropout-rate", "The fraction of sites that may drop out "
-        + "of a round, with distributed and skellam. Default: 0.2.");
+        + "of a round, with --mechanism distributed or skellam. Default: 0.2.");
     private static readonly Option<double?> Colluders = Options.Rate("--corruption-rate", "The fraction of sites that may "
-        + "reveal their noise to the aggregator, with distributed and skellam. Default: 0.1.");
+        + "reveal their noise to the aggregator, with --mechanism distributed or skellam. Default: 0.1.");
     private static readonly Option<int?> Examples = Options.Count("--examples", "The number of examples at a site, with "
         + "dp-sgd."), Batch = Options.Count("--batch-size",
         "The number of examples in a step, with dp-sgd. Default: 10.");
@@ -102,8 +102,8 @@ internal static class PlannedCircumstances
         Refuse(parsed, Cohort, Population, Dropouts, Colluders);
         if (parsed.GetValue(Accountant) == "pld")
         {
-            throw new UsageException("--accountant is pld, but sites use the rdp accountant for their examples; allowed with "
-                + $"--mechanism {DpSgd}: rdp.");
+            throw new UsageException($"--accountant is pld, but --mechanism {DpSgd} supports only the rdp accountant. Use "
+                + "--accountant rdp.");
         }
 
         return new LocalTraining

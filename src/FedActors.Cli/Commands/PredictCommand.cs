@@ -62,7 +62,8 @@ internal static class PredictCommand
         : model()?.Cox?.Baseline is not [.., { Time: var end }]
         ? throw new UsageException("--time needs a Cox model with one baseline hazard: fit it with baseline = common and no strata.")
         : [.. texts.Select(text => double.TryParse(text, NumberStyles.Float, provider: null, out double time) && time >= 0 && time <= end
-            ? time : throw new UsageException($"--time is {text}; expected a number from 0 to {end}, where the baseline ends.")).Distinct()];
+            ? time : throw new UsageException($"--time is {text}; expected a number from 0 to {end}, the last time covered by "
+                + "the baseline hazard.")).Distinct()];
 
     private static int OfTable(FittedModel model, TableOptions said, string[] kept, double[] times, Answers answers)
     {

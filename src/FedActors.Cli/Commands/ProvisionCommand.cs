@@ -105,8 +105,8 @@ internal static class ProvisionCommand
             AuthorityIndex index = authority.Read();
             Answer(parsed, authority, [.. index.Trusted.Select(root =>
                 $"{index.Federation}: root {root.Number} "
-                + $"{(root.Number == index.Current.Number ? "signs" : "trusted until it is retired")}, valid until "
-                + $"{root.NotAfter:u}")]);
+                + $"{(root.Number == index.Current.Number ? "signs new certificates" : "is trusted until it is retired")}, "
+                + $"valid until {root.NotAfter:u}")]);
             if (!parsed.WantsJson)
             {
                 PrintCertificates(parsed.GetValue(all) ? index.Certificates : index.Certificates.GroupBy(certificate => certificate.Name).Select(group => group.Last()));

@@ -24,8 +24,8 @@ internal static class ReceiptCommand
         var file = new Argument<string>("FILE") { Description = "A receipt file from a node's state directory." };
         Option<string?> record = Options.Text("--record", "FILE", "The round's record from the store, to compare with the "
             + "receipt.");
-        return new DocumentedCommand("verify", "Verify the site's signature, the proof, the countersignature and, if given, "
-            + "the record.", Example)
+        return new DocumentedCommand("verify", "Verify the site's signature, the proof, the countersignature and, if --record "
+            + "is given, the round's record.", Example)
         {
             file, Chosen, record, Options.Json,
         }.Does(parsed =>

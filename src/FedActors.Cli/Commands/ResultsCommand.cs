@@ -58,7 +58,8 @@ internal static class ResultsCommand
         }
 
         string last = written.Length > 0 ? $"Written: {string.Join(", ", written)}"
-            : $"The report{(study.Result.IsOfTraining ? "" : " and the fitted models")}: {CommandText.Of("results", "--run", study.Facts.Run, "--to", "DIR")}";
+            : $"To save the report{(study.Result.IsOfTraining ? "" : " and the fitted models")}: "
+                + $"{CommandText.Of("results", "--run", study.Facts.Run, "--to", "DIR")}";
         IEnumerable<string> lines = [$"run {study.Facts.Run}", .. StudyText.Lines(study.Result), "", last];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
     }

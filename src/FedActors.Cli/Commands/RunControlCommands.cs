@@ -65,9 +65,9 @@ internal static class RunControlCommands
         if (asks && (Console.IsInputRedirected || Console.IsErrorRedirected))
         {
             throw new UsageException(
-                "stop ends a run permanently: committed rounds are kept, the current round is abandoned, and the run cannot be "
-                + "resumed. There is no terminal to prompt for confirmation: add --yes, and --run NAME for a run other than "
-                + "the current one. To suspend a run instead, use fedactors pause.");
+                "fedactors stop ends a run permanently: committed rounds are kept, the current round is abandoned, and the run "
+                + "cannot be resumed. There is no terminal to prompt for confirmation: add --yes, and --run NAME for a run "
+                + "other than the current one. To suspend a run instead, use fedactors pause.");
         }
 
         using ClusterConnection connection = ClusterConnection.Open(parsed);

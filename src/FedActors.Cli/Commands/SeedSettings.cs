@@ -32,7 +32,7 @@ internal static class SeedSettings
 
         string host = uri.IdnHost.Trim('[', ']');
         return order.Hosts.Contains(host, StringComparer.OrdinalIgnoreCase) ? uri.GetLeftPart(UriPartial.Authority)
-            : throw new UsageException($"--advertise is {url}, and {host} is not among --host "
+            : throw new UsageException($"--advertise is {url}, and {host} is not one of the --host values "
                 + $"({string.Join(", ", order.Hosts)}), so nodes would reject the seed node's certificate. Add --host {host}.");
     }
 

@@ -9,8 +9,8 @@ internal static class SimulateCommand
     {
         Argument<string> file = Options.ConfigurationFile("SCENARIO.conf");
         var changes = new ChangeOptions(
-            "Override the random seed, which determines the whole run.", "Override the data set's directory. Any "
-                + "IDX data set in MNIST's format works.");
+            "Override the random seed, which determines the whole run.", "Override the data set's directory. Any IDX data set "
+                + "in MNIST format works.");
         return new DocumentedCommand("simulate", "Simulate a run in virtual time, reproducibly from one random seed.",
             "fedactors simulate hocon/scenarios/stragglers.conf",
             "fedactors simulate hocon/scenarios/quickstart.conf --seed 7 --rounds 50 --report runs/quickstart-report",

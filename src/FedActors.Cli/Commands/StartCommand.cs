@@ -6,7 +6,7 @@ internal static class StartCommand
     public static Command Build()
     {
         var file = new Argument<string>("FILE.conf") { Description =
-            "The run file. Its name setting must differ from those of the cluster's other runs." };
+            "The run file. Its name setting must differ from the names of the cluster's other runs." };
         Option<bool> now = Options.Flag("--now", "Start immediately, concurrently with the active runs, instead of queueing.");
         Option<bool> wait = Options.Flag("--wait", "Wait for an analysis run to finish, and print its result as fedactors "
             + "results does.");
@@ -48,8 +48,8 @@ internal static class StartCommand
             return;
         }
 
-        string next = isStudy ? $"; its result: {CommandText.Of("results", "--run", started.RunId, "--wait")}"
-            : started.IsConcurrent ? $"; to see it: {CommandText.Of("status", "--run", started.RunId)}" : "";
+        string next = isStudy ? $"; to get its result: {CommandText.Of("results", "--run", started.RunId, "--wait")}"
+            : started.IsConcurrent ? $"; to see its progress: {CommandText.Of("status", "--run", started.RunId)}" : "";
         Console.Out.WriteLine(Screen.Printable(Sentence(started) + next));
     }
 

@@ -7,8 +7,8 @@ internal static class StatisticsCommand
 {
     private const int WordsShown = 4;
 
-    public static Command Build() => new DocumentedCommand("statistics", "Show row counts, missing values, means, deviations, "
-        + "quantiles and classes pooled over all sites' tables. Only sums leave a site.",
+    public static Command Build() => new DocumentedCommand("statistics", "Show row counts, missing values, means, standard "
+        + "deviations, quantiles and classes pooled over all sites' tables. Only sums leave a site.",
         "fedactors data statistics --kit kits/olga") { Options.Run }.Asks((connection, parsed) =>
     {
         string name = connection.RunOf(parsed);
@@ -33,9 +33,9 @@ internal static class StatisticsCommand
         {
             throw new ProblemException(error.Problem with
             {
-                Detail = $"run {run} has no statistics. They are available once its sites have agreed on columns, before the "
-                    + "first round; \"fedactors status\" shows what the run is waiting for. Runs with a declared schema, with "
-                    + "privacy or without tables have none.",
+                Detail = $"run {run} has no statistics. Statistics become available once the sites have agreed on the columns, "
+                    + "before the first round; \"fedactors status\" shows what the run is waiting for. They are not collected "
+                    + "if the run declares its schema, uses differential privacy or does not use tables.",
             });
         }
     }
@@ -52,7 +52,7 @@ internal static class StatisticsCommand
         }
 
         table.Write(Screen.For(wantsJson: false).Out);
-        Console.Out.WriteLine(Screen.Printable($"run {run}: {found.Rows} rows of "
+        Console.Out.WriteLine(Screen.Printable($"run {run}: {found.Rows} rows from "
             + $"{(found.Sites is { } sites ? $"{sites} site{(sites == 1 ? "" : "s")}" : "all sites")}; the last column is the "
             + "label, and quantiles are estimated from a histogram"));
         if (found.CellMin > 1)

@@ -110,7 +110,8 @@ internal static class StatusCommand
             : run.TreesMax is { } count ? $"{run.Trees} of {count} trees in {Figures.Count(run.Committed, "round")}"
                 + (run.Loss is null ? "" : $", test loss {Figures.Loss(run.Loss)}")
                 + (run.Accuracy is null ? "" : $", test accuracy {Figures.Percent(run.Accuracy)}")
-            : $"{Figures.Count(run.Committed, "round")} of analyses committed{(run.Sites is { } sites ? $" over {string.Join(", ", sites)}" : "")}";
+            : $"{Figures.Count(run.Committed, "round")} of analyses "
+                + $"committed{(run.Sites is { } sites ? $" with {string.Join(", ", sites)}" : "")}";
         yield return $"run {run.RunId}: {run.Phase}, {done}{(run.IsConcurrent ? "; concurrent" : "")}";
         if (run.Detail is { } detail)
         {
@@ -162,7 +163,7 @@ internal static class StatusCommand
                     + $"{status.Software}",
                 "following" => $"seed node {status.Seed} stands by; {status.Leader} leads at {status.LeaderAddress}, epoch "
                     + $"{status.Epoch}; up {up}",
-                _ => $"seed node {status.Seed} has no leader; up {up}",
+                _ => $"seed node {status.Seed} does not know of a leader; up {up}",
             },
         ];
         if (status.RegionOf is { } above)
@@ -176,7 +177,8 @@ internal static class StatusCommand
             if (queued is [_, ..])
             {
                 lines.Add($"queued: {string.Join(", ", queued)}"
-                    + (run.Phase == "ended" ? "" : $"; the next run begins when {run.RunId} has ended. `fedactors stop` ends it now"));
+                    + (run.Phase == "ended" ? "" : $"; the next run begins when {run.RunId} has ended. `fedactors stop` ends "
+                        + "the current run now"));
             }
         }
 

@@ -10,9 +10,9 @@ internal static class SweepCommand
             + "path=value,value,... or a range path=low..high, such as 1..5 or 2s..60s. Append :log to sample a range "
             + "logarithmically.");
         (tries.Required, tries.DefaultValueFactory) = (true, null);
-        Option<string?> search = Options.Text("--search", "HOW", "grid tries every combination; random samples combinations; "
-            + "halving trains many trials briefly, then continues with the best third. Default: grid, or random with a range "
-            + "or --trials.");
+        Option<string?> search = Options.Text("--search", "HOW", "The search method: grid tries every combination; random "
+            + "samples combinations; halving trains many trials briefly, then continues with the best third. Default: grid, or "
+            + "random with a range or --trials.");
         search.AcceptOnlyFromAmong(SweepPlan.Grid, SweepPlan.Drawn, SweepPlan.Halving);
         Option<int?> trials = Options.Count("--trials", "The number of combinations to sample with --search random or halving. "
             + $"Default: {SweepPlan.TrialsUsual}.");

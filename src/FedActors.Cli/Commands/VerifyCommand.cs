@@ -43,7 +43,9 @@ internal static class VerifyCommand
         }
 
         Console.Out.WriteLine(Screen.Printable(
-            $"{store}: {report.Rounds} committed rounds of {report.Runs} runs, {report.Blobs} models checked, {report.RoundsRecomputed} rounds measured again, {report.Receipts} receipts and {report.Charges} privacy charges checked: {(report.IsSound ? "sound" : "DAMAGED")}"));
+            $"{store}: {report.Rounds} committed rounds in {Figures.Count(report.Runs, "run")}, {report.Blobs} models checked, "
+            + $"{report.RoundsRecomputed} rounds re-evaluated, {report.Receipts} receipts and {report.Charges} privacy charges "
+            + $"checked: {(report.IsSound ? "sound" : "DAMAGED")}"));
         if (report is { Receipts: > 0, HasCheckedSigners: false })
         {
             Console.Out.WriteLine("The receipts' signers were not checked against a certificate authority. To check them, pass "

@@ -53,12 +53,12 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
             StartNode(Fifth, First.Length);
             Until(() => Site(Fifth) is { Counted: > 0, Cluster: "up" } && board.Second.Round > 0, JoiningMax, stop);
 
-            board.Say($"demo: kill -9 of {Victim}");
+            board.Say($"demo: killing {Victim} with kill -9");
             board.Kill(Victim);
             Kill(Victim);
             Until(() => Site(Victim).Cluster == "away", MissingMax, stop);
 
-            board.Say($"demo: kill -9 of {Seed}, the leader; restarting it, as a service manager would");
+            board.Say($"demo: killing {Seed}, the leader, with kill -9 and restarting it, as a service manager would");
             Kill(Seed);
             _processes[Seed].WaitForLastLine();
             board.KillSeed();

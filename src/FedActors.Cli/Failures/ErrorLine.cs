@@ -37,7 +37,7 @@ internal static class ErrorLine
     private static string MessageOf(Exception cause) => cause switch
     {
         UsageException or NoSeedException or DemoFailedException => cause.Message,
-        ProblemException problem => $"the seed node refused ({problem.Problem.Reason}): {problem.Problem.Detail}",
+        ProblemException problem => $"the seed node refused the request ({problem.Problem.Reason}): {problem.Problem.Detail}",
         OperationCanceledException => "stopped before anything was committed.",
         OutOfMemoryException => "not enough memory. Use fewer threads (--threads) or a smaller model.",
         _ => HostFailure.MessageOf(cause),

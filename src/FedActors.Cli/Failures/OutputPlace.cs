@@ -55,7 +55,7 @@ internal static class OutputPlace
         string ours = WithSeparator(directory), theirs = WithSeparator(other);
         if (ours.StartsWith(theirs, StringComparison.Ordinal) || theirs.StartsWith(ours, StringComparison.Ordinal))
         {
-            string place = ours == theirs ? "the same directory as" : ours.Length > theirs.Length ? "inside" : "around";
+            string place = ours == theirs ? "the same directory as" : ours.Length > theirs.Length ? "inside" : "a parent of";
             throw new UsageException($"{option} is {directory}, {place} {otherOption} ({other}); name a separate directory.");
         }
     }

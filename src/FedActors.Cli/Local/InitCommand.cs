@@ -13,8 +13,8 @@ internal static class InitCommand
         };
         Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. The run is named "
             + "after the directory.");
-        Option<string[]> set = Options.SettingChanges("Add a setting: node.*, trainer.* and data.csv.* to every site's "
-            + "node.conf, and any other to run.conf. Paths are relative to that file.");
+        Option<string[]> set = Options.SettingChanges("Add a setting: node.*, trainer.* and data.csv.* settings go into every "
+            + "site's node.conf, and all others into run.conf. Paths are relative to the file that receives the setting.");
         Option<int?> port = Options.Port("--port", $"The seed node's port on 127.0.0.1. Default: {LocalFederation.DefaultPort}.");
         return new DocumentedCommand(
             "init",
@@ -47,7 +47,7 @@ internal static class InitCommand
         if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Order().FirstOrDefault() is { } entry)
         {
             throw new UsageException(
-                $"--to is {directory}, which contains {Path.GetFileName(entry)}, and init never overwrites files. Name a new or "
+                $"--to is {directory}, which contains {Path.GetFileName(entry)}, but init never overwrites files. Name a new or "
                 + "empty directory.");
         }
     }

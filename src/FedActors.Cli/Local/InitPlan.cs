@@ -52,8 +52,8 @@ internal sealed class InitPlan
 
     /// <summary>Returns the text of run.conf for the given directory.</summary>
     public string RunText(string directory) =>
-        "# The first run of this federation. `fedactors settings` explains every setting.\n"
-        + "# A run that has begun keeps its settings. To try others, also change the name.\n"
+        "# The first run of this federation. `fedactors settings` explains every setting.\n# A run that has begun keeps its "
+        + "settings. To try different settings, also change the run's name.\n"
         + HoconText.Lines(_defaults)
         + (_runFile is null ? "" : $"include required({HoconText.PathFrom(directory, _runFile)})\n")
         + HoconText.Lines(_runSettings);
@@ -85,8 +85,8 @@ internal sealed class InitPlan
             source is not (null or "declared") || stated.HasValue("data.csv.file") || stated.HasValue("data.csv.files");
         if (hasOwnData && (hasFiles || isStudy))
         {
-            throw new UsageException($"{_runFile ?? "--set"} names the run's data, but in this federation each site has its own "
-                + "table. Remove data.source and data.csv from the run, and give the tables as SITE=FILE.");
+            throw new UsageException($"{_runFile ?? "--set"} specifies a data source for the run, but in this federation each "
+                + "site has its own table. Remove data.source and data.csv from the run, and give the tables as SITE=FILE.");
         }
 
         if (hasFiles && !isStudy && _runFile is null && !stated.HasValue("data.label"))
@@ -139,13 +139,13 @@ internal sealed class InitPlan
         if (!UsesTables && Run.Data.Centres != Sites.Count)
         {
             throw new UsageException(
-                $"the run divides its data among {Run.Data.Centres} sites (data.centres), and the federation "
-                + $"has {count}. Name {Run.Data.Centres} sites, or add --set data.centres={Sites.Count}.");
+                $"the run divides its data among {Run.Data.Centres} sites (data.centres), but the federation has {count}. Name "
+                + $"{Run.Data.Centres} sites, or add --set data.centres={Sites.Count}.");
         }
 
         if (Math.Max(Run.Run.MembersMin, Run.Run.UploadsMin) is var needed && needed > Sites.Count)
         {
-            throw new UsageException($"the run needs {needed} sites (run.members-min, run.uploads-min), and the federation has "
+            throw new UsageException($"the run needs {needed} sites (run.members-min, run.uploads-min), but the federation has "
                 + $"{count}. Add sites, or lower these settings with --set.");
         }
     }

@@ -32,7 +32,7 @@ internal sealed record InitSite(string Name, string? File)
 
         if (site.File is null && System.IO.File.Exists(argument) && !SiteNames.IsName(argument))
         {
-            throw new UsageException($"{argument} is a file, and its site needs a name: write NAME={argument}.");
+            throw new UsageException($"{argument} is a file name without a site name. Write NAME={argument}.");
         }
 
         if (SiteNames.Require("a site's name", site.Name) is LocalFederation.SeedName or LocalFederation.OperatorName)

@@ -112,7 +112,8 @@ internal static class UpCommand
                 && csv.PathIn(null) is var table && !Path.Exists(table))
             {
                 throw new MalformedInputException($"site {site}",
-                    $"its table {table} does not exist. Save it there, or change data.csv.file in {federation.NodeFileOf(site)}.");
+                    $"the table {table} does not exist. Save the site's table at that path, or change data.csv.file in "
+                    + $"{federation.NodeFileOf(site)}.");
             }
         }
 

@@ -65,7 +65,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
     /// </summary>
     private int Fail(string each)
     {
-        ErrorLine.Print($"{Data}: no {each} could be scored. \"problem\" in the output gives the reason for each.");
+        ErrorLine.Print($"{Data}: no {each} could be scored. The \"problem\" field in the output gives the reason for each.");
         return ExitCode.BadInput;
     }
 

@@ -22,7 +22,7 @@ internal static class CardText
         yield return label.IsClass ? $"predicts {label.Name}: {Some(label.Classes)}" : $"predicts {label.Name}: a number, {Scale(label.Mean, label.Deviation)}";
         if (schema.Picture is { } picture)
         {
-            yield return $"from images of {picture} (channels, height, width)";
+            yield return $"from images of shape {picture} (channels, height, width)";
             yield break;
         }
 
@@ -31,7 +31,7 @@ internal static class CardText
         {
             string values = column.HasCategories ? Some(column.Categories) : $"{Word(column.Kind)}, {Scale(column.Mean, column.Deviation)}";
             string? fill = column.FillCategory ?? (column.FillNumber is { } number ? Number(number) : null);
-            yield return $"  {column.Name}: {values}{(fill is null ? "" : $"; missing counts as {fill}")}";
+            yield return $"  {column.Name}: {values}{(fill is null ? "" : $"; missing values count as {fill}")}";
         }
 
         if (schema.Columns.Count > ColumnsMax)
@@ -41,7 +41,8 @@ internal static class CardText
 
         if (schema.MissingWords.Count > 0)
         {
-            yield return $"missing values are written as {Some(schema.MissingWords)}{(schema.MissingWords.Contains("") ? " and nothing else" : ", too")}";
+            yield return $"{(schema.MissingWords.Contains("") ? "the only" : "additional")} markers for missing values: "
+                + $"{Some(schema.MissingWords)}";
         }
     }
 
@@ -49,7 +50,7 @@ internal static class CardText
         where TEnum : struct, Enum => value.ToString().ToLowerInvariant();
 
     private static string Scale(double mean, double deviation) => mean == 0 && deviation == 1 ?
-        "unscaled" : $"mean {Number(mean)}, deviation {Number(deviation)}";
+        "unscaled" : $"mean {Number(mean)}, standard deviation {Number(deviation)}";
 
     private static string Number(double value) => $"{value:0.####}";
 

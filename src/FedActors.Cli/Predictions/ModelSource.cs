@@ -32,8 +32,8 @@ internal static class ModelSource
     /// <summary>Opens the fitted model of an analysis, or returns null if the file holds a trained model.</summary>
     public static FittedModel? OpenFitted(ParseResult parsed) => FittedModelFile.Open(PathOf(parsed)) is not { } fitted ? null
         : parsed.GetValue(Given) is null ? fitted
-        : throw new UsageException("--schema does not apply to the model of an analysis, because the model file contains the "
-            + "formula. Remove the option.");
+        : throw new UsageException("--schema does not apply to a model produced by an analysis, because the model file "
+            + "contains the formula. Remove the option.");
 
     /// <summary>Opens boosted trees, or returns null if the file holds another kind of model.</summary>
     public static TreeModelFile? OpenTrees(ParseResult parsed) => TreeModelFile.Open(PathOf(parsed)) is not { } trees ? null
@@ -55,5 +55,6 @@ internal static class ModelSource
     private static ModelCard? Other(ParseResult parsed) => parsed.GetValue(Given) is { } other ? ModelCard.ReadJson(File.ReadAllText(Require("--schema", other)), other) : null;
 
     public static string Require(string option, string path) => File.Exists(path) ? path
-        : throw new UsageException($"{option} is {path}, {(Directory.Exists(path) ? "which is a directory; name a file." : "and there is no such file.")}");
+        : throw new UsageException($"{option} is {path}, "
+            + $"{(Directory.Exists(path) ? "which is a directory; name a file." : "which does not exist.")}");
 }

@@ -111,7 +111,7 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         {
             _hasWarned = true;
             say($"each trial begins with the first {least} of {status.Members} sites to connect, which adds random variation; "
-                + $"use --set run.members-min={status.Members} to wait for all");
+                + $"use --set run.members-min={status.Members} to wait for all sites");
         }
     }
 }

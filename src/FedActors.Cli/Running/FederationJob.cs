@@ -50,7 +50,8 @@ internal static class FederationJob
                     $"{CommandText.Of("model", "show", directory.ModelPath)}   list the model's tensors",
                     .. task.Card.Schema is null ? Array.Empty<string>() : [$"{CommandText.Of(["predict", "--model", directory.ModelPath, "--data", TableOf(options, request), .. task.Processes is null || options.Model.IsBuiltInNetwork ? Array.Empty<string>() : ["--config", request.File]])} "
                         + "  predict each row of a table"],
-                    $"{CommandText.Of("verify", "--store", $"{directory.Store}")}   check its rounds, models and privacy charges",
+                    $"{CommandText.Of("verify", "--store", $"{directory.Store}")}   check the run's rounds, models and privacy "
+                    + "charges",
                 ],
                 $"{CommandText.Of(["simulate", request.File, .. CommandText.Changes(request.Changes with { Seed = summary.Seed })])}   the same configuration in virtual time",
                 $"{CommandText.Of(["partition", request.File, .. CommandText.Changes(request.Changes with { Rounds = null, Threads = null })])} "

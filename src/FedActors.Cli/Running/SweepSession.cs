@@ -64,7 +64,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         if (report.Best is { } best)
         {
             Say("");
-            Say($"The best by {report.Goal.Name}:");
+            Say($"The best trials by {report.Goal.Name}:");
             foreach (TrialResult result in report.Ranked.Where(result => result.Value is not null).Take(ShownMax))
             {
                 Say($"  {report.Show(result.Value),8}  trial {result.Trial.Number,3}  "
@@ -77,7 +77,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
             }
 
             Say("");
-            Say($"  {commandOf(best.Trial)}   the best one");
+            Say($"  {commandOf(best.Trial)}   run the best trial");
         }
 
         if (WantsJson)

@@ -29,7 +29,8 @@ internal sealed class PlainDisplay
     public TResult Show<TResult>(Func<TResult> work)
     {
         string plan = _job.Options.Run.IsEvaluation ? "evaluation only" : $"{_job.Rounds} rounds";
-        Write($"{_job.Name}: {plan}{(_job.CommittedBefore > 0 ? $", {_job.CommittedBefore} of them done before" : "")}. {_job.Description}");
+        Write($"{_job.Name}: {plan}{(_job.CommittedBefore > 0 ? $", {_job.CommittedBefore} of them already completed" : "")}. "
+            + $"{_job.Description}");
         return work();
     }
 

@@ -78,8 +78,8 @@ internal static class RunEnding
         string events = summary.Events > 0 ? $", {summary.Events} events" : "";
         Say($"{own}, {Figures.Count(summary.Threads, "thread")}{events}, seed {summary.Seed}");
         Say(summary.Best is not { } best ? $"model {summary.ModelDigest}"
-            : $"model {best.ModelDigest}, from round {best.Round}, the best by {best.By} ({best.Value:0.####}); the last one is "
-                + $"{summary.ModelDigest}");
+            : $"model {best.ModelDigest}, from round {best.Round}, the best by {best.By} ({best.Value:0.####}); the last model "
+                + $"is {summary.ModelDigest}");
         if (job.ModelPath is { } path && File.Exists(path))
         {
             Say($"model file {path}");

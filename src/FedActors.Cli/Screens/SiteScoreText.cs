@@ -91,7 +91,8 @@ internal static class SiteScoreText
         string deviation = isShare ? $"{100 * Math.Sqrt(spread.Variance):0.0} points" : Text(Math.Sqrt(spread.Variance));
         string worst = centres.Rows.FirstOrDefault(row => row.Centre == spread.WorstCentre)?.Name ?? $"site {spread.WorstCentre}";
         string at = spread.Centres > 0 && spread.Centres < centres.TookPart ? $" at {spread.Centres} of them" : "";
-        return $"{what}{at} {Text(spread.Worst)} ({worst}) to {Text(spread.Best)}, mean {Text(spread.Mean)}, deviation {deviation}";
+        return $"{what}{at} {Text(spread.Worst)} ({worst}) to {Text(spread.Best)}, mean {Text(spread.Mean)}, standard deviation "
+            + $"{deviation}";
     }
 }
 
@@ -114,5 +115,5 @@ internal static class ClusterText
     /// <summary>Lists the seed nodes and marks the leader. Returns null if the federation has only non-member nodes.</summary>
     public static string? Seeds(SeedStatus status) => status.Cluster is not { } members ? null
         : "seed nodes: "
-            + $"{string.Join("; ", members.Where(member => member.Role == "seed").Select(seed => $"{seed.Name} {seed.Status}{(seed.Name == status.Leader ? ", leads and has the aggregator" : "")}"))}";
+            + $"{string.Join("; ", members.Where(member => member.Role == "seed").Select(seed => $"{seed.Name} {seed.Status}{(seed.Name == status.Leader ? ", is the leader and hosts the aggregator" : "")}"))}";
 }

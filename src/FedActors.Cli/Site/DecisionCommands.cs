@@ -9,11 +9,11 @@ internal static class DecisionCommands
 
     public static Command BuildApprove() =>
         Build("approve", Verdict.Approved,
-            "Let this site take part in a run as described. A changed description needs a new approval.");
+            "Let this site take part in a run as described. If the run's description changes, it must be approved again.");
 
     public static Command BuildReject() =>
-        Build("reject", Verdict.Rejected, "Reject a run at this site. The other sites can continue, and approve reverses the "
-            + "decision.");
+        Build("reject", Verdict.Rejected, "Reject a run at this site. The other sites can continue, and site approve reverses "
+            + "the decision.");
 
     public static Command BuildWithdraw() =>
         Build("withdraw", Verdict.Withdrawn,

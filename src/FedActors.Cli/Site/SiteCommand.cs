@@ -33,8 +33,8 @@ internal static class SiteCommand
             SiteRecords site = SiteRecords.Read(FileOf(parsed), parsed.Settings);
             if (!site.Exists())
             {
-                ErrorLine.Warn([$"there is no directory {site.State}: the node has not run yet, or runs with another node.state. "
-                    + "Give this command the same --set as the node."]);
+                ErrorLine.Warn([$"the directory {site.State} does not exist: the node has not run yet, or it uses a different "
+                    + "node.state. Pass this command the same --set options as the node."]);
             }
 
             action(site, parsed);

@@ -124,7 +124,7 @@ internal static class SiteLogCommand
     {
         string[] runs = name is null ? [] : [.. SiteLog.Read(site.State).Select(entry => entry.Run).OfType<string>().Distinct()];
         return name is null || runs.Contains(name) || runs.Select(SiteLogQuery.MainRun).Contains(name) ? null : SafeText.Line(
-            $"the log has no run named '{name}'. Its runs: "
+            $"the log has no run named '{name}'. Runs in the log: "
             + $"{string.Join(", ", runs.Select(SiteLogQuery.MainRun).Distinct().DefaultIfEmpty("none"))}.");
     }
 }

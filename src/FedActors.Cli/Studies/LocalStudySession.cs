@@ -52,7 +52,8 @@ internal sealed class LocalStudySession(ParseResult parsed, string? progressPath
             .. options.Study!.TrainsTrees
                 ? ["predict each row of a table: "
                 + $"{CommandText.Of("predict", "--model", directory.ModelPath, "--data", "FILE")}"] : (string[])[],
-            $"check its {facts.Rounds} rounds: {CommandText.Of("verify", "--store", $"{directory.Store}")}",
+            $"check the run's {facts.Rounds} rounds: "
+            + $"{CommandText.Of("verify", "--store", $"{directory.Store}")}",
         ]);
     });
 

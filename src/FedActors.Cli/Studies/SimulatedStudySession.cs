@@ -25,8 +25,8 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
         return outcome.Result is not { } bytes ? Fail(file, summary, outcome.End, stop, $"start again: {command}")
             : Show(summary, study, bytes, result =>
         [
-            $"{outcome.End.CommittedRounds} rounds in {simulated.Elapsed.TotalSeconds:0.##} simulated seconds; "
-                + $"the sites sent {simulated.UploadedBytes:N0} bytes and received {simulated.DownloadedBytes:N0}",
+            $"{outcome.End.CommittedRounds} rounds in {simulated.Elapsed.TotalSeconds:0.##} simulated seconds; the sites sent "
+            + $"{simulated.UploadedBytes:N0} bytes and received {simulated.DownloadedBytes:N0} bytes",
             ReportDirectory is null ? $"{command} --report DIR   writes a report"
                 : $"report   {StudyReport.Write(ReportDirectory, result, FactsOf(file, StudyHost.Simulation, outcome, command))}",
         ]);

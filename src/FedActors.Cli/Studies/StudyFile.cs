@@ -100,10 +100,11 @@ internal sealed class StudyFile
         string? dividing = csv.Table.Key is not null ? "data.csv.key" : kind != PartitionKind.Iid ? "partition.kind"
             : isStated && options.Data.Centres != csv.Files.Count ? "data.centres" : null;
         return csv.Files.Count > 0 && dividing is not null
-                ? throw Root.Error(dividing, "this setting divides one table among the sites, but data.csv.files gives "
-                    + $"{csv.Files.Count} sites a file each. Remove one of the two settings.")
+                ? throw Root.Error(dividing, "this setting divides one table among the sites, but data.csv.files already "
+                    + $"assigns a separate file to each of {csv.Files.Count} sites. Remove one of the two settings.")
             : csv.Table.Key is null && kind is PartitionKind.Natural or PartitionKind.Continuous
-                ? throw Root.Error("partition.kind", $"found {SettingType.Kebab(kind)}, which divides by a column; name it in data.csv.key.")
+                ? throw Root.Error("partition.kind", $"found {SettingType.Kebab(kind)}, which divides the rows by the values of "
+                    + "a column; name that column in data.csv.key.")
             : isStated ? options.Data.Centres
             : kind == PartitionKind.Natural ? null
             : Root.HasValue("partition.kind") ? options.Data.Centres : 1;

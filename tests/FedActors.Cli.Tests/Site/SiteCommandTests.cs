@@ -109,7 +109,7 @@ public sealed class SiteCommandTests
     public void The_state_directory_is_never_guessed()
     {
         using var site = new TestSite();
-        Says(site.Run("pending", "--set", "node.state=elsewhere").Errors, "there is no directory elsewhere");
+        Says(site.Run("pending", "--set", "node.state=elsewhere").Errors, "the directory elsewhere does not exist");
         Says(site.Run("pending", "--set", "node.policy.approval=automatic").Output, "no effect");
         using var other = new TestSite("state = ${SITE_TEST_HOME}/state");
         CliOutcome unset = other.Run("log");

@@ -55,7 +55,7 @@ public sealed class SiteLogCommandTests
     {
         using var site = new TestSite();
         site.Log(Release(0, "heart", "a"));
-        Says(site.Run("log", "--run", "hart").Errors, "no run named 'hart'", "Its runs: heart.");
+        Says(site.Run("log", "--run", "hart").Errors, "no run named 'hart'", "Runs in the log: heart.");
         Assert.Throws<UsageException>(() => SiteLogCommand.TimeOf("01/03/2020", Start));
         Assert.Equal(Start.AddMinutes(-90), SiteLogCommand.TimeOf("90m", Start));
     }
