@@ -37,9 +37,10 @@ internal static class DataSetSettings
             "false disables all rules except cell-min, approval and permissions. If omitted, the policy is enabled as soon as "
             + "it has any setting other than those three.")
         .Set("cell-min", Whole(1, 1_000_000), o => o.CellMin,
-            "The disclosure threshold. No level, class name, count, mean, quantile or test metric that is based on fewer rows "
-            + "leaves this site unmasked. A row filter is refused if it differs from an earlier one by fewer rows. The "
-            + "threshold also applies without a policy; 1 disables it. See docs/SITES.md.")
+            "The disclosure threshold. No level, class name, count, mean, quantile or test metric that is based on fewer than "
+            + "this many rows leaves this site unmasked. A row filter is refused if its result differs from that of an earlier "
+            + "filter by fewer than this many rows. The threshold also applies without a policy; 1 disables it. See "
+            + "docs/SITES.md.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
             "manual: each run waits until someone at this site approves it with fedactors site approve. automatic: runs are "
             + "accepted if they satisfy the other rules.")

@@ -33,9 +33,9 @@ internal static class PolicySettings
             "The maximum epsilon that one run may spend; null sets no limit. Rule: epsilon-max.")
         .Set("total-epsilon-max", Bound, o => o.TotalEpsilonMax,
             "The maximum client-level epsilon that all runs together may spend on this site, at total-delta; null sets no "
-            + "limit. The total is stored in node.state/memory.json. Each release that this node took part in counts in full, "
-            + "with no credit for sampling. With this limit, rounds without client-level privacy are refused; any that ran "
-            + "before the limit was set are not counted. Rule: total-epsilon-max.")
+            + "limit. The total is stored in node.state/memory.json. Each noisy sum that this node contributed to counts in "
+            + "full, without privacy amplification by sampling. With this limit, rounds without client-level privacy are "
+            + "refused; any that ran before the limit was set are not counted. Rule: total-epsilon-max.")
         .Set("total-delta", Number(above: 0, below: 1), o => o.TotalDelta,
             "The delta for total-epsilon-max: the probability that the guarantee fails.")
         .Set("clip-max", Bound, o => o.ClipMax, "The largest clipping norm that a run may use; null allows any. Rule: clip-max.")

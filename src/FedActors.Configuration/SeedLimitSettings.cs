@@ -94,8 +94,8 @@ internal static class SeedLimitSettings
             "The approximate limit on heartbeats per second from all nodes together. If the limit would be exceeded, each node "
             + "is given a longer heartbeat interval, so failures are detected later.")
         .Set("pings-per-second", Whole(1, 1_000_000), o => o.PingsPerSecond,
-            "The approximate limit on pings per second from all nodes to this seed node. Up to this many nodes ping once per "
-            + "second. With more nodes than that, each pings less often, so a hung seed node is detected later.")
+            "The approximate limit on pings per second from all nodes to this seed node. With at most this many nodes, each "
+            + "node pings once per second. With more nodes, each pings less often, so a hung seed node is detected later.")
         .Set("mailbox-patience", Duration(Seconds(0.1), Seconds(3600)), o => o.MailboxPatience,
             "How long a message waits for an overloaded aggregator before its session is asked to reconnect later.")
         .Set("registrations", Whole(1, 1000), o => o.RegistrationsMax,

@@ -120,12 +120,14 @@ internal static class SeedSettings
             ? o
             : throw section.Error("demote",
                 $"found {Show(o.DemoteAfter)}, not less than seed-node.lease.ttl ({Show(o.TimeToLive)}), so a leader could act "
-                + $"after its lease has expired; expected less, for example three quarters: {Show(o.TimeToLive * 0.75)}."))
+                + $"after its lease has expired; expected a shorter time, for example {Show(o.TimeToLive * 0.75)} (three "
+                + "quarters of ttl)."))
         .Then((section, o) => o.RenewInterval <= o.DemoteAfter / 2
             ? o
             : throw section.Error("renew",
                 $"found {Show(o.RenewInterval)}, more than half of seed-node.lease.demote ({Show(o.DemoteAfter)}), so one lost "
-                + $"renewal would cost the leader its lease; expected less, for example a third: {Show(o.DemoteAfter / 3)}."));
+                + $"renewal would cost the leader its lease; expected a shorter interval, for example {Show(o.DemoteAfter / 3)} "
+                + "(a third of demote)."));
 
     public static SeedOptions Defaults { get; } = new() { Federation = FederationSettings.Defaults, Kit = ".", Store = "sqlite:store", State = "state", UpstreamKit = "upstream" };
 

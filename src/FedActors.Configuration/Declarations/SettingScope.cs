@@ -97,7 +97,7 @@ internal sealed record SettingScope(IReadOnlyList<(SettingPlace Places, SettingC
     }
 
     private static string WordsOf(SettingPlace places) => places.HasFlag(SettingPlace.RunFile)
-        ? "the run file, which a seed node, fedactors start, run or simulate reads"
+        ? "the run file, which is read by a seed node or by fedactors start, run or simulate"
         : string.Join(" or ", Names.Where(name => places.HasFlag(name.Place)).Select(name => name.Words));
 
     private static SettingScope Joined(SettingScope left, SettingScope right, IReadOnlyList<(SettingPlace, SettingCondition[])> cases) =>

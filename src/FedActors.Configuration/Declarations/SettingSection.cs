@@ -102,8 +102,8 @@ internal sealed class SettingSection<TOptions>
         null, read, (options, _, isIdentity) => write(options, isIdentity), _ => new SettingEntry("", "", "", "", describe())));
 
     /// <summary>
-    /// Adds a value that is not a setting to the run identity. Use it for values that the identities of existing runs already
-    /// include.
+    /// Includes a value in the run identity although it is not a setting. Use it for values that the identities of existing
+    /// runs already include.
     /// </summary>
     public SettingSection<TOptions> OnlyIdentity(string name, Func<TOptions, JsonNode?> write) =>
         Add(new Step(name, (_, options) => options, (options, _, _) => write(options), null) { Counts = _ => true });

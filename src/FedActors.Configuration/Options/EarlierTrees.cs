@@ -48,7 +48,7 @@ internal static class EarlierTrees
         return from.IsStored ? QueryBlob.Unpack(file.Read(ModelShape.Flat(file.Stored.Tensors[0].Dimensions[0])))
             : TreeModelFile.Open(from.Path) is { } trees ? Encoding.UTF8.GetBytes(trees.Model.ToJson().GetRawText())
             : throw new MalformedInputException("model.from",
-                $"{from.Path} does not contain boosted trees. Name the model.safetensors of an earlier run with model.kind = "
-                    + "trees.");
+                $"{from.Path} does not contain boosted trees. Specify the model.safetensors file of an earlier run with "
+                + "model.kind = trees.");
     }
 }

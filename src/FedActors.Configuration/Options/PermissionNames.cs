@@ -9,7 +9,8 @@ internal static class PermissionNames
         (SitePermissions.LeaveOneSiteOut, "sums over all sites but one, which reveal that site's contribution despite secure "
             + "aggregation"),
         (SitePermissions.ChangedSites,
-            "repeating a masked study with one or two sites added or removed, which reveals their contribution"),
+            "repeating a run that uses secure aggregation with one or two sites added or removed, which reveals their "
+            + "contribution"),
         (SitePermissions.UnmaskedHistograms, "histograms of boosted trees without secure aggregation, whose bins often hold a "
             + "single row"),
     ];

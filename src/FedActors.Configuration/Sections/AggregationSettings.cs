@@ -14,8 +14,8 @@ internal static class AggregationSettings
             .CountsAlways()
         .Set("stage-timeout", RunSettings.Wait, o => o.StageTimeout,
             "How long each short stage of secure aggregation (keys, shares, signatures, unmasking) waits for missing "
-            + "responses. The last two stages wait longer if too few sites have responded: as long as the missing sites are "
-            + "still present, and at most for run.deadline. The extra wait avoids retries, because a site unmasks a given "
+            + "responses. If too few sites have responded, the last two stages keep waiting while the missing sites are still "
+            + "present, up to run.deadline. The extra wait avoids retries, which are limited because a site unmasks a given "
             + "round at most twice.")
             .CountsAlways()
         .Set("weight-max", Long(1, 1 << 24), o => o.WeightMax,

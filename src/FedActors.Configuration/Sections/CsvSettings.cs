@@ -11,7 +11,8 @@ internal static class CsvSettings
         .Then((section, o) => o.Values.Count >= 2 && o.Values.Distinct(StringComparer.Ordinal).Count() == o.Values.Count
             ? o
             : throw section.Error("values",
-                $"found {o.Values.Count} values; expected 2 or more distinct values, for example values = [no, yes]."));
+                $"found {o.Values.Count} {(o.Values.Count == 1 ? "value" : "values")}; expected 2 or more distinct values, for "
+                + "example values = [no, yes]."));
 
     /// <summary>Maps a name or value in a site's file to the run's spelling.</summary>
     public static SettingSection<Spelling> Spellings { get; } = new SettingSection<Spelling>()
@@ -92,7 +93,7 @@ internal static class CsvSettings
         .List("categories", Categories, new CsvCategories("", []), o => o.Categories,
             "Declares the levels of columns and their order, such as [{ column = species, values = [setosa, versicolor] }]. "
             + "Other columns use the values in the file, in ordinal order. Declare the levels, including those of the label, "
-            + "if a node's file may lack one; otherwise the nodes' models differ.")
+            + "if a node's file might not contain every level; otherwise the nodes' models differ.")
             .CountsAlways().In(OwnTable)
         .Then((_, o) => o with { Table = o.Table with { Categories = o.Categories.ToDictionary(declared => declared.Column, declared => declared.Values, StringComparer.Ordinal) } })
         .Set("standardise", Flag, o => o.Standardise,

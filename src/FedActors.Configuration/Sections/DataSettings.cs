@@ -61,8 +61,8 @@ internal static class DataSettings
         .Then((section, o) => o.Classes.Count != 1 && o.Classes.Distinct().Count() == o.Classes.Count
             ? o
             : throw section.Error("classes",
-                $"found {o.Classes.Count} classes, {o.Classes.Distinct().Count()} of them distinct; expected 2 or more distinct "
-                + "classes, or an empty list for all ten."))
+                $"found {o.Classes.Count} {(o.Classes.Count == 1 ? "class" : "classes")} ({o.Classes.Distinct().Count()} distinct); "
+                + "expected 2 or more distinct classes, or an empty list for all ten."))
         .Set("drawn-if-absent", Flag, o => o.DrawnIfAbsent,
             "Whether to generate synthetic images of ten classes if the files are not found, so that a trial runs on any "
             + "machine. If false, missing files are an error.")
@@ -181,7 +181,8 @@ internal static class ImageSettings
             "The height and width to which all images are scaled, such as [64, 64]. It may be empty if all images have the "
             + "same size.")
         .Then((section, o) => o.Size.Count is 0 or 2 ? o : throw section.Error("size",
-            $"found {o.Size.Count} numbers; expected height and width, for example size = [64, 64]."))
+            $"found {o.Size.Count} {(o.Size.Count == 1 ? "number" : "numbers")}; expected height and width, for example size = "
+            + "[64, 64]."))
         .Set("grey", Flag, o => o.Grey, "Whether to convert images to one greyscale channel instead of red, green and blue.")
         .Set("classes", Texts, o => o.Classes,
             "The classes to use, in order. An empty list uses all folders, sorted by name. In a cluster, the sites agree on "

@@ -49,8 +49,8 @@ internal static class FederationSettings
         .With(StudySettings.Section, o => o, (_, v) => v)
         .Section("data", DataSettings.Section, o => o.Data, "The run's data.")
         .Section("partition", PartitionSettings.Section, o => o.Partition,
-            "How the examples of idx, csv, sql, pictures, text and blobs are partitioned among sites. The other sources are "
-            + "already partitioned.")
+            "How examples from the sources idx, csv, sql, pictures, text and blobs are partitioned among sites. The other "
+            + "sources are already partitioned.")
             .In((Trainers & Source(DataSource.Idx, DataSource.Csv, DataSource.Sql, DataSource.Pictures, DataSource.Text, DataSource.Blobs)) | SeedsWithTable)
         .Section("model", ModelSettings.Section, o => o.Model, "The model to train.")
         .Section("trainer", TrainerSettings.Section, o => o.Trainer,

@@ -51,7 +51,7 @@ internal static class ModelSettings
     // The scope of the settings that determine the initial model. A node needs that model only for its frozen tensors.
     private static readonly SettingScope Drawing =
         RunOrRegion | (Nodes & When(
-            "training.parameters, a script, or its own table or images", o => o.Model.Trained.Count > 0 || o.Model.IsOfScript || FollowsRun(o)));
+            "training.parameters, a script, or the node's own table or images", o => o.Model.Trained.Count > 0 || o.Model.IsOfScript || FollowsRun(o)));
 
     private static readonly SettingScope SiteCode = Trainers with
     {
@@ -147,7 +147,7 @@ internal static class ModelSettings
 internal static class TrainerSettings
 {
     private static readonly SettingScope Process = When("a model trained by a separate process", o => o.Model.IsOfProcess)
-        | (Nodes & When("its own table or images", FollowsRun));
+        | (Nodes & When("the node's own table or images", FollowsRun));
 
     public static SettingSection<TrainerOptions> Section { get; } = new SettingSection<TrainerOptions>()
         .Set("python", RequiredText with { Words = "text" , Read = (section, name, usual) => section.HasValue(name) ? section.RequiredString(name) : usual }, o => o.Python,

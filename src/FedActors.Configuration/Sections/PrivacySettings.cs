@@ -93,8 +93,8 @@ internal static class PrivacySettings
         {
             throw section.Error(
                 "epsilon",
-                    $"found {privacy.EpsilonMax}, but one round at noise-multiplier {privacy.NoiseMultiplier:0.####} costs "
-                    + $"{one:0.####}, so no round could start; raise epsilon, delta or noise-multiplier.");
+                    $"found {privacy.EpsilonMax}, but one round at noise-multiplier {privacy.NoiseMultiplier:0.####} spends an "
+                    + $"epsilon of {one:0.####}, so no round could start; raise epsilon, delta or noise-multiplier.");
         }
 
         return privacy.Validate(run.CohortSize) is { } contradiction

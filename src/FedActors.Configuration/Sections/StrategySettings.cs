@@ -13,9 +13,10 @@ internal static class StrategySettings
     private static readonly SettingSection<LearningRateSchedule> Schedule = new SettingSection<LearningRateSchedule>()
         .Set("kind", OneOf<ScheduleKind>(), o => o.Kind,
             "The schedule of the server learning rate. constant: no change. step: multiplied by factor after each period of "
-            + "schedule.rounds. exponential: the same decay, applied smoothly. linear, cosine: decays to factor over "
-            + "schedule.rounds, then stays constant. settle: decays to 1/50 in the last round, ignoring rounds and factor, so "
-            + "that the final models average many rounds. The default for tables is settle, unless training.epochs is set.")
+            + "schedule.rounds. exponential: the same decay, applied smoothly. linear, cosine: decays to factor times the full "
+            + "rate over schedule.rounds, then stays constant. settle: decays to 1/50 of the full rate in the last round, "
+            + "ignoring rounds and factor, so that the final models average many rounds. The default for tables is settle, "
+            + "unless training.epochs is set.")
             .CountsAlways()
         .Set("rounds", Whole(1, 1_000_000), o => o.Rounds, "The length of the decay period in rounds.").CountsAlways().In(Curve)
         .Set("factor", Number(above: 0, max: 1), o => o.Factor,
@@ -43,8 +44,8 @@ internal static class StrategySettings
             .CountsWhen(o => o.Schedule.Kind != ScheduleKind.Constant || o.Schedule.WarmUp > 0)
             .In(TheRun)
         .Set("reduction", OneOf<FedSgdReduction>(), o => o.Reduction,
-            "With fedsgd, whether gradients are averaged by examples (mean) or added (sum). All other strategies support only "
-            + "mean.")
+            "With fedsgd, whether gradients are averaged, weighted by the number of examples (mean), or added (sum). All other "
+            + "strategies support only mean.")
             .CountsAlways().In(TheRun)
         .Set("assembly", TextOrNull, o => o.Assembly,
             "A .dll that contains your own strategies (docs/STRATEGIES.md). Each participating node must also set this. The "

@@ -28,8 +28,8 @@ internal static class StudyReader
         if (TreeSettings.AreIn(root))
         {
             throw root.Error(several.Value.Fields.Count > 0 ? Several : One,
-                "a run either computes analyses or trains trees. Remove this section; trees take levels from "
-                    + "model.trees.levels.");
+                "a run either computes analyses or trains trees. Remove this section; for trees, declare the levels of "
+                + "categories in model.trees.levels.");
         }
 
         (string Name, ConfigSection Section)[] named =
@@ -157,8 +157,8 @@ internal static class StudyReader
                 T value = read(section, PathOf(column));
                 bool agrees = StudyNeeds.For(all, column) is not { } earlier || areSame(earlier, value);
                 all[column] = agrees ? value : throw section.Error(PathOf(column),
-                    "this value differs from an earlier one, but all analyses of a run share it. Set it once, in "
-                    + $"{One}.{setting}.");
+                    "this value differs from an earlier one for the same column, but all analyses of a run must use the same "
+                    + $"value. Set it once, in {One}.{setting}.");
             }
         }
 

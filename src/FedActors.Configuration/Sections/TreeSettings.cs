@@ -43,7 +43,7 @@ internal static class TreeSettings
         .Set("decreasing", Texts, o => o.Decreasing, "Numeric columns in which a larger value must never raise the prediction.")
         .Set("edges", ByColumn(ReadEdges, edges => new JsonArray([.. edges.Select(edge => (JsonNode)edge)])), o => o.Edges,
             "The bin edges of numeric columns in ascending order, such as { age = [30, 45, 60] }. The edges of other columns "
-            + "are found from summed counts.");
+            + "are computed from counts summed over all sites.");
 
     private static readonly SettingSection<ModelOptions> Inner = new SettingSection<ModelOptions>()
         .With(Growth, o => o.Trees)

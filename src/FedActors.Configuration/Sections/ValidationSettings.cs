@@ -17,7 +17,8 @@ internal static class ValidationSettings
 
     private static readonly SettingSection<ValidationPlan> Inner = new SettingSection<ValidationPlan>()
         .Set("folds", Whole(0, FoldsMax)
-            .Unless(v => v == 1 ? $"found 1, which leaves no rows to fit; expected 2 to {FoldsMax}, or 0 for none." : null),
+            .Unless(v => v == 1 ? $"found 1, which leaves no rows for fitting the model; expected 2 to {FoldsMax}, or 0 to "
+                + "disable cross-validation." : null),
             o => o.Folds,
             "The number of cross-validation folds within each site; 0 disables cross-validation. The rows of a data.csv.group "
             + "stay in one fold.")

@@ -23,7 +23,7 @@ internal static class AdaptedClients
             return;
         }
 
-        string client = $"a client of model.kind = {SettingType.Kebab(options.Model.Kind)}";
+        string client = $"with model.kind = {SettingType.Kebab(options.Model.Kind)} the client";
         if (options.Data.Source is not (DataSource.None or DataSource.Declared))
         {
             throw root.Error("data.source",

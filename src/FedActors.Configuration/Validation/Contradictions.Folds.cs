@@ -32,6 +32,6 @@ internal static partial class Contradictions
             _ => null,
         };
         Refuse(root, obstacle is not null, Name,
-            $"found {plan.Folds}, but {obstacle}. Remove it; use data.test-share to hold out test rows.");
+            $"found {plan.Folds}, but {obstacle}. Remove this setting; use data.test-share to hold out test rows.");
     }
 }

@@ -31,7 +31,7 @@ internal static partial class Contradictions
             $"{found} it is not known whether higher or lower values are better; set run.best-direction = max or min. The "
             + $"direction is known for {builtIn}, dice, micro-f1 and perplexity.");
         Refuse(root, options.Run.BestDirection is { } direction && direction == MetricDirection.Max != options.Run.Goal!.IsMoreBetter, Name,
-            $"{found} run.best-direction would select its worst value; remove run.best-direction.");
+            $"{found} run.best-direction would select the model with the worst value of this metric; remove run.best-direction.");
         bool isDeclared = options.Data.Source == DataSource.Declared;
         Refuse(root, options.DrawsUpdates, Name,
             $"{found} updates are synthetic (model.kind = none or training.synthetic = true), so nothing is measured; remove "

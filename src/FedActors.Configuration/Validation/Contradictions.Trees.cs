@@ -23,7 +23,8 @@ internal static partial class Contradictions
                 $"{found} only scripts can define their own metrics; use one of {string.Join(", ", ModelMeasures.Names)}.");
             Refuse(root,
                 run.BestDirection is { } direction && direction == MetricDirection.Max != MetricGoal.Of(by).IsMoreBetter, Name,
-                $"{found} run.best-direction would select its worst value; remove run.best-direction.");
+                $"{found} run.best-direction would select the model with the worst value of this metric; remove "
+                + "run.best-direction.");
             Refuse(root, knowsLabel && by != ModelMeasure.Loss && by.IsOfClasses() == data.IsRegression, Name,
                 data.IsRegression ? $"{found} the model predicts numbers; use loss, mean-absolute-error or r2."
                 : $"{found} the model predicts classes; use loss, accuracy, auc, precision, recall or f1.");

@@ -58,8 +58,8 @@ internal static partial class Contradictions
         TimeSpan heartbeat = options.Clients.HeartbeatInterval, silence = options.Run.SilenceMax;
         Refuse(root, silence > TimeSpan.Zero && (heartbeat == TimeSpan.Zero || heartbeat >= silence), "clients.heartbeat",
             $"found {heartbeat.TotalSeconds:0.###} s, but sites that are silent for {silence.TotalSeconds:0.###} s "
-            + "(run.silence-max) are considered lost; expected more than zero and less than that timeout, or run.silence-max = "
-            + "0.");
+            + "(run.silence-max) are considered lost; expected an interval greater than zero and shorter than that timeout, or "
+            + "run.silence-max = 0.");
         Refuse(root, options.Run.AdaptiveDeadline.Enabled && options.Run.AdaptiveDeadline.AtLeast > options.Run.Deadline, "run.adaptive-deadline.at-least",
             $"found {options.Run.AdaptiveDeadline.AtLeast.TotalSeconds:0.###} s, more than run.deadline "
             + $"({options.Run.Deadline.TotalSeconds:0.###} s), which is the maximum time that a round waits; expected at most "
@@ -85,7 +85,8 @@ internal static partial class Contradictions
         Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late",
             $"found carry, but {With} a site may count only once in a sum; set late = refuse.");
         Refuse(root, run.Local.ClipNorm is not null, "training.clip-norm",
-            $"found {run.Local.ClipNorm}, but {With} updates are clipped at privacy.clip-norm; remove one of the two.");
+            $"found {run.Local.ClipNorm}, but {With} updates are clipped at privacy.clip-norm; remove this setting, or set "
+            + "privacy.mechanism = none.");
         Refuse(root, run.Local.EvaluateFirst, "training.evaluate-first",
             $"found true, but {With} the sites' metrics would be disclosed without noise; set evaluate-first = false.");
         Refuse(root, run.TargetLoss is not null && options.Data.Source is DataSource.Declared, "run.target-loss",
@@ -95,8 +96,8 @@ internal static partial class Contradictions
             $"found sum, but {With} sums are divided by the expected cohort size; set reduction = mean.");
         Refuse(root, run.Local.Compression.ErrorFeedback, "compression.error-feedback",
             $"error feedback is enabled, explicitly or by top-k or sign, but {With} an update must not carry information from "
-            + "earlier rounds, whose privacy cost has already been charged; set error-feedback = false, with values = int8 or "
-            + "int4 and top-k = 1.");
+            + "earlier rounds, because the privacy accounting treats each round separately; set error-feedback = false, with "
+            + "values = int8 or int4 and top-k = 1.");
     }
 
     /// <summary>Rejects settings that need to see individual updates, or that would reveal them.</summary>
@@ -104,8 +105,8 @@ internal static partial class Contradictions
     {
         RunOptions run = options.Run;
         Refuse(root, run.Encryption is null && run.Privacy?.Mechanism == PrivacyMechanism.Distributed, "privacy.mechanism",
-            "found distributed, but aggregation.encryption is none, and one share of the noise does not protect an individual "
-            + "update; set aggregation.encryption = secagg-plus, or mechanism = central.");
+            "found distributed, but aggregation.encryption is none, and one site's share of the noise is too small to protect "
+            + "its update; set aggregation.encryption = secagg-plus, or mechanism = central.");
         if (run.Encryption is not { } encryption)
         {
             return;
@@ -116,8 +117,9 @@ internal static partial class Contradictions
             $"found central, but {With} the sites add the noise themselves, so that even the aggregator never sees a sum "
             + "without noise; set mechanism = distributed.");
         Refuse(root, run.Privacy is null && run.Local.ClipNorm is null, "training.clip-norm",
-            $"found none, but {With} the aggregator cannot check the range of values, so updates must be clipped; set a norm. "
-            + "For linear models on scaled columns, start with training.clip-norm = 10 and raise it if learning is too slow.");
+            $"found no clipping norm, but {With} the aggregator cannot check the range of values, so updates must be clipped; "
+            + "set a norm. For linear models on scaled columns, start with training.clip-norm = 10 and raise it if learning is "
+            + "too slow.");
         Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late",
             $"found carry, but {With} masks are valid for only one round; set late = refuse.");
         RefuseMaskedCompression(root, run.Local.Compression, With);
@@ -128,7 +130,7 @@ internal static partial class Contradictions
         int cohort = run.MaskedMax;
         string? flaw = clip > 0 ? encryption.ValidateFor(cohort, Math.Min(run.UploadsMin, cohort), clip, privacy) : null;
         Refuse(root, flaw is not null, "aggregation.encryption",
-            $"no parameters meet the security requirements for a cohort of {cohort} "
+            $"no secure aggregation parameters meet the security requirements for a cohort of {cohort} "
             + $"({(run.Versions is null ? "run.cohort" : "run.fedbuff.buffer")}): {flaw}");
     }
 
@@ -155,7 +157,7 @@ internal static partial class Contradictions
             $"found true, but {with} only the sum is visible, so each site's own rotation cannot be undone; set rotation = "
             + "false.");
         Refuse(root, compression.Values != ValueCode.Float32, "compression.values",
-            $"found {Show(compression.Values)}, but {with} every value is sent as a four-byte ring element, regardless of its "
+            $"found {Show(compression.Values)}, but {with} every value is sent as a four-byte integer, regardless of its "
             + "precision; set values = float32.");
         Refuse(root, compression.ErrorFeedback, "compression.error-feedback",
             $"found true, but {with} updates are not compressed, so there is no error to feed back; remove this setting.");
@@ -203,8 +205,8 @@ internal static partial class Contradictions
         string? flaw = strategy.Flaw(options.Run.Local);
         Refuse(root, flaw is not null, "strategy.name", $"{found} {flaw}.");
         Refuse(root, !strategy.TrainsPlainly && options.Run.Local.ExamplePrivacy is not null, "strategy.name",
-            $"{found} training.example-privacy supports only plain training on the loss; use a strategy that does not modify "
-            + "local training, such as fedavg or fedadam.");
+            $"{found} training.example-privacy supports only ordinary gradient steps on the training loss; use a strategy that "
+            + "does not modify local training, such as fedavg or fedadam.");
         Refuse(root, options.Run.Late == LateUpdatePolicy.Carry && strategy.WeightOf(LateWeight) < LateWeight, "run.late",
             $"found carry, but with strategy.name = {options.Strategy.Name} every site has weight 1, so a late update cannot be "
             + "discounted; set late = refuse.");
@@ -242,8 +244,8 @@ internal static partial class Contradictions
             $"found {Show(options.Model.Normalisation)}, but training.example-privacy clips per-example gradients, which is "
             + "supported only for dense layers; remove one of the two.");
         Refuse(root, options.Model.IsBuiltInNetwork && options.Model.Initialisation is not (InitialisationKind.Auto or InitialisationKind.Pytorch), "model.initialisation",
-            $"found {Show(options.Model.Initialisation)}, but a {Show(kind)} always uses PyTorch's initialisation; remove this "
-            + "setting, or use mlp.");
+            $"found {Show(options.Model.Initialisation)}, but model.kind = {Show(kind)} always uses PyTorch's initialisation; "
+            + "remove this setting, or use mlp.");
         Refuse(root, kind != ModelKind.Cnn && !options.Model.Layers.SequenceEqual(ConvolutionalNetwork.Usual), "model.layers",
             $"found layers, but model.kind = {Show(kind)} does not use them; set kind = cnn, or remove them.");
         RefuseBatches(root, options);
@@ -261,10 +263,12 @@ internal static partial class Contradictions
 
         bool predictsNumbers = PredictsNumbers(data);
         Refuse(root, (kind is ModelKind.Softmax or ModelKind.Logistic || options.Model.IsBuiltInNetwork) && predictsNumbers, "model.kind",
-            $"found {Show(kind)}, which predicts classes, but data.source = {Show(data.Source)} gives numbers; use linear or mlp"
+            $"found {Show(kind)}, which predicts classes, but with data.source = {Show(data.Source)} the labels are numbers; "
+            + "use linear or mlp"
             + (data.IsTable ? $", or data.{(data.Request is { Label: null, Regression: null } ? "csv." : "")}regression = false." : "."));
         Refuse(root, kind == ModelKind.Linear && !predictsNumbers, "model.kind",
-            $"found linear, which predicts numbers, but data.source = {Show(data.Source)} gives classes; use softmax, logistic or mlp"
+            $"found linear, which predicts numbers, but with data.source = {Show(data.Source)} the labels are classes; use "
+            + "softmax, logistic or mlp"
             + (data.IsTable ? $", or data.{(data.Request is { Label: null, Regression: null } ? "csv." : "")}regression = true." : "."));
         int classes = data.Source switch
         {
@@ -283,10 +287,10 @@ internal static partial class Contradictions
     {
         string found = $"found {Show(options.Model.Kind)}, which is trained by a separate process;";
         Refuse(root, options.Model.IsKnownToSites && options.SyntheticTraining, "model.kind",
-            $"{found} only that process knows the model's parameters, and training.synthetic does not start it. Remove one of "
-            + "the two.");
+            $"{found} only that process knows the model's parameters, and it is not started with training.synthetic = true. "
+            + "Remove training.synthetic, or use another model.kind.");
         Refuse(root, options.Model.IsOfScript && options.Run.Local.ExamplePrivacy is not null, "model.kind",
-            $"{found} training.example-privacy needs per-example gradients, but a script computes gradients per batch. Use "
+            $"{found} training.example-privacy needs per-example gradients, but that process computes gradients per batch. Use "
             + "privacy.mechanism, or another model.kind.");
         ModelKind kind = options.Model.Kind;
         Refuse(root, options.Device == TrainingDevice.Cuda && kind != ModelKind.Python, "training.device",
@@ -326,8 +330,8 @@ internal static partial class Contradictions
 
         string name = options.Strategy.Name;
         Refuse(root, options.Strategy.IsFedSgd || name == "perfedavg", "model.normalisation",
-            $"found batch, but gradients (strategy.name = {name}) do not update the running means and variances; use layer, or "
-            + "another strategy.");
+            $"found batch, but strategy.name = {name} works with gradients, which do not update the running means and "
+            + "variances; use layer, or another strategy.");
         Refuse(root, options.Strategy.Create(options.Run.Local) is { ServerVectors.Count: > 0 } or { SharedVectors.Count: > 0 }, "model.normalisation",
             $"found batch, but the server step of strategy.name = {name} is not a plain mean and can make running variances "
             + "negative; use layer, or a strategy such as fedavg, fedprox or fedbn.");
@@ -378,8 +382,8 @@ internal static partial class Contradictions
     {
         bool isPrivate = options.Run.Local.ExamplePrivacy is not null;
         Refuse(root, isPrivate && options.DrawsUpdates, "training.example-privacy.noise-multiplier",
-            "found example privacy, but updates are synthetic (model.kind = none or training.synthetic = true), so there are "
-            + "no examples to protect; remove this setting.");
+            "example-level privacy is enabled, but updates are synthetic (model.kind = none or training.synthetic = true), so "
+            + "there are no examples to protect; remove this setting.");
         ConfigSection section = root.Section("training.example-privacy");
         bool isTree = section.Choice("mechanism", ExampleMechanism.Sgd) == ExampleMechanism.Ftrl;
         Refuse(root, isTree && !isPrivate, "training.example-privacy.mechanism",

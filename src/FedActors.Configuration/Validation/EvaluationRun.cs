@@ -32,7 +32,8 @@ internal static class EvaluationRun
             : run.Privacy is not null || run.Local.ExamplePrivacy is not null
                 ? "metrics would leave the sites without noise, which violates differential privacy. Remove privacy.mechanism "
                     + "and training.example-privacy; aggregation.encryption hides each site's metrics"
-            : options.DrawsUpdates ? "training.synthetic = true and model.kind = none have no model to evaluate. Remove them"
+            : options.DrawsUpdates ? "updates are synthetic (model.kind = none or training.synthetic = true), so there is no "
+                + "model to evaluate. Remove whichever of these two settings is present"
             : null;
         if (flaw is not null)
         {

@@ -119,7 +119,7 @@ internal static class StudyRun
     {
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
         return StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) ? null : plan.TrainsTrees ? TreeRun.WhyIgnored(path)
-            : "has no effect in a run of analyses, which " + (
+            : "has no effect in an analysis run, which " + (
             path.EndsWith("test-share", StringComparison.Ordinal) ? "uses all rows. To hold out rows, set validation.folds."
             : path.EndsWith("label", StringComparison.Ordinal) ? "takes its outcome from the formula."
             : path.EndsWith("missing-values", StringComparison.Ordinal) ? "excludes incomplete rows and counts them."
@@ -143,18 +143,19 @@ internal static class StudyRun
             { Run.Local.ExamplePrivacy: not null } => ("training.example-privacy", noise),
             { Run.Encryption.Kind: SecAggKind.Paillier } =>
                 ("aggregation.encryption",
-                    "found paillier, which supports only model updates. Set secagg, which also hides each site's answer."),
+                    "found paillier, which supports only model updates. Use secagg, which also hides each site's answers to "
+                    + "queries."),
             { Run.Rule: not null } => ("aggregation.rule", $"a robust rule alters or drops answers, and {exact}. Remove this "
                 + "setting."),
             { Run.Versions: not null } => ("run.mode",
                 $"an asynchronous mode does not wait for every site, and {exact}. Remove this setting."),
             _ when run.Local.Compression != UpdateCompression.None || run.Download != UpdateCompression.None =>
-                ("compression", $"compression rounds values, and {exact}. Remove this section."),
+                ("compression", $"compression introduces rounding errors, and {exact}. Remove this section."),
             { Model.From: not null } when !isTrees =>
                 ("model.from", "a run either computes analyses or uses a model. Remove one of the two."),
             { Data: { IsTable: false, Source: not DataSource.Declared } } => ("data.source",
-                $"found {SettingType.Kebab(options.Data.Source)}, but {needs} a table. Set csv or sql, or declared to "
-                + "use the sites' own tables."),
+                $"found {SettingType.Kebab(options.Data.Source)}, but {needs} a table. Set data.source to csv or sql, or to "
+                + "declared to use the sites' own tables."),
             { Data.Schema: not null } when isTrees =>
                 ("data.schema",
                     "trees do not use a schema. Select features with data.columns, and declare levels in model.trees.levels."),
@@ -169,7 +170,8 @@ internal static class StudyRun
                     + "section."),
             _ when run.SilenceMax > TimeSpan.Zero && (heartbeat == TimeSpan.Zero || heartbeat >= run.SilenceMax) =>
                 ("clients.heartbeat",
-                    "expected more than zero and less than run.silence-max, after which a silent site is considered lost."),
+                    "expected an interval greater than zero and shorter than run.silence-max, after which a silent site is "
+                    + "considered lost."),
             _ => root.HasValue("data.csv.files") && options.Data.Csv.File.Length > 0
                 ? ("data.csv.files", "data.csv.file is also set; remove one of the two.") : null,
         };

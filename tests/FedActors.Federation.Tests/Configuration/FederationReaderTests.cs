@@ -46,7 +46,7 @@ public sealed class FederationReaderTests
         { "strategy.name = fedsgd\ntraining.momentum = 0.9", "run.conf:2:21: training.momentum:", ["one gradient and take no local steps", "set momentum = 0"] },
         { "strategy.name = fedsgd\ntraining.epochs = 2", "run.conf:2:19: training.epochs:", ["set epochs = 1"] },
         { "strategy.name = fedsgd\ntraining.optimizer = adam", "run.conf:2:22: training.optimizer:", ["set optimizer = sgd"] },
-        { "model.kind = linear", "run.conf:1:14: model.kind:", ["data.source = synthetic gives classes"] },
+        { "model.kind = linear", "run.conf:1:14: model.kind:", ["data.source = synthetic the labels are classes"] },
         { "model.kind = logistic", "run.conf:1:14: model.kind:", ["has 10"] },
         { "model.kind = none", "run.conf:1:14: model.kind:", ["must be used together"] },
         { "model { kind = mlp, hidden = [] }", "run.conf:1:30: model.hidden:", ["hidden = [200, 200]"] },

@@ -28,7 +28,7 @@ public sealed class HostReaderTests
         { "seed-node.store = \"mysql://x\"", "seed.conf:1:19: seed-node.store:", ["sqlite:DIRECTORY", "postgres://"] },
         { "seed-node.store = \"sqlite:\"", "seed.conf:1:19: seed-node.store:", ["sqlite:store"] },
         { "seed-node.lease { ttl = 2s, demote = 2250ms }", "seed.conf:1:38: seed-node.lease.demote:", ["found 2.25 s", "1.5 s"] },
-        { "seed-node.lease { ttl = 3s, renew = 2500ms }", "seed.conf:1:37: seed-node.lease.renew:", ["a third: 0.75 s"] },
+        { "seed-node.lease { ttl = 3s, renew = 2500ms }", "seed.conf:1:37: seed-node.lease.renew:", ["0.75 s (a third of demote)"] },
         { "seed-node.limits.chunk = 1 B", "seed.conf:1:26: seed-node.limits.chunk:", ["from 65536"] },
         { "seed-node.limits { stream-window = 8 MiB, connection-window = 1 MiB }", "seed.conf:", ["connection-window", "1048576", "stream-window"] },
         { "seed-node.limits.slow-grace = 1 s", "seed.conf:1:31: seed-node.limits.slow-grace:", ["from 2"] },
@@ -47,7 +47,7 @@ public sealed class HostReaderTests
         { Seeds + "\nseed-node.kit = a", "node.conf:2:1: seed-node:", ["it belongs in a seed node's file"] },
         { Seeds + "\ndata.source = declared", "node.conf:2:15: data.source:", ["for seed nodes without data"] },
         { Seeds + "\nnode.proxy = \"https://anna:secret@proxy\"", "node.conf:2:14: node.proxy: expected environment, none, or an http address", ["http://proxy.example:3128"] },
-        { Seeds + "\nmodel.kind = linear", "node.conf:2:14: model.kind:", ["gives classes"] },
+        { Seeds + "\nmodel.kind = linear", "node.conf:2:14: model.kind:", ["the labels are classes"] },
         { "node.seeds = [\"seed:7443\"]", "node.conf:1:14: node.seeds:", ["found \"seed:7443\""] },
     };
 

@@ -61,7 +61,7 @@ public sealed class StudySettingTests
     [InlineData("privacy.epsilon = 1", "privacy", "differential privacy")]
     [InlineData("privacy.mechanism = central", "privacy.mechanism", "differential privacy")]
     [InlineData("training.example-privacy { noise-multiplier = 1 }", "training.example-privacy", "differential privacy")]
-    [InlineData("aggregation.encryption = paillier", "aggregation.encryption", "Set secagg")]
+    [InlineData("aggregation.encryption = paillier", "aggregation.encryption", "Use secagg")]
     [InlineData("aggregation.rule = median", "aggregation.rule", "exact sum")]
     [InlineData("compression { values = int8 }", "compression", "exact sum")]
     [InlineData("run.mode = fedasync", "run.mode", "exact sum")]

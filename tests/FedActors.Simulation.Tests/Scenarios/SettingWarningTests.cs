@@ -49,7 +49,7 @@ public sealed class SettingWarningTests : IDisposable
         IneffectiveSetting warning = Assert.Single(NodeReader.Read(Load($"{Node}\n{Table}\ntraining.epochs = 1")).Ineffective);
         Assert.Equal(
             $"{Path.Combine(_directory.Path, "own.conf")}:3:19: training.epochs has no effect in a node's file: "
-            + "it belongs in the run file, which a seed node, fedactors start, run or simulate reads.",
+            + "it belongs in the run file, which is read by a seed node or by fedactors start, run or simulate.",
             $"{warning}");
     }
 
