@@ -24,7 +24,8 @@ internal sealed class AddingTrainer(int length, int rounds, long examples, Addin
         if (update.Length != length || task.Round.Value > rounds)
         {
             return new TrainingOutcome.Failed(
-                $"Round {task.Round} requests {update.Length} sums, but this site has {length} sums in each of {rounds} rounds.");
+                $"Round {task.Round} requests {update.Length} sums, but this site expects {rounds} round(s) of {length} sums "
+                + "each.");
         }
 
         update.Clear();

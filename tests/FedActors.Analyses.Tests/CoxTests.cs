@@ -107,7 +107,7 @@ public sealed class CoxTests
         AnalysisSettings settings = Settings("age + strata(site)");
         Cohort divided = Cohort.Of(SmallTrial.Rows(), new CoxMethod().Needs(settings), (_, row) => $"{row % 2}");
 
-        Assert.StartsWith("Strata are within sites: 3 of", Assert.Single(divided.Run(new CoxMethod(), settings).Warnings!),
+        Assert.StartsWith("Strata are formed within each site: 3 of", Assert.Single(divided.Run(new CoxMethod(), settings).Warnings!),
             StringComparison.Ordinal);
         Assert.Null(Fit(SmallTrial.Rows(), "age + strata(site)").Warnings);
     }

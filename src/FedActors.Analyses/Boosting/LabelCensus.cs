@@ -105,8 +105,9 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
             : Classes.Count(rows => rows > 0) == 1
             ? $"all training rows have the same class in \"{problem.Label.Name}\". Add a site that has another class."
             : rare >= 0
-            ? $"the class \"{problem.Label.Levels![rare]}\" of \"{problem.Label.Name}\" has fewer than {cellMin} training rows at all "
-                + "sites together (node.policy.cell-min). Merge it with another class, or exclude its rows with data.where."
+            ? $"the class \"{problem.Label.Levels![rare]}\" of \"{problem.Label.Name}\" has fewer than {cellMin} training rows "
+                + "in total across all sites (node.policy.cell-min). Merge it with another class, or exclude its rows with "
+                + "data.where."
             : TestRows == 0 && problem.Options.BestBy is not null
             ? "run.best-by needs test rows, but too few are held out. Raise data.csv.test-share, and check that the "
                 + "policies of at least three sites allow test scores."

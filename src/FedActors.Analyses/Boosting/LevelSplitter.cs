@@ -68,8 +68,8 @@ internal sealed class LevelSplitter(SplitFinder finder)
         NodeTotals totals = growth.TotalsOf(key.Output, key.Node);
         if (totals.Sum != sum)
         {
-            throw new AnalysisException("the histograms of a tree node do not add up to its parent's. A site's rows changed "
-                + "during training, or an answer is corrupt. Start the run again.");
+            throw new AnalysisException("the histograms of a tree node do not add up to the totals recorded when its parent "
+                + "was split. A site's rows changed during training, or an answer is corrupt. Start the run again.");
         }
 
         if (!finder.CanSplit(totals) || finder.Find(totals, histogram, layout) is not var (split, left, right))

@@ -18,7 +18,8 @@ internal static class CoxResult
             : TermEstimates.Wald(column, best.Coefficients[term], best.Errors[term], hasRatio: true))];
         string grid = plan.Grid is null ? "" : $" Times are rounded up to multiples of {plan.Grid.Width}.";
         string bins = state.Concordance?.ErrorMax is > 0 and { } error
-            ? $" The concordance is computed from binned risks, which moves it by at most {Math.Ceiling(error * 1e4) / 1e4:F4}."
+            ? " The concordance is computed from binned risk scores and differs from the exact value by at most "
+                + $"{Math.Ceiling(error * 1e4) / 1e4:F4}."
             : "";
         return new AnalysisResult($"Cox regression of {plan.Frame.OutcomeLabel}, {baseline}")
         {
@@ -66,7 +67,7 @@ internal static class CoxResult
         bool isBySite = state.Query.Times is null;
         if (state.StrataWarning is not null)
         {
-            yield return state.StrataWarning + " For strata across sites, set baseline = common and a grid.";
+            yield return state.StrataWarning + " To form strata across sites, set baseline = common and specify a grid.";
         }
 
         if (NamesOf("collinear") is { Length: > 0 } collinear)

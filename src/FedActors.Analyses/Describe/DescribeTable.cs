@@ -27,7 +27,7 @@ internal sealed class DescribeTable
         string[][] rows = [["Rows", .. _groups.Select(group => $"{_sizes[group]?.ToString(provider: null) ?? Withheld}")],
             .. _plan.Columns.Zip(_summaries, RowsOf).SelectMany(own => own)];
         bool withholds = rows.Any(row => row.Skip(1).Any(cell => cell.Contains(Withheld, StringComparison.Ordinal)));
-        string note = "Percentages are of all rows of the group." + (withholds
+        string note = "Percentages are based on all rows in the group." + (withholds
             ? $" {Withheld} Withheld by a site's policy or the disclosure threshold of {_plan.Study.CellMin}, or to protect "
                 + "another withheld value." : "");
         return new AnalysisResult(title)

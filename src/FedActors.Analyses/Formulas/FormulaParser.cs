@@ -33,7 +33,7 @@ internal sealed class FormulaParser
         var parser = new FormulaParser(text);
         FormulaNode tree = parser.Expression(0);
         return parser._at == text.Length ? tree : throw parser.Unexpected("an operator or the end",
-            parser.Next == ')' ? " It has no opening parenthesis."
+            parser.Next == ')' ? " This closing parenthesis has no matching opening parenthesis."
                 : " Join terms with +; put a name with spaces in `backquotes`.");
     }
 

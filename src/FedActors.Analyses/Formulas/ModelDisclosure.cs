@@ -19,7 +19,7 @@ internal static class ModelDisclosure
     {
         if (data.Rows > 0 && data.Rows < data.CellMin)
         {
-            throw new DisclosureException($"it has fewer complete rows than node.policy.cell-min = {data.CellMin}");
+            throw new DisclosureException($"the site has fewer complete rows than node.policy.cell-min = {data.CellMin}");
         }
     }
 
@@ -32,7 +32,7 @@ internal static class ModelDisclosure
                 .Find(term => term.HasFew(term.Count(data), data.CellMin) || term.IsNearlyConstant(data));
             string? problem = rare is not null ? $"{rare.Name} singles out fewer rows than node.policy.cell-min = {data.CellMin}"
                 : Design.ColumnsOf(frame, levels).Count * RowsPerCoefficientMin > data.Rows
-                ? $"it has fewer than {RowsPerCoefficientMin} rows for each coefficient" : null;
+                ? $"the site has fewer than {RowsPerCoefficientMin} rows for each coefficient" : null;
             if (problem is not null)
             {
                 throw new DisclosureException($"{problem}, and {reason}");
@@ -59,8 +59,9 @@ internal static class ModelDisclosure
         {
             if (term.HasFew(counts[..term.Length], frame.Study.CellMin))
             {
-                throw new AnalysisException($"over all sites, {term.Name} singles out fewer rows than the sites' cell-min of "
-                    + $"{frame.Study.CellMin}. Merge rare values, remove the term, or add sites.") { Setting = "formula" };
+                throw new AnalysisException($"across all sites, {term.Name} singles out fewer rows than the sites' disclosure "
+                    + $"threshold of {frame.Study.CellMin} (node.policy.cell-min). Merge rare values, remove the term, or add "
+                    + "sites.") { Setting = "formula" };
             }
 
             counts = counts[term.Length..];

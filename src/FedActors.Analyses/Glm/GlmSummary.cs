@@ -133,7 +133,7 @@ internal sealed class GlmSummary
                 ? $"Complete separation: the outcome is predicted perfectly, mainly by {Causes(direction)}. No estimate is finite"
                 : $"Quasi-complete separation: the outcome of some rows is predicted perfectly by {Causes(direction)}. "
                     + $"There is no finite estimate for {NamesOf("separation")}")
-                + ", so errors and intervals are withheld. Merge levels, remove the term, or set ridge.";
+                + ", so standard errors and intervals are not reported. Merge levels, remove the term, or set ridge.";
         }
 
         double pearson = Fit.Pearson / ResidualDegreesOfFreedom;
@@ -141,7 +141,7 @@ internal sealed class GlmSummary
             && Distributions.ChiSquaredUpper(Fit.Pearson, ResidualDegreesOfFreedom) < 0.01)
         {
             yield return $"Overdispersion: the counts vary {pearson:#,0.0} times as much as the Poisson model assumes. "
-                + (_options.IsRobust ? "The robust errors allow for that; the AIC does not."
+                + (_options.IsRobust ? "The robust standard errors account for this, but the AIC does not."
                     : "The intervals are too narrow; set robust = true.");
         }
 

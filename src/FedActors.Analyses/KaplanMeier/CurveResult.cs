@@ -114,7 +114,7 @@ internal sealed class CurveResult
             : point.StandardError is null ? ["0", "-"]
             : [$"{point.Survival:F3} ({point.Lower:F3} to {point.Upper:F3})", $"{point.StandardError:F4}"];
         string[] header = ["Group", "Time", "At risk", "Survival (95% CI)", "Standard error"];
-        return Noted(new ResultTable("Survival at stated times", header,
+        return Noted(new ResultTable("Survival at selected times", header,
         [
             .. _groups.SelectMany(group => _plan.Times.Select(string[] (time) =>
                 [group.Label, Time(time), Text(group.Estimate?.AtRisk(time)), .. Estimate(group.Estimate?.At(time))])),
@@ -122,7 +122,8 @@ internal sealed class CurveResult
     }
 
     private ResultTable Noted(ResultTable table) => !table.Rows.Any(row => row.Skip(1).Contains(Withheld)) ? table
-        : table with { Note = $"{Withheld} Withheld by the threshold of {_plan.CellMin}, or to protect another withheld value." };
+        : table with { Note = $"{Withheld} Withheld because of the disclosure threshold of {_plan.CellMin}, or to protect "
+            + "another withheld value." };
 
     private IEnumerable<string> Warnings()
     {
@@ -133,8 +134,8 @@ internal sealed class CurveResult
 
         if (_plan.Grid is null)
         {
-            yield return $"No grid was stated, so times are rounded up to multiples of {_grid.Width}. This affects the medians "
-                + "and the log-rank test; set grid to choose the width.";
+            yield return $"No time grid was specified, so times are rounded up to multiples of {_grid.Width}. This affects the "
+                + "medians and the log-rank test; set grid to choose the width.";
         }
 
         if (_plan.Times.Where(time => _grid.TimeOf((long)_grid.IntervalOf(time)) != time).ToList() is { Count: > 0 } between)
@@ -145,7 +146,8 @@ internal sealed class CurveResult
 
         if (_groups.Where(group => group.Estimate is null).Select(group => group.Label).ToList() is { Count: > 0 } omitted)
         {
-            yield return $"The disclosure threshold withholds the curves of: {string.Join("; ", omitted)}.";
+            yield return "The curves of these groups are withheld because of the disclosure threshold: "
+                + $"{string.Join("; ", omitted)}.";
         }
     }
 

@@ -96,7 +96,8 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
     {
         if (plan.IsBySite && !data.Permits(SitePermissions.FiguresBySite))
         {
-            throw new DisclosureException("the curves are by site, and the site's policy does not allow per-site results");
+            throw new DisclosureException("the analysis requests a curve for each site, but the site's policy does not allow "
+                + "per-site results");
         }
 
         bool isAlone = plan.Groups.Count > 1 && groups.Distinct().Count() == 1;

@@ -59,7 +59,7 @@ internal sealed class FittedPredictor : IPredictor
 
     public IReadOnlyList<string> Notes =>
     [
-        $"the model gives {_model.Meaning}", .. _table.Profile.Surprises, .. _encoder.Notes,
+        $"the model predicts {_model.Meaning}", .. _table.Profile.Surprises, .. _encoder.Notes,
         .. _encoder.Columns.SelectMany(UnknownLevels),
         .. _emptyRows > 0 ? [$"empty rows skipped: {_emptyRows}"] : (string[])[],
     ];
@@ -156,7 +156,7 @@ internal sealed class FittedPredictor : IPredictor
             Variable? cause = _model.Frame.Variables.Concat(_model.Frame.Offsets)
                 .FirstOrDefault(each => !double.IsFinite(each.Values(data)[row]));
             string? problem = cause is null ? null : $"{cause.Name}: {Transform.Requirement(cause.Node)}";
-            return answer with { Problem = problem ?? "the row's numbers are too large" };
+            return answer with { Problem = problem ?? "the row's values are too large to compute a prediction" };
         }
 
         bool isClass = _model.Schema.Label.IsClass;

@@ -22,7 +22,7 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
 
     public ReadOnlySpan<double> this[string column] => columns.TryGetValue(column, out double[]? values) ? values
         : column == Study.GroupColumn ? Enumerable.Range(0, rows).Select(row => (double)row).ToArray()
-        : throw new DisclosureException($"the query reads the column \"{column}\", which the run's description does not name");
+        : throw new DisclosureException($"the query reads the column \"{column}\", which is not listed in the run's description");
 
     public bool Permits(SitePermissions permission) => Permissions.HasFlag(permission);
 

@@ -116,7 +116,8 @@ internal sealed class ClassScoring(PredictionTarget target, int cellMin, Func<IS
     private static AnalysisResult OfSeveralClasses(HeldOutScores scores, RankTable[] ranks)
     {
         double[] aucs = [.. ranks.Select(table => table.Auc()).OfType<Interval>().Select(auc => auc.Estimate)];
-        const string Note = "The AUC is the mean over the classes, each against the rest; the Brier score is the sum over them.";
+        const string Note = "The AUC is the mean of the one-vs-rest AUCs of the classes; the Brier score is summed over the "
+            + "classes.";
         return aucs.Length == 0 ? HeldOutScoring.Result(scores) : HeldOutScoring.Result(
             new ValidationResult("", scores with { Auc = new Interval(aucs.Average()) })
             {

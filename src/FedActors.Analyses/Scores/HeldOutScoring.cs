@@ -93,20 +93,22 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         if (sites.Absent > 0)
         {
             long all = Math.Max(study.Sites.Count, sites.Absent + sites.Scoring);
-            notes.Add($"The rows of {sites.Absent} of {all} sites are not scored: node.policy.metrics lacks test-scores or adds "
-                + "noise, the site has fewer rows of a class than node.policy.cell-min, or the model has diverged.");
+            notes.Add($"The rows of {sites.Absent} of {all} sites are not scored. Possible causes: the site's "
+                + "node.policy.metrics does not include test-scores or requires noise, the site has fewer rows of a class than "
+                + "node.policy.cell-min, or the model has diverged.");
         }
 
         if (sites.WithGaps > 0)
         {
-            notes.Add("Some rows are not scored: the other folds lack their level of a category, or the model has diverged.");
+            notes.Add("Some rows are not scored: they have a category level that does not occur in the other folds, or the "
+                + "model has diverged.");
         }
 
         if (result.AucErrorMax is { } error && (isCoarse || error > ErrorWorthANote))
         {
             notes.Add(isCoarse
-                ? "The AUC and the curves are approximate: without secure aggregation, a site averages its predictions in "
-                    + "groups of node.policy.cell-min."
+                ? "The AUC and the curves are approximate: without secure aggregation, each site averages its predictions in "
+                    + "groups whose minimum size is node.policy.cell-min."
                 : $"The AUC is computed from bins, and is within {ScoreIntervals.Text(error)} of its exact value.");
         }
 

@@ -52,6 +52,6 @@ internal sealed class RiskScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
 
     public AnalysisResult Finish(RiskScoringState state) => HeldOutScoring.Result(new ValidationResult("", state.Result!)
     {
-        Notes = ["The concordance compares rows of the same site and fold."],
+        Notes = ["The concordance compares only rows within the same site and fold."],
     });
 }

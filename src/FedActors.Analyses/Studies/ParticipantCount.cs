@@ -67,7 +67,7 @@ internal static class ParticipantCount
         };
         return analysed > 0 ? participants
             : throw new MalformedInputException("study", "no row has a value in every column that the analyses "
-            + $"need. Rows lack {string.Join(", ", participants.Missing.OrderByDescending(each => each.Value).Take(8).Select(each =>
+            + $"need. Missing values: {string.Join(", ", participants.Missing.OrderByDescending(each => each.Value).Take(8).Select(each =>
                 $"\"{each.Key}\" ({each.Value?.ToString(provider: null) ?? "withheld"})"))}. Leave out the columns that are mostly empty.");
     }
 
@@ -100,11 +100,13 @@ internal static class ParticipantCount
         }
 
         throw new MalformedInputException("study", column.Levels is { } levels
-            ? $"the column \"{column.Name}\" has a level that no site may name, because none has {study.CellMin} complete rows of it "
-                + $"(node.policy.cell-min). The named levels are {(levels.Count == 0 ? "none" : Cells.List(levels))}. Declare all levels in the run's file, as in "
+            ? $"the column \"{column.Name}\" has a level that no site may disclose, because no site has at least "
+                + $"{study.CellMin} complete rows with that level (node.policy.cell-min). Disclosed levels: "
+                + $"{(levels.Count == 0 ? "none" : Cells.List(levels))}. Declare all levels in the run file, as in "
                 + $"{(study.Label is null ? "analysis" : "model.trees")}.levels {{ \"{column.Name}\" = [...] }}, or select the "
                 + "rows with data.where."
-            : $"the column \"{column.Name}\" holds {(column.IsDate ? "dates" : "numbers")}, but a site has a few values of "
-                + "another kind in it. Each site can check how the column is read with `fedactors data show FILE`.");
+            : $"the column \"{column.Name}\" holds {(column.IsDate ? "dates" : "numbers")}, but at one or more sites it also "
+                + "contains a few values of another type. Each site can check how the column is read with `fedactors data show "
+                + "FILE`.");
     }
 }

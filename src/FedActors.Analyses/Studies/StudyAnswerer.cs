@@ -50,7 +50,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
     {
         if (queries.Count != plan.Analyses.Count || study.Rows.HasErrors)
         {
-            throw new QueryRefusedException("the query does not fit the approved analyses and the site's columns");
+            throw new QueryRefusedException("the query does not match the approved analyses and the site's columns");
         }
 
         SumLayout layout = StudyComputations.Layout(plan, i => queries[i] is { } query
@@ -76,8 +76,10 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
             && read.Columns.DistinctBy(column => column.Name).Count() == read.Columns.Count ? read : throw new JsonException();
         string? flaw = !study.Sites.Contains(site.Name) ? "the query's study does not list this site"
             : study.IsMasked != site.IsMasked
-            ? $"the query's study is {(study.IsMasked ? "" : "not ")}masked, unlike the run that the site accepted"
-            : study.CellMin < site.CellMin ? $"the query's threshold for totals is below node.policy.cell-min = {site.CellMin}"
+            ? $"the query is for a study {(study.IsMasked ? "with" : "without")} secure aggregation, which does not match the "
+                + "run that the site accepted"
+            : study.CellMin < site.CellMin ? "the query's disclosure threshold for totals is below node.policy.cell-min = "
+                + $"{site.CellMin}"
             : Wording.Key(study.Label ?? "") != Wording.Key(table.Options.Label ?? "") ? "the query's study and the site use "
                 + "different label columns"
             : null;
@@ -85,7 +87,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         if (rows.Data.Rows > 0 && rows.Data.Rows < site.CellMin)
         {
             throw new QueryRefusedException($"the site has fewer complete rows than node.policy.cell-min = {site.CellMin}. "
-                + "Leave out columns that it lacks, or run without it");
+                + "Leave out the columns in which it has missing values, or run without this site");
         }
 
         StudyPlan own = plan.TrainsTrees ? plan.With("test-share", $"{table.TestShare}") : plan;

@@ -28,6 +28,7 @@ internal sealed class SiteStrata(ModelFrame frame)
 
     /// <summary>A warning if a stratum has rows at several sites; otherwise null.</summary>
     public string? Read(SumReader total) => total.Integers("strata").Count(sites => sites > 1) is > 0 and var divided
-        ? $"Strata are within sites: {divided} of the strata of {_strata.Names} {(divided == 1 ? "has" : "have")} rows at "
-            + "several sites, and each site's part is a stratum of its own. A pooled analysis would not divide them." : null;
+        ? $"Strata are formed within each site: {divided} of the strata of {_strata.Names} {(divided == 1 ? "has" : "have")} "
+            + "rows at several sites, and each site's rows are treated as a separate stratum. A pooled analysis would not "
+            + "split strata by site." : null;
 }

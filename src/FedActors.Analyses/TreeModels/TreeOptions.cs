@@ -102,7 +102,8 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
     {
         float[] edges = [.. settings.Numbers(name).Select(TreeModel.FeatureValue)];
         return edges.Length is >= 1 and < BinsMax && edges.Zip(edges.Skip(1)).All(pair => pair.First < pair.Second) ? edges
-            : throw new AnalysisException($"expected 1 to {BinsMax - 1} numbers in ascending order that differ as float32.")
+            : throw new AnalysisException($"expected 1 to {BinsMax - 1} numbers in ascending order that remain distinct when "
+                + "rounded to float32.")
             {
                 Setting = name,
             };

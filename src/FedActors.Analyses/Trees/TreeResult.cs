@@ -77,7 +77,8 @@ internal static class TreeResult
                 + $"{options.LearningRate}, an L2 penalty of {options.L2} and up to {options.Bins} bins per numeric feature.",
             options is { RowShare: 1, ColumnShare: 1 } ? null
                 : $"Each tree used {options.RowShare:0.#%} of the rows and {options.ColumnShare:0.#%} of the features.",
-            options.BalancesClasses ? "The classes were weighted to equal totals." : options.ClassWeights.Count == 0 ? null
+            options.BalancesClasses ? "The classes were weighted so that each had the same total "
+                + "weight." : options.ClassWeights.Count == 0 ? null
                 : $"The class weights were {string.Join(", ", weights)}.",
             options.Increasing.Count == 0 ? null
                 : $"The prediction never falls as one of these features rises: {string.Join(", ", options.Increasing)}.",
@@ -124,8 +125,8 @@ internal static class TreeResult
 
         if (test is not null && outcome.Labels.MostRowsRepeat)
         {
-            yield return "Most rows have an identical row at their site. Identical rows are held out together, so the test rows "
-                + "may be unrepresentative. Check the scores with validation.folds.";
+            yield return "Most rows are duplicates of another row at the same site. Identical rows are held out together, so "
+                + "the test rows may be unrepresentative. Check the scores with validation.folds.";
         }
 
         if ((test?.Auc ?? test?.R2)?.Estimate >= LeakScoreMin && training.Importance is [{ Share: >= LeakShareMin } first, _, ..])

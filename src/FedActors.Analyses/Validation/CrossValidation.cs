@@ -42,7 +42,7 @@ internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme)
         }
         else if (data.Cached((scheme.Assign, "check"), () => FoldCheck.Objection(scheme, model.Study, model.Needs, data)) != "")
         {
-            throw new DisclosureException("the site's threshold or policy does not allow these folds");
+            throw new DisclosureException("the site's disclosure threshold or policy does not allow these folds");
         }
         else if (query.Fits is { } fits)
         {
@@ -78,14 +78,16 @@ internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme)
     {
         if (state.Scoring is not { } scoring)
         {
-            return new AnalysisResult("Validation") { Warnings = [$"There is no {scheme.Name}: {state.Check!.Obstacle}."] };
+            return new AnalysisResult("Validation") { Warnings = [$"The {scheme.Name} was not performed: "
+                + $"{state.Check!.Obstacle}."] };
         }
 
         ValidationResult result = Scorer([]).Finish(scoring.Scores).Validation![0];
         List<string> notes = [.. scoring.Notes, .. result.Notes ?? []];
         if (state.Check!.SplitsGroups)
         {
-            notes.Add("The given folds divide rows of the same data.csv.group, so the scores may be too optimistic.");
+            notes.Add("Rows of the same group (data.csv.group) fall into different predefined folds, so the scores may be too "
+                + "optimistic.");
         }
 
         return HeldOutScoring.Result(result with { Scheme = scheme.Name, Notes = notes.Count == 0 ? null : notes });
@@ -99,7 +101,7 @@ internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme)
     }
 
     private IEnumerable<string> NotesOf(AnalysisResult[] fits) => fits
-        .Select(fit => fit.Model is null ? $"Not scored, because the fit has failed ({fit.Warnings?[0].TrimEnd('.')})"
+        .Select(fit => fit.Model is null ? $"Not scored, because the fit failed ({fit.Warnings?[0].TrimEnd('.')})"
             : FoldFit.Defects(fit) is { } defects ? $"Scored despite {defects}" : null)
         .Zip(scheme.Folds).Where(fold => fold.First is not null).GroupBy(fold => fold.First, fold => fold.Second)
         .Select(folds => $"{folds.Key}: {(folds.Count() == fits.Length ? "every fold" : string.Join(", ", folds))}.");

@@ -45,7 +45,7 @@ internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, Si
         };
         if (data.Site < 0 || !isApproved(asked.Models) || _predicted?.Models.SequenceEqual(models) == false)
         {
-            throw new QueryRefusedException("the query is outside the validation that the run describes");
+            throw new QueryRefusedException("the query is not part of the validation in the run's description");
         }
 
         HeldOut rows = (_predicted ??= (models, folds.Predict(asked.Models, data, cancellation))).Rows;

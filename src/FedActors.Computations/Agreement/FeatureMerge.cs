@@ -83,8 +83,8 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         string[] without = [.. found.Where(each => each.Column is null).Select(each => each.Site)];
         (string Site, SiteColumn? Column)[] against = [.. found.Where(each => each.Column?.PassedOver is not null)];
         string? reason = without.Length > 0
-            ? $"{SchemaMerge.Have(without)} no such column. To use it, map its name there with data.csv.spellings, or add an "
-                + "empty column"
+            ? $"{SchemaMerge.Have(without)} no such column. To use the column, map the site's name for it with "
+                + "data.csv.spellings, or add an empty column to the site's table"
             : against.Length == 0 ? null
             : against.Length == sites.Length ? against[0].Column!.PassedOver
             : $"at {SchemaMerge.Names(against.Select(each => each.Site))} {against[0].Column!.PassedOver}";

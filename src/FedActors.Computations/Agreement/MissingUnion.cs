@@ -22,9 +22,10 @@ internal static class MissingUnion
         if (words.Length > 0 && silent.Length > 0)
         {
             notes.Add(
-                $"{string.Join(", ", words.Take(5).Select(word => $"\"{word}\""))} also counts as missing at "
-                + $"{string.Join(", ", silent.Take(5))}{(silent.Length > 5 ? ", ..." : "")}, because other sites declare it; a "
-                + "site's own data.csv.missing takes precedence");
+                "missing-value markers declared by other sites "
+                + $"({string.Join(", ", words.Take(5).Select(word => $"\"{word}\""))}) also apply at "
+                + $"{string.Join(", ", silent.Take(5))}{(silent.Length > 5 ? ", ..." : "")}; a site's own data.csv.missing "
+                + "takes precedence");
         }
 
         return sites.All(each => each.Table.MissingWords?.Contains("") == true) ? ["", .. words] : words;

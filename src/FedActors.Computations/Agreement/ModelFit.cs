@@ -29,12 +29,12 @@ internal static class ModelFit
                 _ => null,
             }
             : !schema.Label.IsClass && kind is ModelKind.Softmax or ModelKind.Logistic
-            ? $"the sites predict the numeric label \"{schema.Label.Name}\"; model.kind = {kind.ToString().ToLowerInvariant()} "
+            ? $"the sites' label \"{schema.Label.Name}\" is numeric, but model.kind = {kind.ToString().ToLowerInvariant()} "
                 + "predicts classes. Set model.kind = linear or mlp at the seed node, or data.csv.regression = false at the "
                 + "sites."
             : schema.Label.IsClass && kind == ModelKind.Linear
-            ? $"the sites predict the classes of \"{schema.Label.Name}\"; model.kind = linear predicts a number. Set model.kind "
-                + "= softmax or mlp at the seed node, or data.csv.regression = true at the sites."
+            ? $"the sites' label \"{schema.Label.Name}\" is categorical, but model.kind = linear predicts a number. Set "
+                + "model.kind = softmax or mlp at the seed node, or data.csv.regression = true at the sites."
             : schema.Label.Classes.Count > 2 && kind == ModelKind.Logistic
             ? $"the sites have {schema.Label.Classes.Count} classes of \"{schema.Label.Name}\" "
                 + $"({string.Join(", ", schema.Label.Classes.Take(10))}); model.kind = logistic supports only 2. Set model.kind "

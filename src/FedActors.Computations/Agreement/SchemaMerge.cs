@@ -290,8 +290,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         return group.Filled.Length == 0 ? CellMin > 1 ? $"no site has at least {CellMin} values in it, the minimum for "
             + "disclosure (node.policy.cell-min)" : "no site has a value in it"
             : codes.Length > 0 && group.Filled.Any(found => found.Column.Words is null)
-                ? $"{Have(codes.Select(found => found.Site))} codes that begin with 0 in it, and other sites have numbers. To "
-                    + "use it as a feature, list it in data.csv.categorical at all sites"
+                ? $"{Have(codes.Select(found => found.Site))} codes with leading zeros in this column, but other sites have "
+                    + "numbers. To use it as a feature, list it in data.csv.categorical at all sites"
             : null;
     }
 
@@ -309,7 +309,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             {
                 _notes.Add(
                     $"column \"{group.Name}\" has percentages at {Names(percent.Select(found => found.Site))} and numbers "
-                    + $"without a percent sign at {Names(plain.Select(found => found.Site))}: 12 % counts as 12");
+                    + $"without a percent sign at {Names(plain.Select(found => found.Site))}: a value such as 12 % is read as "
+                    + "12");
                 return new SchemaColumn(group.Name, kinds[0]) { Unit = SchemaColumn.Percent };
             }
 

@@ -37,7 +37,8 @@ internal static class StudyLevels
             && Twins(distinct, found) is var (one, other))
         {
             notes.Add(
-                $"column \"{name}\": \"{one}\" and \"{other}\" are two levels. If they mean the same, map one with data.csv.spellings");
+                $"column \"{name}\": \"{one}\" and \"{other}\" are treated as separate levels. If they mean the same, map one "
+                + "to the other with data.csv.spellings");
         }
 
         return Arrange(plan, name, StudyNeeds.For(plan.Levels, name)

@@ -151,8 +151,8 @@ internal sealed class StudyMerge
         {
             if (_sites.Where(each => each.Table.MissingWords?.Contains(word) != true).Select(each => each.Site).ToArray() is [_, ..] others)
             {
-                _notes.Add($"\"{word}\" is a missing value at some sites, but not at {SchemaMerge.Names(others)}. If it means a "
-                    + "missing value there too, add it to data.csv.missing there");
+                _notes.Add($"\"{word}\" is treated as a missing value at some sites, but not at {SchemaMerge.Names(others)}. If "
+                    + "it also marks a missing value there, add it to the local data.csv.missing");
             }
         }
     }

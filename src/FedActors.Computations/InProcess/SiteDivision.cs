@@ -42,7 +42,7 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
             return _byKey.Count > SitesMax
                 ? throw new MalformedInputException(table.Profile.Source,
                     $"the column \"{Key}\" (data.csv.key) names {_byKey.Count} sites, but one process supports at most "
-                    + $"{SitesMax}. Set data.centres to combine them into fewer.")
+                    + $"{SitesMax}. Set data.centres to combine them into fewer sites.")
                 : [.. Enumerable.Range(0, rows.AllRows).GroupBy(row => _keys[row])
                     .OrderBy(site => site.Key, StringComparer.Ordinal)
                     .Select(site => (site.Key, site.ToArray()))];
@@ -84,7 +84,7 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
                 [.. dealt.Select(row => double.IsNaN(outcome.Values[row]) ? 0 : (int)outcome.Values[row])], classes, keys)
             : throw new MalformedInputException(
                 "partition.kind",
-                    $"{SettingType.Kebab(options.Partition.Kind)} partitions by class, but the run's first model has no outcome "
-                    + "with at most 100 values. Use iid, quantity, natural or continuous.");
+                    $"{SettingType.Kebab(options.Partition.Kind)} partitions by class, which requires the run's first model to "
+                    + "have an outcome with at most 100 distinct values. Use iid, quantity, natural or continuous.");
     }
 }

@@ -42,7 +42,8 @@ internal sealed record LineChart
         (double min, double max) = IsShare || IsScore ? (Math.Min(low, 0.5), 1) : (Math.Min(low, 0), Math.Max(high, 0));
         var across = new Axis(Height - Bottom, Top, min, max > min ? max : 1, 5);
         var svg = new SvgCanvas(Width, Height, Title,
-            $"From {Format(points[0].Value)} to {Format(points[^1].Value)}, between {Format(low)} and {Format(high)}, by {AlongLabel}");
+            $"Values by {AlongLabel}: first {Format(points[0].Value)}, last {Format(points[^1].Value)}, ranging from "
+            + $"{Format(low)} to {Format(high)}");
         DrawAxes(svg, along, across);
         svg.Path(points.Select(p => (along[p.Along], across[p.Value])), "curve");
         if (points.Count <= 60)

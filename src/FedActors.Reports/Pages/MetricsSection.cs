@@ -14,8 +14,8 @@ internal static class MetricsSection
 
     private static string ByClass(IReadOnlyList<ClassMetrics> classes)
     {
-        string note = classes.Count > ClassesMax ? $"<p class=\"soft\">The {ClassesMax} of {classes.Count} classes with the "
-            + "lowest recall; summary.json has all of them.</p>\n" : "";
+        string note = classes.Count > ClassesMax ? $"<p class=\"soft\">Showing the {ClassesMax} classes with the lowest recall, "
+            + $"out of {classes.Count}; summary.json has all of them.</p>\n" : "";
         return note + ReportPage.Table(
             ["class", "rows", "correct", "recall", "precision", "F1", "AUC"],
             classes.OrderBy(one => one.Recall ?? 2).Take(ClassesMax).Select(one => (string[])

@@ -12,8 +12,9 @@ internal static class PrivacyPlanText
         plan.Curve,
         [
             new("epsilon", $"{plan.Epsilon:0.000}", $"after {plan.RoundsWithinBudget} rounds, {plan.Accountant}"),
-            new("noise multiplier", $"{plan.NoiseMultiplier:0.000}", "of the clip bound"),
-            .. plan.Shares is { } shares ? (PlanFigure[])[new("noise per site", $"{shares.NoiseMultiplier:0.000}", "of the clip bound")] : [],
+            new("noise multiplier", $"{plan.NoiseMultiplier:0.000}", "relative to the clip bound"),
+            .. plan.Shares is { } shares ? (PlanFigure[])[new("noise per site", $"{shares.NoiseMultiplier:0.000}",
+                "relative to the clip bound")] : [],
             new("noise on the mean", $"{plan.StddevOfMean:0.###e+0}", "standard deviation per coordinate"),
             Signal(plan.CoordinateSignal, plan.VectorSignal, "whole update"),
         ],
@@ -24,20 +25,21 @@ internal static class PrivacyPlanText
         $"{plan.Rounds} rounds of {plan.Steps} steps each at a site with {plan.Examples} examples, {plan.Batch:0.##} in a "
         + $"batch, delta {plan.Delta:0.###e+0}, clip {plan.Clip:0.####}",
         [(plan.WantedEpsilon is { } wanted ? $"noise multiplier {plan.NoiseMultiplier:0.0000} for epsilon {wanted:0.####}" : Costs(plan.NoiseMultiplier, plan.Epsilon, plan.Accountant))
-            + $"; the site adds it in every step ({plan.Mechanism})"],
+            + $"; the site adds the noise in every step ({plan.Mechanism})"],
         plan.Accountant,
         plan.Curve,
         [
             new("epsilon", $"{plan.Epsilon:0.000}", $"after {plan.Rounds} rounds, {plan.Accountant}"),
-            new("noise multiplier", $"{plan.NoiseMultiplier:0.000}", "of the clip bound"),
+            new("noise multiplier", $"{plan.NoiseMultiplier:0.000}", "relative to the clip bound"),
             new("noise on the mean", $"{plan.StddevOfMean:0.###e+0}", "standard deviation per coordinate"),
             Signal(plan.CoordinateSignal, plan.VectorSignal, "whole gradient"),
         ],
         [
             OnCoordinate("mean gradient", plan.StddevOfMean, plan.CoordinateSignal, plan.Dimension is null),
             .. plan.VectorSignal is { } signal ? (string[])[$"noise on the whole gradient of {plan.Dimension} parameters: {Times(1 / signal)} times the clip bound in each step"] : [],
-            "These numbers are for a site that takes part in every round. A site with fewer examples, with one more step per "
-            + "epoch, or with rounds in other runs may spend more. Each site keeps its own privacy account.",
+            "These numbers are for a site that takes part in every round. A site may spend more of its privacy budget if it "
+            + "has fewer examples, takes one more step per epoch, or takes part in other runs. Each site does its own privacy "
+            + "accounting.",
         ],
         JsonSerializer.Serialize(plan, ReportJson.Default.ExamplePlan));
 
@@ -50,7 +52,8 @@ internal static class PrivacyPlanText
             : Costs(plan.NoiseMultiplier, plan.Epsilon, plan.Accountant);
         if (plan.RoundsWithinBudget < plan.Rounds)
         {
-            yield return $"the budget ends the run after {plan.RoundsWithinBudget} of {plan.Rounds} rounds; attempts that fail after their noise was drawn cost as much as rounds";
+            yield return $"the privacy budget is exhausted after {plan.RoundsWithinBudget} of {plan.Rounds} rounds, which ends "
+                + "the run; an attempt that fails after its noise was drawn costs as much as a completed round";
         }
 
         if (plan.Shares is not { } shares)
@@ -59,7 +62,7 @@ internal static class PrivacyPlanText
         }
 
         yield return $"each site adds {plan.Noise} noise with multiplier {shares.NoiseMultiplier:0.0000} to its own update";
-        yield return $"a round is unmasked with at least {shares.SurvivorsMin} of {plan.Cohort} updates; if "
+        yield return $"a round's sum is unmasked only with at least {shares.SurvivorsMin} of {plan.Cohort} updates; if "
             + $"{shares.ColludersMax} of these sites collude, noise with multiplier {shares.LeastMultiplier:0.0000} remains. "
             + $"With no dropouts, the sum's multiplier is {shares.WholeMultiplier:0.0000}.";
     }
@@ -76,8 +79,8 @@ internal static class PrivacyPlanText
         yield return signal >= 1
             ? whole + $"the clip bound is {Times(signal)} times that"
             : whole + $"{Times(1 / signal)} times the clip bound; a cohort of {even:0} of "
-                + $"{Math.Ceiling(even * plan.Population / plan.Cohort):0} sites at the same rate would make them equal. Fewer "
-                + "parameters, fewer rounds or a larger epsilon also help.";
+                + $"{Math.Ceiling(even * plan.Population / plan.Cohort):0} sites (the same sampling rate) would reduce the "
+                + "noise to the clip bound. Fewer parameters, fewer rounds or a larger epsilon also help.";
     }
 
     private static string Sampling(PrivacyPlan plan) => plan.SamplingRate < 1

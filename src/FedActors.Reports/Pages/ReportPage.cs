@@ -96,7 +96,7 @@ internal sealed class ReportPage(ReportContents contents)
         Fact(contents.IsVirtualTime ? "virtual time" : "time", Figures.Seconds(Summary.VirtualSeconds),
             $"{Figures.Seconds(Summary.WallSeconds)} wall-clock");
         Fact("updates counted", Figures.Count(Summary.ClientUpdates), $"{Figures.Count(Summary.LateUpdates)} arrived late");
-        Happened("stragglers", Summary.Stragglers, "missed the end of their round");
+        Happened("stragglers", Summary.Stragglers, "still working when their round closed");
         Happened("dropouts", Summary.Dropouts, "disconnected or declined");
         Happened("joins", Summary.Joins, "during training");
         Happened("updates refused", Summary.Refused, "failed validation");
@@ -107,8 +107,8 @@ internal sealed class ReportPage(ReportContents contents)
     private string Ended()
     {
         string reason = Summary.EndDetail.Length == 0 ? Summary.EndReason : Summary.EndDetail;
-        return $"The run {(Summary.EndReason == "failed" ? "has failed" : "has ended")}: {reason.TrimEnd('.')}. Random seed "
-            + $"{Summary.Seed}.";
+        return $"The run {(Summary.EndReason == "failed" ? "has failed" : "has ended")}: {reason.TrimEnd('.')}. The random seed "
+            + $"was {Summary.Seed}.";
     }
 
     private string On() => MetricText.Basis(Summary) is { } rows ? $"on {rows}" : "of the last model";

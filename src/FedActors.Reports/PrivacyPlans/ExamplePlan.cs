@@ -82,7 +82,7 @@ internal sealed record ExamplePlan : NoisePlan
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(examples);
         return privacy.Delta < 1.0 / examples ? privacy : throw new ArgumentException(
             $"delta is {privacy.Delta:0.######e+0} with {examples} examples at a site; allowed: above 0 and below 1/{examples} "
-            + $"= {1.0 / examples:0.###e+0}, because at delta = 1/n a mechanism may publish one example in n outright and still "
-            + "be called private.");
+            + $"= {1.0 / examples:0.###e+0}, because at delta = 1/n a mechanism could publish one of the n examples unchanged "
+            + "and still satisfy the privacy guarantee.");
     }
 }

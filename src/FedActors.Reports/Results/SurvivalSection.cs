@@ -23,7 +23,7 @@ internal static class SurvivalSection
                 ? $" Log-rank test: p {(StudyNumbers.PValue(p) is var text && char.IsAsciiDigit(text[0]) ? "= " : "")}{text}." : "")
             + (study.CellMin > 1 ? $" Each step covers at least {study.CellMin} events, so a curve overestimates survival "
                 + "between steps." : "")
-            + (isWithheld ? " A dash is a withheld count." : ""),
+            + (isWithheld ? " A dash marks a withheld count." : ""),
             string.Concat(curves.Chunk(perPanel).Select(some => SurvivalChart.Draw(some, end, time, hasBands))));
     }
 

@@ -110,7 +110,8 @@ internal sealed class TermTable
             + " The effect of a numeric term is per unit."
             + (Footnoted is { } intercept ? $" Intercept (SE): {Cells(intercept)[1]}." : "")
             + (others.Length > 0 ? $" Reference levels: {string.Join("; ", others)}." : "")
-            + (_terms.Any(term => term.Note == "collinear") ? " A collinear term is determined by the terms before it." : "")
+            + (_terms.Any(term => term.Note == "collinear") ? " A collinear term is a linear combination of the terms before "
+                + "it." : "")
             + (_terms.Any(term => term.Note == "separation") ? " A term with separation has no finite estimate." : "");
     }
 }

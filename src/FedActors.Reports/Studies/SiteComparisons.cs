@@ -22,7 +22,7 @@ internal static class SiteComparisons
         return
         [
             "",
-            $"{sites[0].Result.Title} ({sites[0].Result.Name}; on a cluster each site sees only its own)",
+            $"{sites[0].Result.Title} ({sites[0].Result.Name}; on a cluster, each site sees only its own comparison)",
             .. first is null ? [] : StudyText.Table([["Site", .. first.Header], .. rows]),
             .. sites.SelectMany(site =>
                 (site.Result.Warnings ?? []).Prepend(site.Result.Method).OfType<string>().Select(text => (site.Site, text)))

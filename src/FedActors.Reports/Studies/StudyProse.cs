@@ -31,7 +31,7 @@ internal static class StudyProse
         bool isCluster = facts.Host == StudyHost.Cluster;
         yield return ("Rows", isCluster ? "The rows stayed at their sites. Sites sent descriptions of their columns, and sums."
             : $"This run was {(facts.Host == StudyHost.Process ? "executed" : "simulated")} in one process, which read the rows "
-                + "of all sites. Only a cluster keeps the sites' rows apart.");
+                + "of all sites. The sites' rows are kept separate only when the run uses a cluster.");
         yield return ("Masks", !study.IsMasked ? $"None.{(isCluster ? " The seed node saw each site's sums." : "")}"
             : !isCluster ? "The sums were masked as on a cluster. Within one process, masking provides no protection."
             : "Each site masked its sums (secure aggregation), so the seed node saw only totals over all sites. Masks do not "
@@ -47,8 +47,8 @@ internal static class StudyProse
 
         if (isCluster && facts.Permissions.HasFlag(SitePermissions.EventTimes))
         {
-            yield return ("Event times", "The sites permitted sums at each point of a time grid. Consecutive sums can differ "
-                + "by one person.");
+            yield return ("Event times", "The sites permitted sums at each point of a time grid. The difference between "
+                + "consecutive sums can reveal one person's data.");
         }
 
         if (isCluster && facts.Permissions.HasFlag(SitePermissions.LeaveOneSiteOut))

@@ -55,7 +55,8 @@ internal static class StudyText
             || sites.Any(site => site.Analysed is null || site.Incomplete is null);
         return
         [
-            $"Participants at {study.Sites.Count} site{(study.Sites.Count == 1 ? "" : "s")} ({(study.IsMasked ? "masked sums" : "no masks")})",
+            $"Participants at {study.Sites.Count} site{(study.Sites.Count == 1 ? "" : "s")} "
+            + $"({(study.IsMasked ? "masked sums" : "no secure aggregation")})",
             .. Table(
             [
                 ["site", "analysed", "incomplete"],

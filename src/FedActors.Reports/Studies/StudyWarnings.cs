@@ -9,9 +9,9 @@ internal static class StudyWarnings
             $"{site.Site} withholds a few complete rows, because the set of rows would otherwise differ from an earlier run's "
             + "by fewer rows than the site's node.policy.cell-min."),
         .. (participants.WithRareLevels ?? []).Select(column =>
-            $"Column \"{column}\" has levels that no site may name, because no site has {study.CellMin} rows of them "
-            + "(node.policy.cell-min). They count as missing values. To use them, list all levels in the run file: "
-            + $"model.trees.levels {{ \"{column}\" = [...] }}."),
+            $"Column \"{column}\" has levels that no site may disclose, because no site has at least {study.CellMin} rows with "
+            + "that level (node.policy.cell-min). These levels are treated as missing values. To use them, list all levels in "
+            + $"the run file: model.trees.levels {{ \"{column}\" = [...] }}."),
         .. (study.Notes ?? []).Select(note => $"{StudyNumbers.Capitalised(note).TrimEnd('.')}."),
     ];
 }

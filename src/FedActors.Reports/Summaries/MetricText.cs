@@ -33,7 +33,7 @@ internal static class MetricText
         }
 
         string about = metrics.IsApproximate ? "about " : "";
-        string byClass = metrics.F1 is null ? "F1, recall and precision withheld for small counts"
+        string byClass = metrics.F1 is null ? "F1, recall and precision withheld because of small counts"
             : $"F1 {Score(metrics.F1)}, recall {Figures.Percent(metrics.Recall)} and precision {Figures.Percent(metrics.Precision)} "
                 + $"averaged over classes, calibration error {about}{Figures.Percent(metrics.CalibrationError)}";
         string few = rarest < FewExamples ? $" (unreliable: the rarest class has {Figures.Count(rarest, "row")})" : "";

@@ -37,7 +37,7 @@ public sealed class SchemaMergeTests
     {
         SchemaDraft draft = Merge(("anna", Table(["a", "b"], Number("x"), Words("zip", "02139", "10001"))), ("ben", Table(["a", "b"], Number("x"), Number("zip"))));
         Assert.Equal(["x"], draft.Schema.Columns.Select(column => column.Name));
-        Assert.Contains("anna has codes that begin with 0 in it, and other sites have numbers", Assert.Single(draft.Notes), StringComparison.Ordinal);
+        Assert.Contains("anna has codes with leading zeros in this column, but other sites have numbers", Assert.Single(draft.Notes), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class SchemaMergeTests
         SiteTable signed = Of("spo2,y\n97%,no\n89%,yes\n95 %,no\n"), plain = Of("spo2,y\n97,no\n61,yes\n"), shares = Of("spo2,y\n0.97,no\n0.89,yes\n");
         SchemaDraft draft = Merge(("anna", signed), ("ben", plain));
         Assert.Equal(("%", 128), (draft.Schema.Columns[0].Unit, draft.Schema.Columns[0].Deviation));
-        Assert.Contains("12 % counts as 12", Assert.Single(draft.Notes), StringComparison.Ordinal);
+        Assert.Contains("12 % is read as 12", Assert.Single(draft.Notes), StringComparison.Ordinal);
         Assert.Null(Merge(("anna", signed), ("ben", shares)).Schema.Columns[0].Unit);
     }
 
@@ -196,7 +196,7 @@ public sealed class SchemaMergeTests
         SiteTable anna = Table(["a", "b"], Number("x")) with { MissingWords = ["-999", "Unknown"] }, ben = Table(["a", "b"], Number("x")), carla = Table(["a", "b", "unknown"], Number("x"));
         SchemaDraft draft = Merge(("anna", anna), ("ben", ben));
         Assert.Equal(["-999", "Unknown"], draft.Schema.MissingWords);
-        Assert.Contains("\"-999\", \"Unknown\" also counts as missing at ben, because other sites declare it", Assert.Single(draft.Notes), StringComparison.Ordinal);
+        Assert.Contains("declared by other sites (\"-999\", \"Unknown\") also apply at ben;", Assert.Single(draft.Notes), StringComparison.Ordinal);
         Assert.Equal(["-999"], Merge(("anna", anna), ("carla", carla)).Schema.MissingWords);
         Assert.Empty(Merge(("ben", ben), ("carla", carla)).Schema.MissingWords);
 

@@ -47,8 +47,8 @@ public sealed class StudyColumnTests
     }
 
     [Theory]
-    [InlineData("y,x\n1,alive.\n2,dead", "\"alive\" and \"alive.\" are two levels")]
-    [InlineData("y,x\n1,alive\n2,died", "are two levels")]
+    [InlineData("y,x\n1,alive.\n2,dead", "\"alive\" and \"alive.\" are treated as separate levels")]
+    [InlineData("y,x\n1,alive\n2,died", "are treated as separate levels")]
     [InlineData("y,x\n1,A\n2,D", "no level in common")]
     public void Levels_that_may_mean_the_same_stay_apart_and_get_a_note(string table, string note) =>
         Assert.Contains(note, Assert.Single(new StudyTrial(Glm("y ~ x"), ["y,x\n1,alive\n2,dead", table]).Study.Notes!));

@@ -66,7 +66,7 @@ public sealed class StudyRoundTests
     }
 
     [Theory]
-    [InlineData("masks", "masked")]
+    [InlineData("masks", "a study with secure aggregation")]
     [InlineData("threshold", "cell-min = 5")]
     [InlineData("column", "\"z\"")]
     [InlineData("rows", "fewer complete rows")]
