@@ -110,12 +110,12 @@ internal sealed partial class ConfigSection
 
     private HoconException UnknownError(string name, HoconOrigin origin)
     {
-        var nearest = Names.Nearest(name, _known.Keys) is { } near ? $"; did you mean '{near}'?" : ";";
+        var nearest = Names.Nearest(name, _known.Keys) is { } near ? $"did you mean '{near}'? Settings" : "settings";
         var place = _path.Count == 0 ? "the top level" : Path;
-        var allowed = _known.Count == 0 ? "nothing" : string.Join(", ", _known.Keys.Order(StringComparer.Ordinal));
+        var allowed = _known.Count == 0 ? "none" : string.Join(", ", _known.Keys.Order(StringComparer.Ordinal));
         return new HoconException(
             origin, KeyPath.Show([.. _path, name]),
-            $"found an unknown setting{nearest} allowed in {place}: {allowed}. Correct or remove it.");
+            $"found an unknown setting; {nearest} allowed in {place}: {allowed}. Correct or remove it.");
     }
 
     private ConfigSection At(string name, out string last)
@@ -171,8 +171,8 @@ internal sealed partial class ConfigSection
 
     private static string Show(HoconValue value) => value switch
     {
-        HoconObject { Fields.Count: var count } => $"a section of {count} settings",
-        HoconArray { Items.Count: var count } => $"a list of {count} values",
+        HoconObject { Fields.Count: var count } => $"a section of {count} setting{(count == 1 ? "" : "s")}",
+        HoconArray { Items.Count: var count } => $"a list of {count} value{(count == 1 ? "" : "s")}",
         HoconScalar { Kind: HoconKind.String, Text: var text } => $"the text \"{Excerpt.Of(text, 60)}\"",
         HoconScalar { Text: var text } => Excerpt.Of(text, 60),
         _ => value.Kind.ToString(),

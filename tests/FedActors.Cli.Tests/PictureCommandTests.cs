@@ -65,7 +65,7 @@ public sealed class PictureCommandTests : IDisposable
         CliOutcome shown = CliProcess.Run(_directory.Path, "data", "show", "play.txt", "--set", "data.text.by=speaker", "--set", "data.text.length=20");
 
         Assert.Equal((0, ""), (shown.Code, shown.Errors));
-        Assert.Contains("play.txt: 5 examples of 20 characters by 2 speakers (Anna, Ben)", shown.Output);
+        Assert.Contains("play.txt: 5 examples of 20 characters from 2 speakers (Anna, Ben)", shown.Output);
     }
 
     [Fact]

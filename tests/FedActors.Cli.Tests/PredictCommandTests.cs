@@ -124,7 +124,7 @@ public sealed class PredictCommandTests : IDisposable
 
         Assert.Equal((3, 3), (table.Code, json.Code));
         Assert.Contains("no row could be scored", table.Errors, StringComparison.Ordinal);
-        Assert.EndsWith("the row has no value in any column of the model", File.ReadAllLines(_directory["p.csv"])[1], StringComparison.Ordinal);
+        Assert.EndsWith("the row has no value in any column that the model uses", File.ReadAllLines(_directory["p.csv"])[1], StringComparison.Ordinal);
         Assert.Equal(3, JsonDocument.Parse(json.Output).RootElement.GetProperty("unscored").GetInt32());
     }
 
@@ -143,7 +143,7 @@ public sealed class PredictCommandTests : IDisposable
         CliOutcome strange = Predict("--to", "p.csv"), mapped = Predict("--to", "p.csv", "--set", "data.csv.spellings={\"ward\"={\"north\"=\"a\", \"south\"=\"b\"}}");
 
         Assert.Equal((0, 0, ""), (strange.Code, mapped.Code, mapped.Errors));
-        Assert.StartsWith("warning: the model recognises no value of ward in this file", strange.Errors, StringComparison.Ordinal);
+        Assert.StartsWith("warning: the model recognises none of the values of ward in this file", strange.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

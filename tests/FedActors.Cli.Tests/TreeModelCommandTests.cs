@@ -38,7 +38,7 @@ public sealed class TreeModelCommandTests : IDisposable
                 "a,unpaid,0.18242553,0.8175745,,debt ratio = 0.62 (+1); job = jobless (+0.5),1,0.5,0,",
                 "b,repaid,0.8175745,0.18242553,debt ratio is missing (+1); job = clerk (+0.5),,-1,-0.5,0,",
                 "c,repaid,0.62245935,0.37754068,debt ratio = 0.1 (+1),job is missing (+0.5),-1,0.5,0,",
-                "d,,,,,,,,,the row has no value in any column of the model",
+                "d,,,,,,,,,the row has no value in any column that the model uses",
             ],
             outcome.Output.TrimEnd().Split('\n'));
         Assert.Contains("treated as missing: job \"pilot\" 1", outcome.Errors, StringComparison.Ordinal);
@@ -74,7 +74,7 @@ public sealed class TreeModelCommandTests : IDisposable
         CliOutcome outcome = Run("predict", "--model", ".", "--data", "new.csv");
 
         Assert.StartsWith("prediction,P(repaid),P(unpaid),problem\nrepaid,0.62", outcome.Output, StringComparison.Ordinal);
-        Assert.Contains("warning: the model recognises no value of job", outcome.Errors, StringComparison.Ordinal);
+        Assert.Contains("warning: the model recognises none of the values of job", outcome.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

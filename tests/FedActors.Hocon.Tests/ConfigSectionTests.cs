@@ -66,8 +66,8 @@ public sealed class ConfigSectionTests
     [InlineData("rounds = many", "t:1:10: rounds: found the text \"many\"; expected a whole number from 1 to 100, for example rounds = 10.")]
     [InlineData("rounds = 0", "t:1:10: rounds: found 0; expected a whole number from 1 to 100")]
     [InlineData("rounds = 1.5", "found 1.5; expected a whole number")]
-    [InlineData("rounds = [1]", "found a list of 1 values; expected a whole number")]
-    [InlineData("rounds { a = 1 }", "found a section of 1 settings; expected a whole number")]
+    [InlineData("rounds = [1]", "found a list of 1 value; expected a whole number")]
+    [InlineData("rounds { a = 1 }", "found a section of 1 setting; expected a whole number")]
     [InlineData("rounds = 1e300", "found 1e300; expected")]
     [InlineData("rounds = 1e-30", "found 1e-30; expected")]
     [InlineData("rounds = true", "found true; expected")]
@@ -134,13 +134,13 @@ public sealed class ConfigSectionTests
         Assert.Contains(message, ErrorOf(() => Read(text).Choice("policy", Policy.Quorum)));
 
     [Theory]
-    [InlineData("dedline = 1", "t:1:1: dedline: found an unknown setting; did you mean 'deadline'? allowed in the top level: deadline, groups, network. Correct or remove it.")]
+    [InlineData("dedline = 1", "t:1:1: dedline: found an unknown setting; did you mean 'deadline'? Settings allowed in the top level: deadline, groups, network. Correct or remove it.")]
     [InlineData("Deadline = 1", "did you mean 'deadline'?")]
     [InlineData("deadlien = 1", "did you mean 'deadline'?")]
-    [InlineData("colour = 1", "colour: found an unknown setting; allowed in the top level")]
-    [InlineData("network {\n  prot = 1\n}", "t:2:3: network.prot: found an unknown setting; did you mean 'port'? allowed in network: port.")]
+    [InlineData("colour = 1", "colour: found an unknown setting; settings allowed in the top level")]
+    [InlineData("network {\n  prot = 1\n}", "t:2:3: network.prot: found an unknown setting; did you mean 'port'? Settings allowed in network: port.")]
     [InlineData("groups = [{ size = 1 }, { sise = 2 }]", "t:1:27: groups[1].sise: found an unknown setting; did you mean 'size'?")]
-    [InlineData("network.port.x = 1", "network.port: found a section of 1 settings")]
+    [InlineData("network.port.x = 1", "network.port: found a section of 1 setting")]
     public void Unknown_setting_is_told_with_the_nearest_name(string text, string message)
     {
         var section = Read(text);

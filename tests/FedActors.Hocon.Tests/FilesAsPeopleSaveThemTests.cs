@@ -85,7 +85,7 @@ public sealed class FilesAsPeopleSaveThemTests
         Assert.Equal(text[4..].Trim('"'), ((HoconScalar)HoconDocument.ParseText(text).Fields["a"].Value).Text);
 
     [Theory]
-    [InlineData("""f = "C:\data\patients.csv" """, """t:1:8: f: found an unknown escape;""")]
+    [InlineData("""f = "C:\data\patients.csv" """, """t:1:8: f: found an unknown escape sequence;""")]
     [InlineData("""f = "C:\data\patients.csv" """, """Write a path as "C:/data/patients.csv" or "C:\\data\\patients.csv".""")]
     [InlineData("""f = "C:\new\table.csv" """, """it would be C:\new\table.csv, with control characters. Write a path as "C:/new/table.csv" or "C:\\new\\table.csv".""")]
     [InlineData("""f = "C:\\data\new.csv" """, """Write a path as "C:/data/new.csv" or "C:\\data\\new.csv".""")]

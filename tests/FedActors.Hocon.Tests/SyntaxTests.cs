@@ -94,7 +94,7 @@ public sealed class SyntaxTests
     [InlineData("include = 1", "found the name 'include' without a file")]
     [InlineData("include url(\"http://x\")", "the allowed forms are include \"x\", include file(\"x\") and include required(\"x\")")]
     [InlineData("include classpath(\"x\")", "t:1:19: found include classpath(")]
-    [InlineData("include file(\"x\"", "where ')' closes the include; write include file(\"x\")")]
+    [InlineData("include file(\"x\"", "where the include's closing ')' is expected; write include file(\"x\")")]
     [InlineData("a = [ { include \"x\" } ]", "found an include inside a list")]
     public void Mistake_is_told_with_its_place_and_fix(string text, string message)
     {

@@ -35,7 +35,7 @@ internal static class ImageFile
         bool isRead = PngImageDecoder.CanDecode(file) ? PngImageDecoder.TryReadInfo(file, out info) : JpegImageDecoder.CanDecode(file) && JpegImageDecoder.TryReadInfo(file, out info);
         return !isRead ? throw new InvalidDataException("its header is damaged, or it is not a PNG or JPEG file")
             : (long)info.Width * info.Height > PixelsMax ? throw new InvalidDataException($"it is {info.Width} x {info.Height} "
-                + $"pixels, more than {PixelsMax / 1_000_000} million")
+                + $"pixels, which exceeds the limit of {PixelsMax / 1_000_000} million pixels")
             : info.SwapsDimensions ? (info.Width, info.Height) : (info.Height, info.Width);
     }
 

@@ -97,8 +97,8 @@ internal sealed class ImageFolder
         if (files.Count > 0)
         {
             _notes.Add(
-                $"{files.Count} {(files.Count == 1 ? "file is" : "files are")} {why} and skipped: "
-                + $"{Some(files.Select(file => Path.GetRelativePath(Directory, file)))}");
+                $"{files.Count} {(files.Count == 1 ? "file is skipped because it is" : "files are skipped because they are")} "
+                + $"{why}: {Some(files.Select(file => Path.GetRelativePath(Directory, file)))}");
         }
     }
 
@@ -131,7 +131,7 @@ internal sealed class ImageFolder
 
         if (others.Count > 0)
         {
-            _notes.Add($"skipped, because the run has no such class: {Some(others)}");
+            _notes.Add($"folders that do not match a class of the run are skipped: {Some(others)}");
         }
 
         return known;

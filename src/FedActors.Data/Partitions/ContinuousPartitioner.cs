@@ -39,6 +39,7 @@ internal sealed class ContinuousPartitioner(double correlation) : IPartitioner
             + "numeric column in the CSV file.");
         return [.. keys.Select((key, row) => double.TryParse(key, NumberStyles.Float, NumberFormatInfo.InvariantInfo, out double number) && double.IsFinite(number)
             ? number
-            : throw PartitionSteps.Refusal($"The continuous partition needs a finite number for every example; example {row + 1} has \"{key}\" in the key column. Use the natural partition for names."))];
+            : throw PartitionSteps.Refusal("The continuous partition needs a finite number for every example; example "
+                + $"{row + 1} has \"{key}\" in the key column. Use the natural partition if the keys are names."))];
     }
 }

@@ -69,8 +69,9 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
 
         if (length != expected.ContentLength || (statedLength is { } stated && stated != (uint)length))
         {
-            return $"the contents have {(length > expected.ContentLength ? "more than the" : $"{length} bytes (the file states {statedLength ?? length}), not the")} " +
-                $"expected {expected.ContentLength} bytes.";
+            return "the decompressed file has "
+                + $"{(length > expected.ContentLength ? "more than the" : $"{length} bytes (its gzip trailer declares {statedLength ?? length}), not the")} "
+                + $"expected {expected.ContentLength} bytes.";
         }
 
         var found = new Sha256Digest(hash.GetHashAndReset());

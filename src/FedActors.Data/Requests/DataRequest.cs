@@ -56,7 +56,8 @@ internal sealed record DataRequest
 
         if (Columns.Concat(Label is null ? [] : [Label]).FirstOrDefault(name => Names(Ignored, name)) is { } both)
         {
-            return ("ignored", $"found \"{both}\", which data.{(both == Label ? "label" : "columns")} also names; remove one of the two.");
+            return ("ignored", $"found \"{both}\", which is also in data.{(both == Label ? "label" : "columns")}; remove it "
+                + "from one of the two settings.");
         }
 
         if (TestShare is not (null or (>= 0 and < 1)))

@@ -39,7 +39,7 @@ internal sealed class RowFilterParser(string text)
         _at = 0;
         RowFilter filter = Any(depth: 0);
         return SkipSpaces() == text.Length ? filter : throw Error("\"and\", \"or\" or the end", text[_at] == ','
-            ? "Write decimals with a point, and several values as in (a, b)."
+            ? "Write decimals with a point, and lists of values in the form: in (a, b)."
             : "Put a value with spaces or symbols in single quotes.");
     }
 
@@ -104,7 +104,7 @@ internal sealed class RowFilterParser(string text)
 
     private RowFilter.In In(string column)
     {
-        Require("(", "Write the values as in (a, b).");
+        Require("(", "Write a list of values in the form: in (a, b).");
         List<string> values = Separated(",", Value);
         Require(")", "Separate values with commas, and put a value with spaces or symbols in single quotes.");
         return new(column, values);

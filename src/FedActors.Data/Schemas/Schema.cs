@@ -53,8 +53,8 @@ internal sealed record Schema
     {
         if (Picture is not null && (Columns.Count > 0 || !Label.IsClass))
         {
-            return $"it has images and {(Columns.Count > 0 ? "columns" : "no classes")}; a schema for images needs classes and "
-                + "no columns.";
+            return $"it describes images but has {(Columns.Count > 0 ? "columns" : "no classes")}; a schema for images needs "
+                + "classes and no columns.";
         }
 
         var names = new Dictionary<string, string>(StringComparer.Ordinal);

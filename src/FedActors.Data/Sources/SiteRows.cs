@@ -196,7 +196,7 @@ internal sealed class SiteRows : IDisposable
                 throw new DataRequestException(
                     table.Profile.Source, string.Join("; ", ["no row matches data.where = "
                         + $"\"{filter}\"", .. selector.Notes]) + ". Correct the filter.",
-                    $"the site cannot offer rows for data.where = \"{filter}\". Widen the filter.") { SelectsNoRow = true };
+                    $"the site cannot provide rows for data.where = \"{filter}\". Widen the filter.") { SelectsNoRow = true };
             }
         }
 

@@ -23,8 +23,8 @@ internal sealed record DateSerials(double Offset, string Note)
         {
             return IsNear(days + SerialOfEpoch) && column.Mean > NearDays && Distance(days + SerialOfEpoch) < Distance(days)
                 ? new(SerialOfEpoch,
-                    $"the dates in {column.Name} are read as Excel's serial numbers, which the model was trained on: 2024-02-01 "
-                    + "is 45323")
+                    $"the dates in {column.Name} are converted to Excel serial numbers, which the model was trained on: "
+                    + "2024-02-01 is 45323")
                 : null;
         }
 
@@ -35,7 +35,8 @@ internal sealed record DateSerials(double Offset, string Note)
 
         if (column is { Mean: > 0 and < 1, Deviation: < 1 })
         {
-            return number is >= 0 and < 1 ? new(0, $"the numbers in {column.Name} are read as Excel's times of day: 0.5 is 12:00") : null;
+            return number is >= 0 and < 1 ? new(0, $"the numbers in {column.Name} are read as Excel times of day: 0.5 is "
+                + "12:00") : null;
         }
 
         // If the schema has no mean to compare with, accept only serial numbers that fall between the years 1982 and 2064,
@@ -43,6 +44,7 @@ internal sealed record DateSerials(double Offset, string Note)
         double date = number - SerialOfEpoch;
         bool fits = column is { Mean: 0, Deviation: 1 } ? number is > 30_000 and < 60_000
             : IsNear(date) && Distance(date) < Math.Min(Distance(number), Distance(number - DaysFrom1960));
-        return fits ? new(-SerialOfEpoch, $"the numbers in {column.Name} are read as Excel's date serials: 45323 is 2024-02-01") : null;
+        return fits ? new(-SerialOfEpoch, $"the numbers in {column.Name} are read as Excel serial dates: 45323 is "
+            + "2024-02-01") : null;
     }
 }

@@ -142,7 +142,8 @@ internal static class SchemaFit
         bool isSaid = options.Categorical.Append("").Concat(options.Categories.Keys).Any(name => Wording.Key(name) == Wording.Key(label.Name));
         if (!isSaid && label.Present > 0 && label.Categories.Count == 0)
         {
-            throw new MalformedInputException(profile.Source, $"column \"{label.Name}\": {label.PassedOver}, which is too many for classes. Set data.csv.regression = true if it is a number to predict.");
+            throw new MalformedInputException(profile.Source, $"column \"{label.Name}\": {label.PassedOver}, which is too many "
+                + "for a class label. Set data.csv.regression = true if it is a number to predict.");
         }
 
         if (!isSaid && label.Categories.Count > MeasurementsMin && label.Categories.Count * 10L > label.Present && label.HasNumbersOnly)
@@ -181,7 +182,8 @@ internal static class SchemaFit
 
         return classes.Count > 0 ? new SchemaLabel(label.Name) { Classes = classes, IsYesNo = label.Kind == ColumnKind.YesNo && classes.Count == 2 }
             : throw new MalformedInputException(profile.Source, label.PassedOver is { } why
-                ? $"column \"{label.Name}\": {why}, which is too many for classes. Set data.csv.regression = true if it is a number to predict."
+                ? $"column \"{label.Name}\": {why}, which is too many for a class label. Set data.csv.regression = true if it "
+                    + "is a number to predict."
                 : $"column \"{label.Name}\" is empty, so there is nothing to learn. Set data.csv.label to the column with the "
                     + "known outcomes.");
     }

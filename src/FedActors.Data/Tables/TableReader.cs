@@ -58,7 +58,8 @@ internal sealed class TableReader
         if (count == 0)
         {
             throw new MalformedInputException(_table.Profile.Source,
-                $"no row is left: {_unlabelled} have no \"{_schema.Label.Name}\", and {_dropped} lack another value.");
+                $"no usable rows remain (rows without \"{_schema.Label.Name}\": {_unlabelled}; rows with another missing value: "
+                + $"{_dropped}).");
         }
 
         Array.Resize(ref features, count * width);
@@ -245,8 +246,8 @@ internal sealed class TableReader
 
         string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" The closest match is \"{nearest}\"." : "";
         return rows.Refuse(
-            $"column \"{column.Name}\": \"{Cells.Shorten(text)}\" is not one of its values "
-            + $"{Cells.List(column.Categories)}.{near} Correct it, or map it to one of them with data.csv.spellings.");
+            $"column \"{column.Name}\": \"{Cells.Shorten(text)}\" is not one of the column's levels "
+            + $"({Cells.List(column.Categories)}).{near} Correct it, or map it to one of them with data.csv.spellings.");
     }
 
     private List<string> Notes()

@@ -58,12 +58,14 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
         if (labels.Count == 0)
         {
             throw new MalformedInputException(path,
-                $"the text has {characters} characters, too few for an example of {options.Length} (data.text.length) plus the "
-                + "character to predict.");
+                $"the text has {characters} characters, too few for one example of {options.Length} characters "
+                + "(data.text.length) plus the character to predict.");
         }
 
         string[] owners = [.. keys.Distinct()];
-        List<string> notes = [$"{path}: {labels.Count} examples of {options.Length} characters by {owners.Length} {(options.By == TextOwner.Speaker ? "speakers" : owners.Length == 1 ? "file" : "files")} ({string.Join(", ", owners.Take(NamesMax))}{(owners.Length > NamesMax ? ", ..." : "")})"];
+        List<string> notes = [$"{path}: {labels.Count} examples of {options.Length} characters from {owners.Length} "
+            + $"{(options.By == TextOwner.Speaker ? "speaker" : "file")}{(owners.Length == 1 ? "" : "s")} "
+            + $"({string.Join(", ", owners.Take(NamesMax))}{(owners.Length > NamesMax ? ", ..." : "")})"];
         if (unknown > 0)
         {
             notes.Add(

@@ -39,8 +39,8 @@ internal sealed class ContributionMeter(
                 + "of each site's update"
             : !options.Run.Download.IsPlain ? "models are quantised for download (compression.download), which has a larger "
                 + "effect than one update"
-            : !task.Strategy.HasGlobalModel ? $"with {task.Strategy.Name} layers stay at the sites (strategy.name), and a model "
-                + "cannot be evaluated without them"
+            : !task.Strategy.HasGlobalModel ? $"with {task.Strategy.Name} (strategy.name), some layers stay at the sites, and a "
+                + "model cannot be evaluated without them"
             : task.Evaluator is null ? "there are no test examples to evaluate models on"
             : null;
         return obstacle is null

@@ -59,7 +59,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         {
             throw new MalformedInputException(
                 file.Path, $"the model was trained on a different frozen base: {tensors.Describe(isFrozen: true)} differ in "
-                    + "this script. Load the same base weights in the same type, and train the same tensors.");
+                    + "this script. Load the same base weights with the same data type, and train the same tensors.");
         }
 
         ModelVector first = isStart ? file!.Read(shape, name => tensors.Find(name)!.Names) : new ModelVector(shape, drawn);
@@ -90,7 +90,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
             ?? (chosen.Any(tensor => tensor.Role != Tensor.Buffer) ? null
                 : patterns.Count == 0 ? "the model has no parameters to train. Set requires_grad on some parameters, or list "
                     + "them in this setting"
-                : "training.parameters names nothing that can be trained: "
+                : "training.parameters selects only tensors that cannot be trained: "
                     + string.Join(", ", chosen.Select(tensor => tensor.Name)));
         return flaw is null ? ShapeOf(tensors, chosen.Select(tensor => tensor.Name))
             : throw new MalformedInputException("training.parameters", $"{flaw}.");

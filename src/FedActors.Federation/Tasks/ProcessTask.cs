@@ -120,8 +120,8 @@ internal static class ProcessTask
         StartingModel from = options.Model.From ?? throw new MalformedInputException(
             $"model.kind = {SettingType.Kebab(options.Model.Kind)}",
             "a seed node runs no script, so it needs a file with the initial model and its parameter names and shapes. Create "
-            + "the file where the script is, with \"fedactors model first CONFIGURATION --to first.safetensors\", and name it "
-            + "in model.from.");
+            + "the file on the machine that has the script, with \"fedactors model first CONFIGURATION --to "
+            + "first.safetensors\", and name it in model.from.");
         return SeedTask.Of(options, from.Open());
     }
 

@@ -76,5 +76,6 @@ internal static class TableLoader
             + $"{groups.Max() + 1} groups are held out for testing, with {Figures.Count(test.Length, "row")}"]
         : table.Profile.Columns.Where(column => column is { RepeatsPersons: true, PassedOver: not null }).Take(1).Select(column =>
             $"several rows have the same \"{column.Name}\": the model is tested on people that it was trained on, and may look "
-            + $"better than it would be for new people. data.csv.group = \"{column.Name}\" keeps their rows together");
+            + $"better than it would be for new people. Set data.csv.group = \"{column.Name}\" to keep each person's rows "
+            + "together");
 }

@@ -275,7 +275,8 @@ internal sealed class Parser
             if (_token.Kind != TokenKind.Unquoted || _token.Text.Any(c => c != ')') || _token.Text.Length > open)
             {
                 throw Error(
-                    $"found {_token.Shown} where ')' closes the include; write include {call}\"{name}\"{new string(')', open)}.");
+                    $"found {_token.Shown} where the include's closing ')' is expected; write include "
+                    + $"{call}\"{name}\"{new string(')', open)}.");
             }
 
             open -= _token.Text.Length;

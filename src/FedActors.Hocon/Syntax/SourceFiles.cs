@@ -54,10 +54,13 @@ internal sealed class SourceFiles(HoconParseOptions options)
 
         if (merged is null && required)
         {
+            var search = from.Directory is not null ? $"looked for {string.Join(", ", names)} in {from.Directory}"
+                : Path.IsPathRooted(name) ? $"looked for {string.Join(", ", names)}"
+                : "this configuration has no folder in which to look for a relative path";
             throw new HoconException(
                 origin, place.ToString(),
-                $"the required include \"{name}\" does not exist (looked for {string.Join(", ", names)} in "
-                + $"{from.Directory ?? "no folder"}); add the file, or remove required(...) if it is optional.");
+                $"the required include \"{name}\" does not exist ({search}); add the file, or remove required(...) if it is "
+                + "optional.");
         }
 
         return merged;
@@ -187,8 +190,8 @@ internal static class FileText
         {
             throw new HoconException(
                 new HoconOrigin(shown, 0, 0), "",
-                    $"found bytes at offset {e.Index} that are not valid {encoding.WebName}, the encoding of the file's "
-                    + "byte-order mark; save the file as UTF-8.");
+                    $"found bytes at offset {e.Index} that are not valid {encoding.WebName}, the encoding indicated by the "
+                    + "file's byte-order mark; save the file as UTF-8.");
         }
     }
 

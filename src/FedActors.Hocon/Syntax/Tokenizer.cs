@@ -183,8 +183,8 @@ internal sealed class Tokenizer(Source source)
                 var length = _text.AsSpan(textStart).IndexOfAny('"', '\n');
                 throw new HoconException(
                     origin, "",
-                        "found an unknown escape; the valid escapes are \\\" \\\\ \\/ \\b \\f \\n \\r \\t and \\u with four "
-                        + "hexadecimal digits. "
+                        "found an unknown escape sequence; the valid escapes are \\\" \\\\ \\/ \\b \\f \\n \\r \\t and \\u "
+                        + "with four hexadecimal digits. "
                     + LikelyCause.PathAdvice(length < 0 ? "" : _text.Substring(textStart, length)));
         }
     }

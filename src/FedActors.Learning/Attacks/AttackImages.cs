@@ -29,8 +29,8 @@ internal sealed record AttackImages(ExampleSet Members, ExampleSet Others, Examp
         if (all.Count < 3 * CountEach)
         {
             throw new MalformedInputException(directory,
-                $"there are {all.Count} training images; the attacks need {3 * CountEach}. Specify another data set, or none to "
-                + "use synthetic images.");
+                $"there are {all.Count} training images; the attacks need {3 * CountEach}. Specify another data set, or omit it "
+                + "to use synthetic images.");
         }
 
         return seed => new AttackImages(Part(all, seed, 0), Part(all, seed, 1), Part(all, seed, 2), directory);

@@ -143,8 +143,8 @@ internal sealed class ModelSpec
 
         (bool fits, string needed) = Loss switch
         {
-            Loss.CrossEntropy => (examples.IsClassification && examples.ClassCount <= Outputs, $"class labels of at most {Outputs} classes"),
-            Loss.BinaryCrossEntropy => (examples.IsClassification && examples.ClassCount <= 2, "class labels of 2 classes"),
+            Loss.CrossEntropy => (examples.IsClassification && examples.ClassCount <= Outputs, $"class labels for at most {Outputs} classes"),
+            Loss.BinaryCrossEntropy => (examples.IsClassification && examples.ClassCount <= 2, "class labels for 2 classes"),
             _ => (!examples.IsClassification && examples.TargetCount == Outputs, $"{Outputs} regression targets"),
         };
         if (!fits)

@@ -8,7 +8,7 @@ internal sealed class ColumnAdvice(Table table)
     /// <summary>Creates the error for a file that lacks a column which the model needs.</summary>
     public MalformedInputException MissingFeature(string name) => Missing(name,
         Wording.Nearest(name, table.Layout.Names) is { } nearest ? $"Did you mean \"{nearest}\"? If so, "
-            + $"{HowToName(nearest, name)}." : $"If it has another name there, {HowToName("NAME", name)}.");
+            + $"{HowToName(nearest, name)}." : $"If the column has another name in this file, {HowToName("NAME", name)}.");
 
     /// <summary>Creates the error for a file that lacks a column requested with <c>--keep</c>.</summary>
     public MalformedInputException MissingKept(string name)

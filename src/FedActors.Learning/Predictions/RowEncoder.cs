@@ -64,7 +64,7 @@ internal sealed class RowEncoder
             {
                 notes.Add(
                     $"{Count(_filled.Values.Sum(), "missing value")} "
-                    + (KeepsMissing ? "followed the direction that each split has learned: " : "filled from the model's schema: ")
+                    + (KeepsMissing ? "routed along the default branch learned for each split: " : "filled from the model's schema: ")
                     + $"{Named(_filled.Select(column => $"{column.Key} {column.Value}"))}");
             }
 
@@ -96,7 +96,8 @@ internal sealed class RowEncoder
     {
         if (isEncoded && !HasValue(rows))
         {
-            _problem = _gapsOfRow.TrueForAll(gap => gap.Unknown is null) ? "the row has no value in any column of the model"
+            _problem = _gapsOfRow.TrueForAll(gap => gap.Unknown is null) ? "the row has no value in any column that the model "
+                + "uses"
                 : "the row has no value that is known to the model";
         }
 
@@ -150,8 +151,9 @@ internal sealed class RowEncoder
         }
 
         string[] words = [.. found.OrderByDescending(word => word.Count).Select(word => Cells.Shorten(word.Value))];
-        return $"the model recognises no value of {column.Name} in this file ({Named(words.Select(word => $"\"{word}\""))}) and "
-            + $"uses {usual} in every row: the predictions may be wrong. If the model uses other names for these values, "
+        return $"the model recognises none of the values of {column.Name} in this file "
+            + $"({Named(words.Select(word => $"\"{word}\""))}) and uses {usual} in every row: the predictions may be wrong. If "
+            + "the model uses other names for these values, "
             + $"{ColumnAdvice.HowToMap(column.Name, [.. words.Take(NamedMax)], column.Categories)}";
     }
 

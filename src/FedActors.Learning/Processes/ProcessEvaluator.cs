@@ -16,7 +16,8 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
     /// <exception cref="TrainerException">The trainer reports no loss.</exception>
     internal static Evaluation Measure(TrainerLease lease, int centre, bool isTraining, ExampleSet? examples, ReadOnlySpan<float> model)
     {
-        const string NoLoss = "the run needs the loss of the received model (training.evaluate-first, or its strategy). Return \"loss\" from evaluate";
+        const string NoLoss = "the run needs the loss of the received model (for training.evaluate-first, or for the run's "
+            + "strategy). Return \"loss\" from evaluate";
         TrainerMessage.Evaluated found = lease.Process.Evaluate(Question(lease, centre, isTraining), model).Result;
         return found is { IsCustom: true, Loss: null } ? throw new TrainerException(NoLoss, isOver: false, NoLoss) : EvaluationOf(found, examples);
     }

@@ -50,8 +50,8 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
                 $"{tensor} contains non-finite values")
             : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} used no examples. Check the script's batches.")
             : trained.Examples > Examples && processes.Ready.HasState ? new TrainingOutcome.Failed(
-                $"{what} used more examples than the site announced, so its weight does not fit in the round's sum. Set "
-                + "trainer.examples-max to the maximum that a task can use.")
+                $"{what} used more examples than the site declared, so the update's weight is too large for the round's sum. "
+                + "Set trainer.examples-max to the maximum that a task can use.")
             : Evaluations.InUnitsOf(examples ?? ProcessEvaluator.Plain, new TrainingOutcome.Trained(trained.Examples, local.GradientOnly ? 0 : trained.Steps, trained.Loss, received)
             {
                 Metrics = metrics?.Select(metric => metric with { IsOfTraining = true }).OrNull(), HasMetricProblem = problem is not null,

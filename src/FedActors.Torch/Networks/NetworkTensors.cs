@@ -58,7 +58,8 @@ internal sealed class NetworkTensors
         ILookup<bool, Place> chosen = _all.ToLookup(place => names.Contains(place.Name));
         if (!chosen[true].Any(place => place.IsTrained))
         {
-            throw new ArgumentException($"training.parameters names nothing that can be trained: {string.Join(", ", names)}");
+            throw new ArgumentException("training.parameters selects only tensors that cannot be trained: "
+                + $"{string.Join(", ", names)}");
         }
 
         foreach (Place place in chosen[false].Where(place => place.IsTrained))

@@ -57,7 +57,7 @@ internal sealed record Examples(TrainerMessage.Examples About, float[] Features,
         int width = HasClasses ? About.Classes : About.Targets;
         return made.dim() == 2 && made.shape[0] == features.shape[0] && made.shape[1] == width ? made
             : throw new ShareableException(
-                $"the network returns a tensor [{string.Join(", ", made.shape)}] for {features.shape[0]} examples; expected one "
-                + $"row per example, with {width} {(HasClasses ? "classes" : "values")}");
+                $"the network returns a tensor of shape [{string.Join(", ", made.shape)}] for {features.shape[0]} examples; "
+                + $"expected one row per example, with {width} {(HasClasses ? "classes" : "values")}");
     }
 }

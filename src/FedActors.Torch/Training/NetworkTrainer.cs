@@ -114,7 +114,7 @@ internal sealed class NetworkTrainer(NetworkSource source) : ITrainerProgram
         }
         catch (ExternalException error)
         {
-            return $"the network does not accept examples of {start.Features} features as a tensor [rows, "
+            return $"the network does not accept examples of {start.Features} features as a tensor of shape [rows, "
                 + $"{string.Join(", ", start.Picture ?? [start.Features])}]: {FirstLine.Of(error)}";
         }
     }

@@ -86,7 +86,7 @@ public sealed partial class SiteRowsTests : IDisposable
     {
         using SiteRows rows = SiteRows.Open(_wards.Source(), new() { Where = "ward in (icu, dental)", Ignored = ["days_to_death"] });
 
-        Assert.Contains("data.where names \"dental\", which no row has in \"ward\"", rows.Notes);
+        Assert.Contains("data.where names \"dental\", not found in any row of column \"ward\"", rows.Notes);
         Assert.Contains("the run ignores \"days_to_death\", which is not a column at this site", rows.Notes);
         Assert.Throws<DataRequestException>(() => _wards.Load("label = died, ignored = [days_to_death]"));
     }
@@ -162,8 +162,8 @@ public sealed partial class SiteRowsTests : IDisposable
 
     [Theory]
     [InlineData("source = blobs, where = \"a = 1\"", "applies only to tables")]
-    [InlineData("source = declared, label = y, ignored = [Y]", "data.label also names")]
-    [InlineData("source = declared, columns = [a], csv.ignored = [a]", "data.columns also names")]
+    [InlineData("source = declared, label = y, ignored = [Y]", "also in data.label")]
+    [InlineData("source = declared, columns = [a], csv.ignored = [a]", "also in data.columns")]
     public void A_request_that_no_table_can_meet_is_refused_in_the_configuration(string data, string problem) =>
         Assert.Contains(problem, Assert.Throws<HoconException>(() => Texts.Options($"data {{ {data} }}")).Message, StringComparison.Ordinal);
 

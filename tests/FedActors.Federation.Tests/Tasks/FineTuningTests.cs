@@ -79,7 +79,7 @@ public sealed class FineTuningTests : IDisposable
 
     [Theory]
     [InlineData("head.*", "\"head.*\" matches no tensor of the model, which has 0.bias, 0.weight, 1.bias, 1.running_mean, 1.running_var, 1.weight, 3.bias, 3.weight")]
-    [InlineData("*.running_mean", "training.parameters names nothing that can be trained: 1.running_mean")]
+    [InlineData("*.running_mean", "training.parameters selects only tensors that cannot be trained: 1.running_mean")]
     public void What_cannot_be_trained_is_refused_at_the_start(string parameters, string reason)
     {
         var error = Assert.Throws<MalformedInputException>(() => TorchTaskTests.TaskOf(Options($"kind = torchscript, script = \"{File("net.pt")}\"", parameters)));

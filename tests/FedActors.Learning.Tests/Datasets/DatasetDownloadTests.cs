@@ -141,9 +141,9 @@ public sealed class DatasetDownloadTests : IDisposable
     public static TheoryData<byte[], string> WrongFiles => new()
     {
         { IdxFiles.Compress([.. Contents.Reverse()]), $"SHA-256 {Sha256Digest.Of([.. Contents.Reverse()])}; expected {Sha256Digest.Of(Contents)}" },
-        { IdxFiles.Compress(Contents[..^1]), "49999 bytes (the file states 49999), not the expected 50000 bytes" },
+        { IdxFiles.Compress(Contents[..^1]), "49999 bytes (its gzip trailer declares 49999), not the expected 50000 bytes" },
         { IdxFiles.Compress([.. Contents, 1]), "more than the expected 50000 bytes" },
-        { [.. File, 7], "the file states" },
+        { [.. File, 7], "its gzip trailer declares" },
         { File[..^20], "not the expected 50000 bytes" },
         { [.. File[..10], 0xFF, .. File[11..]], "the gzip data is damaged" },
         { [], "0 bytes" },

@@ -101,7 +101,7 @@ public sealed class LabelledImagesTests : IDisposable
 
         Assert.Equal(2, data.Train.Count);
         Assert.Contains(data.Notes, note => note.StartsWith($"{Path.Combine("a", "2.png")} cannot be read and is skipped", StringComparison.Ordinal));
-        Assert.Contains($"1 file is not PNG or JPEG and skipped: {Path.Combine("b", "notes.txt")}", data.Notes);
+        Assert.Contains($"1 file is skipped because it is not PNG or JPEG: {Path.Combine("b", "notes.txt")}", data.Notes);
         Assert.Contains("2.png", Assert.Throws<MalformedInputException>(() => Read(new ImageOptions { Broken = BrokenImages.Refuse })).Message);
     }
 
@@ -132,7 +132,7 @@ public sealed class LabelledImagesTests : IDisposable
         LabelledImages data = Read(new ImageOptions { Classes = ["dog", "cat"], Spellings = [new Spelling("hund", "dog")] });
 
         Assert.Equal((1, 2, 0), (data.Train.Count, data.Train.ClassCount, data.Train.Labels[0]));
-        Assert.Contains("skipped, because the run has no such class: bird", data.Notes);
+        Assert.Contains("folders that do not match a class of the run are skipped: bird", data.Notes);
     }
 
     [Theory]

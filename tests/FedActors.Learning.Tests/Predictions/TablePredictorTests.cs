@@ -81,7 +81,7 @@ public sealed class TablePredictorTests : IDisposable
         _ = Predict("id,temp,ward\na,37,north\nb,37,B\n", out TablePredictor known);
 
         Assert.Equal(
-            "the model recognises no value of ward in this file (\"north\", \"south\") and uses \"b\" in every row: the predictions may be wrong. If the model uses other names for these values, "
+            "the model recognises none of the values of ward in this file (\"north\", \"south\") and uses \"b\" in every row: the predictions may be wrong. If the model uses other names for these values, "
                 + "map them: --set 'data.csv.spellings={\"ward\"={\"north\"=..., \"south\"=...}}', replacing the dots with \"a\" or \"b\"",
             strange.Warnings.Single());
         Assert.Empty(known.Warnings);

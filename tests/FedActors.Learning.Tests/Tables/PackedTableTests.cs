@@ -78,7 +78,7 @@ public sealed class PackedTableTests : IDisposable
     {
         byte[] member = Gzip(Encoding.UTF8.GetBytes(new StringBuilder().Insert(0, "0,0\n", 1 << 20).ToString()), CompressionLevel.SmallestSize);
 
-        Assert.Contains("more than 500 times its size", Refusal([.. Enumerable.Repeat(member, 30).SelectMany(bytes => bytes)]));
+        Assert.Contains("over 500 times its compressed size", Refusal([.. Enumerable.Repeat(member, 30).SelectMany(bytes => bytes)]));
     }
 
     [Theory]

@@ -72,7 +72,7 @@ public sealed class ParquetTests : IDisposable
     public void A_folder_is_refused_with_the_part_that_differs_or_is_damaged()
     {
         string Refusal() => Assert.Throws<MalformedInputException>(() => Table.Open(_directory.Path, new TableOptions())).Message;
-        Assert.Contains("a folder without Parquet files", Refusal());
+        Assert.Contains("the folder contains no Parquet files", Refusal());
 
         Write(_directory.File("0.parquet"), [Of("x", [1]), Of("y", ["no"])]);
         string second = Write(_directory.File("1.parquet"), [Of("z", [1]), Of("y", ["no"])]);

@@ -90,7 +90,7 @@ public sealed class TableTests : IDisposable
         TableProfile profile = Table.Open(_directory.Write("a.csv", text), new TableOptions { Label = "y" }).Profile;
 
         Assert.Equal(["Bonn 10000", "Köln 9999", "K\uFFFD\uFFFDln 1"], profile.Columns[0].Categories.Select(category => $"{category.Value} {category.Count}"));
-        Assert.Contains(profile.Notes, note => note.StartsWith("some characters are damaged", StringComparison.Ordinal));
+        Assert.Contains(profile.Notes, note => note.StartsWith("the text is UTF-8 except for a few invalid bytes", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -85,7 +85,7 @@ internal sealed class DelimitedRows : CellRows
         {
             // The buffer of the CSV parser (the Sep library) cannot hold a row of more than 16 million characters.
             throw Refuse(
-                "no line ending was found in the next 16 million characters. Close the open quote, or correct "
+                "no line ending was found in the next 16 million characters. Add the missing closing quote, or correct "
                 + "data.csv.delimiter.");
         }
     }

@@ -41,7 +41,8 @@ internal static partial class ParquetFolder
         if (!files[true].Any())
         {
             string found = files[false].Any() ? $"; it contains {Cells.List(files[false])}" : "";
-            throw new MalformedInputException(folder, $"this is a folder without Parquet files{found}. Name one table, or a folder of Parquet parts.");
+            throw new MalformedInputException(folder, $"the folder contains no Parquet files{found}. Name one table, or a "
+                + "folder of Parquet parts.");
         }
 
         ParquetPart PartOf(string file) => new(file, () => TableBytes.OpenFile(Path.Combine(folder, file), options), PartitionOf(file));

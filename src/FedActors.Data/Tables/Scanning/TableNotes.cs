@@ -21,7 +21,7 @@ internal static class TableNotes
         Say(file.Sheet is not null, $"the table is in the sheet \"{file.Sheet}\"; set data.csv.sheet to use another");
         Say(file.AssumedEncoding is not null,
             $"the text is not UTF-8 and is read as {file.AssumedEncoding}; set data.csv.encoding to use another encoding");
-        Say(file.IsDamaged, "some characters are damaged and are replaced by \uFFFD: the text is UTF-8 except for a few bytes");
+        Say(file.IsDamaged, "the text is UTF-8 except for a few invalid bytes, which are replaced by \uFFFD");
         Say(file.Kind == TableFileKind.Text && layout.Delimiter != ',' && options.Delimiter is null, $"fields are separated by {NameOf(layout.Delimiter)}");
         Say(layout.HeaderLine == 0, $"there is no header line: the columns are called c1 to c{layout.Names.Count}");
         Say(layout.HeaderLine > 1, $"the column names are on line {layout.HeaderLine}");
@@ -51,7 +51,7 @@ internal static class TableNotes
         SayOf(column => column.Limit.Line > 0 && column.Reading.IsNumeric ? column.Limit.Text : null,
             "a value with < or > is read as the number without that sign");
         SayOf(column => column.Reading.Unit, "units are removed from numbers");
-        SayOf(column => column.Reading.AreTicks ? "" : null, "a cross, a tick or yes means yes, and an empty cell means no",
+        SayOf(column => column.Reading.AreTicks ? "" : null, "a cross, a tick or \"yes\" is read as yes, and an empty cell as no",
             ". To treat empty cells as missing, add \"\" to data.csv.missing");
         SayOf(column => column.Dashes > 0 && column.Numbers.Least > 0 ? $"{column.Dashes}" : null, "a dash counts as missing", ". If it means 0, set data.csv.spellings = { \"-\" = 0 }");
         SayOf(column => Dashes.BesideYesNo(column, options) is { Count: > 0 } dashes ? $"{dashes.Sum(word => word.Count)}" : null,
