@@ -28,7 +28,8 @@ internal sealed class CodedLayout : UpdateLayout
             SafetensorsEntry? entry = header.Entries.FirstOrDefault(entry => entry.Name == tensor.Name);
             SafetensorsFault.ShapeMismatch.Require(
                 entry is not null && entry.Dtype == tensor.Dtype && entry.Shape.SequenceEqual(tensor.Shape),
-                $"a compressed update of this run has a tensor {Show(tensor.Name, tensor.Dtype, tensor.Shape)}; {(entry is null ? "this file has none of that name" : $"in this file it is {Show(entry.Name, entry.Dtype, entry.Shape)}")}.");
+                $"a compressed update of this run must contain the tensor {Show(tensor.Name, tensor.Dtype, tensor.Shape)}; "
+                + $"{(entry is null ? "this file has no tensor with that name" : $"in this file it is {Show(entry.Name, entry.Dtype, entry.Shape)}")}.");
         }
 
         SafetensorsFault.ShapeMismatch.Require(

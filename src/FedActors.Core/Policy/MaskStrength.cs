@@ -35,7 +35,7 @@ public sealed record MaskStrength
         {
             return ($"with {setting.Degree} neighbours per site, {colluders} colluders among {setting.CohortMax} sites could "
                 + $"hold {setting.Threshold} shares of a secret or surround this site",
-                $"only a probability below 2^-{GraphParameters.SigmaDefault}");
+                $"this only with a probability below 2^-{GraphParameters.SigmaDefault}");
         }
 
         if (setting.IsMasked && setting.Degree < Math.Min(NeighboursMin, setting.CohortMax - 1))

@@ -113,7 +113,8 @@ public sealed record SitePolicy
         bool isFollowed = memory.Find(terms.RunId) is not null && task.Key.Round.Value > 1;
         if (Models.Count > 0 && !Models.Contains(task.Model) && !isFollowed)
         {
-            return Refusal("models", terms, $"this site would join it at model {task.Model}", string.Join(", ", Models));
+            return Refusal("models", terms, "this site would join the run starting from model "
+                + $"{task.Model}", string.Join(", ", Models));
         }
 
         return Dimensions.Count > 0 && !(dimension is { } known && Dimensions.Contains(known))
@@ -151,7 +152,8 @@ public sealed record SitePolicy
 
         if (!(EpsilonMax is not { } epsilon || privacy?.EpsilonMax <= epsilon))
         {
-            return Refusal("epsilon-max", terms, $"it may spend epsilon {(privacy is null ? "without a bound" : $"{privacy.EpsilonMax:R}")}", $"at most {EpsilonMax}");
+            return Refusal("epsilon-max", terms, "its epsilon budget is "
+                + $"{(privacy is null ? "unlimited" : $"{privacy.EpsilonMax:R}")}", $"at most {EpsilonMax}");
         }
 
         double multiplier = MultiplierOf(task, privacy);
@@ -190,7 +192,8 @@ public sealed record SitePolicy
 
         double cost = CostOf(task), after = cost == 0 ? double.PositiveInfinity : memory.Spent.With(cost).Epsilon(TotalDelta);
         return after <= most ? null : Refusal("total-epsilon-max", terms,
-            $"after this round all runs together would have spent {(cost == 0 ? "epsilon without a bound" : $"epsilon {after:0.####}")} on this site", $"at most {most} at delta {TotalDelta}");
+            "after this round, the total epsilon that all runs have spent on this site would be "
+            + $"{(cost == 0 ? "unbounded" : $"{after:0.####}")}", $"at most {most} at delta {TotalDelta}");
     }
 
     /// <summary>

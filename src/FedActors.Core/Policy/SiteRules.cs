@@ -70,16 +70,17 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         site.Memory?.Reveal(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom, SitePolicy.CostOf(task)) != false
             ? null
         : Validate(task)
-            ?? $"secure aggregation: this site reveals no shares for round {task.TrainedFor}, because it could not record the "
-                + "reveal or its node.policy.total-epsilon-max is used up";
+            ?? $"secure aggregation: this site will not reveal its shares for round {task.TrainedFor}, because it could not "
+                + "record the disclosure or its node.policy.total-epsilon-max is used up";
 
     /// <summary>
     /// Records that the site is about to answer masked queries in this cohort. Returns the reason for a refusal, or null if the
     /// site may answer.
     /// </summary>
     public string? AdmitCohort(ClientId[] cohort) => site.Memory?.AdmitCohort(site.Queries!.Subject, cohort) != false ? null
-        : $"{QueryWork.Refused}the site has answered this study in {SeenRun.RevealsMax} other sets of sites, or cannot record this one. "
-            + "Sums over different sites disclose their difference; run it with the same sites as before";
+        : $"{QueryWork.Refused}the site has already answered this study as part of {SeenRun.RevealsMax} other sets of sites, or "
+            + "cannot record the current set. Comparing sums over different sets of sites would disclose individual answers; "
+            + "run the study with the same sites as before";
 
     /// <summary>
     /// Checks that the task continues the chain of journal records that this site has seen and, if so, records the task's round

@@ -135,10 +135,10 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
             ? $"the task for round {task.Round} starts from model {task.Model.Short}, but this region is at round "
                 + $"{Run.Committed} with model {Run.Model.Short}; a restarted run needs another name"
         : task.Order is not null && (task.Masked is not null) != masksUpdates
-            ? $"the parent run {(masksUpdates ? "takes sums in the clear" : "masks sums")}, and this region "
+            ? $"the parent run {(masksUpdates ? "expects unmasked sums" : "masks sums")}, but this region "
                 + $"{(masksUpdates ? "masks updates" : "does not mask updates")}; aggregation.encryption must be the same for "
                 + "both"
-        : now >= _until ? "there is no time left for a round of this region"
+        : now >= _until ? "there is not enough time left for this region to run a round"
         : null;
 
     /// <summary>Restricts the region's plan to the bounds that the parent run has set.</summary>

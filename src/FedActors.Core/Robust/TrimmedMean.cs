@@ -16,8 +16,8 @@ internal sealed record TrimmedMean(double Trim) : IRobustRule
     /// <remarks>With fewer updates than this, no values would be trimmed.</remarks>
     public int UpdatesMin => (int)Math.Ceiling((1 / Trim) - Rounding);
 
-    public string UpdatesMinReason => $"with fewer updates, a fraction of {Trim} is less than one update, so nothing would be "
-        + "trimmed";
+    public string UpdatesMinReason => $"with fewer updates, a trim fraction of {Trim} rounds down to zero updates, so nothing "
+        + "would be trimmed";
 
     public int CutOf(int updates) => (int)Math.Floor((Trim * updates) + Rounding);
 

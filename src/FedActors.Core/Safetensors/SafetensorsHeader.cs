@@ -94,7 +94,8 @@ internal sealed class SafetensorsHeader
 
         SafetensorsFault.MisalignedSlice.Require(bits % 8 == 0, $"tensor '{entry.Name}' takes {bits} bits, which is not a whole number of bytes.");
         SafetensorsFault.TensorInvalidInfo.Require(
-            bits / 8 == entry.End - entry.Begin, $"tensor '{entry.Name}' takes {bits / 8} bytes by its shape and type, and {entry.End - entry.Begin} by its offsets.");
+            bits / 8 == entry.End - entry.Begin, $"tensor '{entry.Name}' takes {bits / 8} bytes according to its shape and "
+                + $"type, but {entry.End - entry.Begin} according to its offsets.");
     }
 }
 

@@ -44,7 +44,8 @@ internal sealed class SafetensorsLayout : UpdateLayout
         SafetensorsEntry? other = header.Entries.FirstOrDefault(entry => entry.Dtype != SafetensorsDtype.F32 && entry.Dtype != values.Dtype());
         SafetensorsFault.TypeNotSupported.Require(
             other is null,
-            $"tensor '{other!.Name}' is {other.Dtype.Text()}; this run takes {(values.Dtype() == SafetensorsDtype.F32 ? "" : $"{values.Dtype().Text()} or ")}F32.");
+            $"tensor '{other!.Name}' is {other.Dtype.Text()}; this run accepts only "
+            + $"{(values.Dtype() == SafetensorsDtype.F32 ? "" : $"{values.Dtype().Text()} or ")}F32.");
         return Of(header, expected);
     }
 

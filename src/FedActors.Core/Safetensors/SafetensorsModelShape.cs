@@ -12,7 +12,8 @@ internal static class SafetensorsModelShape
             RequireFloat(entry);
             SafetensorsFault.ShapeMismatch.Require(
                 entry.Name.Length > 0 && entry.Shape.All(size => size is > 0 and <= ModelShape.DimensionMax),
-                $"tensor '{entry.Name}' has the shape [{string.Join(", ", entry.Shape)}]; a model's tensors have a name and dimensions from 1 to {ModelShape.DimensionMax}.");
+                $"tensor '{entry.Name}' has the shape [{string.Join(", ", entry.Shape)}]; each tensor of a model must have a "
+                + $"name and dimensions from 1 to {ModelShape.DimensionMax}.");
             tensors[i] = (entry.Name, [.. entry.Shape.Select(size => (int)size)]);
         }
 
@@ -43,7 +44,8 @@ internal static class SafetensorsModelShape
 
         SafetensorsFault.ShapeMismatch.Require(
             wanted.Count == 0,
-            $"tensor '{expected.Tensors.First(tensor => wanted.ContainsKey(tensor.Name)).Name}' is missing, and {wanted.Count - 1} more; the file has {header.Entries.Count} tensors.");
+            $"tensor '{expected.Tensors.First(tensor => wanted.ContainsKey(tensor.Name)).Name}' is missing, along with "
+            + $"{wanted.Count - 1} other tensor(s); the file has {header.Entries.Count} tensors.");
     }
 
     public static bool IsParameter(SafetensorsDtype dtype) =>

@@ -8,7 +8,7 @@ namespace FedActors.Core.Strategies;
 /// </param>
 internal sealed class FedPer(IStrategySettings settings) : PartlyLocalStrategy(settings)
 {
-    private readonly int _layers = settings.Whole("layers", 1, 1, 1000, "The number of last layers that stay at the sites.");
+    private readonly int _layers = settings.Whole("layers", 1, 1, 1000, "The number of final layers that stay at the sites.");
     private readonly IReadOnlyList<string> _parameters = settings.Patterns("parameters", "The names of the tensors that stay "
         + "at the sites, instead of layers: [\"fc.*\"]. Required if the layer order cannot be inferred from the names.");
 

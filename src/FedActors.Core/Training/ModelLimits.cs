@@ -29,7 +29,8 @@ internal static class ModelLimits
         {
             throw new MalformedInputException(
                 "compression.top-k",
-                $"an update would keep {share * dimension:0} of {dimension} values, and the limit is {SparseValuesMax}. Set a lower share.");
+                $"an update would keep {share * dimension:0} of {dimension} values, but the limit is {SparseValuesMax}. Set a "
+                + "lower fraction.");
         }
     }
 }

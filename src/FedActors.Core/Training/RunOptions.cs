@@ -200,10 +200,10 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         Require(TargetLoss is null || double.IsFinite(TargetLoss.Value), "target loss", TargetLoss ?? 0, "any finite number");
         Require(BestBy is null || Goal is not null, "best-direction", "not set", "max or min, for the metric that best-by names");
         Require(Target is null || (BestBy is not null && double.IsFinite(Target.Value)), "target", Target,
-            "a finite number, with best-by");
+            "a finite number, and only if best-by is set");
         Require(Patience >= 0, "patience", Patience, "0 (never) or more");
-        Require(Patience == 0 || BestBy is not null, "patience", Patience, "0 without best-by, which names the metric that "
-            + "must improve");
+        Require(Patience == 0 || BestBy is not null, "patience", Patience, "0 unless best-by is set to the metric that must "
+            + "improve");
         Require(Privacy?.Validate(CohortSize) is null, "privacy", Privacy?.Validate(CohortSize) ?? "", "consistent settings");
         Require(Privacy is null || OverSelection == 1, "over-selection", OverSelection,
             "1 if privacy is on: the order of arrival must not decide which updates count");
@@ -226,9 +226,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         }
 
         Require(Rule is null || (Encryption is null && Privacy is null), "aggregation.rule", Rule?.Name ?? "",
-            "mean if updates are masked or their sum is private: a robust rule needs each individual update");
+            "mean if updates are masked or privacy is on: a robust rule needs each individual update");
         Require(Rule is null || Late == LateUpdatePolicy.Refuse, "late", Late,
-            "refuse with a robust rule: a site has one vote in a round");
+            "refuse if a robust rule is used: a site may contribute only one update to a round");
         Require(Rule is null || UploadsMin >= Rule.UpdatesMin,
             "uploads-min (quorum)", UploadsMin, $"{Rule?.UpdatesMin} or more with {Rule?.Name}: {Rule?.UpdatesMinReason}");
         if (IsRegion && RegionOptions.ValidateSums(this) is { } flaw)
@@ -270,6 +270,6 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         Require(Encryption is null || !versions.Mixes, "aggregation.encryption", Encryption?.Kind,
             "none if every update produces a version: a single update cannot be hidden");
         Require(!versions.Mixes || (!Local.GradientOnly && Local.Compression == UpdateCompression.None), "mode", "fedasync",
-            "sites that send whole models in float32");
+            "this mode only if sites send whole models in float32");
     }
 }

@@ -24,7 +24,8 @@ public static class SelectionRules
             : withheld is not null ? $"which uses the sites' losses, but {withheld} no loss leaves a site; set selection.name = "
                 + "fedcs or uniform."
             : kind != SelectionKind.Poisson ? null
-            : run.Encryption is not null ? "but with aggregation.encryption other than none a cohort needs the size that its masks were planned for; set selection.name = uniform."
+            : run.Encryption is not null ? "but with aggregation.encryption other than none, the cohort must have the fixed "
+                + "size that secure aggregation was set up for; set selection.name = uniform."
             : run.OverSelection != 1 ? $"which uses every sampled site, but run.over-selection = {run.OverSelection} uses only "
                 + "the first to answer; set over-selection = 1."
             : null;

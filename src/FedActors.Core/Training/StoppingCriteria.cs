@@ -25,7 +25,8 @@ internal static class StoppingCriteria
 
         if (options.Target is { } target && record.Best is { } leader && !leader.Goal.IsBetter(target, leader.Value))
         {
-            return (RunEndReason.TargetReached, $"{leader.Goal.Name} {leader.Value:0.####} of round {leader.Round} reached the target {target:0.####}");
+            return (RunEndReason.TargetReached, $"{leader.Goal.Name} {leader.Value:0.####} in round {leader.Round} reached the "
+                + $"target {target:0.####}");
         }
 
         if (options.Patience > 0 && record.Best is { } best && best.Goal == options.Goal && record.Round.Value - best.Round.Value >= options.Patience)

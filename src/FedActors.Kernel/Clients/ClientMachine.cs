@@ -148,7 +148,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         if (connected.Run is not null && _run is not null && connected.Run != _run)
         {
             // Round numbers repeat across runs, so an update for the old run could be mistaken for one of the new run.
-            OnRunEnded($"the aggregator now leads run {connected.Run}");
+            OnRunEnded($"the aggregator has switched to run {connected.Run}");
         }
 
         (_run, _heartbeat) = (connected.Run ?? _run, connected.Heartbeat ?? _heartbeat);

@@ -97,7 +97,8 @@ public sealed record ClientPrivacy
 
         if (!(AdaptiveClip.Quantile is > 0 and < 1 && AdaptiveClip.LearningRate is > 0 and <= 10))
         {
-            return $"adaptive-clip has quantile {AdaptiveClip.Quantile} and learning-rate {AdaptiveClip.LearningRate}; allowed: above 0 and below 1, above 0 and at most 10";
+            return $"adaptive-clip has quantile {AdaptiveClip.Quantile} and learning-rate {AdaptiveClip.LearningRate}; allowed: "
+                + "a quantile above 0 and below 1, and a learning-rate above 0 and at most 10";
         }
 
         return 2 * CountNoise(cohort) > NoiseMultiplier ? null

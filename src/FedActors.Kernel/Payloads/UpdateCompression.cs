@@ -76,7 +76,7 @@ public sealed record UpdateCompression
             + $"of two from {BlockMin} to {BlockMax}"
         : Rotation && !HasLevels ? "rotation only improves quantisation; it has no effect on values that are sent as "
             + "floating-point numbers"
-        : Values == ValueCode.Sign && !Rotation && !ErrorFeedback ? "signs alone give a biased mean of the updates; enable "
+        : Values == ValueCode.Sign && !Rotation && !ErrorFeedback ? "sending only signs biases the mean of the updates; enable "
             + "rotation or error feedback"
         : BitsPerValue > PlaceBits ? $"sending a fraction of {TopShare} of the values with their indices takes "
             + $"{BitsPerValue:0.#} bits per value of the update, which is more than the 32 bits of an uncompressed update"

@@ -8,6 +8,6 @@ internal sealed class QueryRules(RoundOptions options, bool isRegion) : RoundRul
         record with { Strategy = isRegion ? QueryBlob.RegionRecordKind : QueryBlob.RecordKind, ScaleExponent = 0 };
 
     public override (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record) => QueryBlob.IsResult(record)
-        ? (RunEndReason.TargetReached, $"the computation has finished in round {record.Round}")
+        ? (RunEndReason.TargetReached, $"the computation finished in round {record.Round}")
         : null;
 }

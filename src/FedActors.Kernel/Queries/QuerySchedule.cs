@@ -31,8 +31,8 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         if (start.Last is { Cohort.Count: > 0 } last && !last.Cohort.SequenceEqual(queries.Cohort))
         {
             Run.Stop(
-                RunEndReason.Failed, $"round {last.Round} was answered by {string.Join(", ", last.Cohort)}, and the sites are "
-                + $"now {string.Join(", ", queries.Cohort)}; a computation with other sites needs another run name");
+                RunEndReason.Failed, $"round {last.Round} was answered by {string.Join(", ", last.Cohort)}, but the sites are "
+                    + $"now {string.Join(", ", queries.Cohort)}; to compute with different sites, use a new run name");
         }
     }
 

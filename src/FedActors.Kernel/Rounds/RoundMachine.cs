@@ -178,7 +178,7 @@ public sealed class RoundMachine
         }
     }
 
-    private void DropOut(int slot) => End(slot, SlotOutcome.DroppedOut, "the member was lost");
+    private void DropOut(int slot) => End(slot, SlotOutcome.DroppedOut, "the site left or became unreachable");
 
     /// <summary>
     /// Lets a returning client resume its slot, even after a restart, and resends the task if the client has lost it.
@@ -448,7 +448,7 @@ public sealed class RoundMachine
         }
 
         int counted = _buffer?.Counted ?? Slots.CountedSlots;
-        Fail($"{counted} of {Plan.Slots.Count} selected sites delivered; the quorum is {Plan.UploadsMin}. "
+        Fail($"{counted} of {Plan.Slots.Count} selected sites delivered an update; the quorum is {Plan.UploadsMin}. "
             + $"{Slots.Describe(Plan)}");
     }
 

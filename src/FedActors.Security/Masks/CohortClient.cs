@@ -199,7 +199,7 @@ public abstract class CohortClient : IDisposable
         SlotList.Require(survivors, Setting.CohortMax, "The list of survivors");
         SecAggRule.TooFew.Require(
             survivors.Count >= Setting.SurvivorsMin,
-            $"Only {survivors.Count} sites survived; a sum over fewer than {Setting.SurvivorsMin} sites is not revealed.");
+            $"Only {survivors.Count} sites survived; a sum over fewer than {Setting.SurvivorsMin} sites must not be revealed.");
         int stranger = survivors.FirstOrDefault(slot => Array.BinarySearch(_advertised, slot) < 0 || !HasSharedWith(slot), -1);
         SecAggRule.Survivors.Require(
             stranger < 0, $"Slot {stranger} is listed as a survivor, but never shared its secrets with slot {Slot}.");

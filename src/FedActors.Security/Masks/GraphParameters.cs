@@ -68,8 +68,8 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
         }
 
         throw new ArgumentException(
-            $"A cohort of {cohort} with {colluders} colluders needs {threshold} surviving key holders, which a drop-out rate of "
-            + $"{dropoutRate:P0} does not guarantee. Use a larger cohort, or allow for fewer drop-outs or "
+            $"A cohort of {cohort} with {colluders} colluders needs {threshold} surviving key holders, which cannot be "
+            + $"guaranteed at a drop-out rate of {dropoutRate:P0}. Use a larger cohort, or allow for fewer drop-outs or "
             + "colluders.", nameof(cohort));
     }
 
@@ -131,8 +131,8 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
         if (cohort < SecAggSetting.CohortMin)
         {
             throw new ArgumentOutOfRangeException(nameof(cohort), cohort,
-                $"The cohort has {cohort} sites; secure aggregation needs {SecAggSetting.CohortMin}, because with two sites "
-                + "each could derive the other's update.");
+                $"The cohort has {cohort} sites; secure aggregation needs at least {SecAggSetting.CohortMin}, because with two "
+                + "sites each could derive the other's update.");
         }
 
         // The negated comparisons also reject NaN.

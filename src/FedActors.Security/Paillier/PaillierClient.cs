@@ -100,8 +100,8 @@ internal sealed class PaillierClient : CohortClient
             ulong tag = tags.Aggregate(0UL, (all, one) => SumField.Add(all, one[cipher]));
             SecAggRule.BadShare.Require(
                 _key.Decrypt(sum) is { } packed && packing.Unpack(packed, cipher, numbers) == tag,
-                $"The value that slot {Slot} was asked to decrypt is not the sum over the {Survivors.Count} survivors that it "
-                + $"signed: the server or a site violated the protocol.");
+                $"The value that slot {Slot} was asked to decrypt is not the sum over the {Survivors.Count} survivors on the "
+                + $"list that it signed: the server or a site violated the protocol.");
         }
 
         return Answer([], [], SumField.ToArray(numbers));

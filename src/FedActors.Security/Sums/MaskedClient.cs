@@ -27,7 +27,8 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
                 ? "secure aggregation: updates are not clipped to the range that the ring can hold"
             : limit.Validate(task) is { } spent ? spent
             : masked.CountDeviation is not null != setting.CountsClip || (setting.CountsClip && !task.Local.TellWithinClip)
-                ? "secure aggregation: the task is inconsistent about counting the updates within the clip bound"
+                ? "secure aggregation: the task's settings disagree on whether to count the updates that are within the clip "
+                    + "bound"
             : ValidateNoise(masked.NoiseDeviation) ?? ValidateNoise(masked.CountDeviation);
     }
 

@@ -29,7 +29,7 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
             ? $"{QueryWork.Refused}secure aggregation needs {SecAggSetting.CohortMin} to {SecAggSetting.CohortEnd} sites, "
                 + "including this one"
         : query.Keys is null || (query.Keys == _masks?.Keys && terms.Cohort == _masks.Sites) ? null
-        : "the site does not have the keys that the task names";
+        : "the site does not have the keys that the task refers to";
 
     /// <summary>
     /// Whether the task begins a new attempt. A new aggregator restarts attempt numbers at 1 and cannot use its predecessor's

@@ -17,8 +17,8 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
     public override IReadOnlySet<ClientId> Unwilling => _atRevealLimit;
 
     public override string FailureAdvice => _atRevealLimit.Count == 0 ? ""
-        : $"sites that refuse to unmask again, after {RevealLimit.Max} sums from the same model: {_atRevealLimit.Count} (add "
-            + "other sites, or start a new run with another random seed); ";
+        : $"{_atRevealLimit.Count} site(s) reached the limit of {RevealLimit.Max} unmasked sums from the same model and will "
+            + "not unmask another (add other sites, or start a new run with another random seed); ";
 
     /// <summary>
     /// Returns the reason why the budget allows no further round, or null if it does. This avoids training a model that could

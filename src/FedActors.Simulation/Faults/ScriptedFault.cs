@@ -75,7 +75,8 @@ internal sealed record ScriptedFault
             throw entry.Error(
                 targets == 0 ? "kind" : shares ? "share" : "region",
                 $"a fault of kind {kind} affects either one site (centre = 3), a share of the sites (share = 0.4) or a region "
-                + $"(region = 2); found {(targets == 0 ? "neither" : targets == 2 ? "both" : "all")}.");
+                + "(region = 2); found "
+                + $"{(targets == 0 ? "none of these settings" : targets == 2 ? "two of these settings" : "all three settings")}.");
         }
 
         if (!fault.Kind.StrikesCentre() && (names || shares))

@@ -100,6 +100,6 @@ internal sealed class RunRecorder
             : $"the run has {members} members and needs {needed} to start a round";
         return new RunEnd(
             RunEndReason.Failed, committed.Count,
-                model, $"stuck: no round has been committed since second {_progressAt / 1e6:0.#} of the run; {cause}");
+                model, $"stuck: no round has been committed since {_progressAt / 1e6:0.#} s into the run; {cause}");
     }
 }

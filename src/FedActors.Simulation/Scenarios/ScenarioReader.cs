@@ -51,8 +51,7 @@ internal static class ScenarioReader
             : runs.Count >= ScriptedRun.RunsMax ? $"a cluster supports at most {ScriptedRun.RunsMax} runs, including the "
                 + "scenario's main run"
             : cluster.Regions > 0 ? "regions take part in one run at a time; remove the concurrent runs or cluster.regions"
-            : cluster.OnDemand ? "sites that exist only for a task have no training queue; remove the concurrent runs or "
-                + "membership.on-demand"
+            : cluster.OnDemand ? "on-demand sites have no training queue; remove the concurrent runs or membership.on-demand"
             : null;
         if (problem is not null)
         {
@@ -98,7 +97,7 @@ internal static class ScenarioReader
             : null;
         if (excluded is not null)
         {
-            throw root.Error(excluded, "membership.on-demand = true keeps no state of sites between tasks, so sites cannot "
+            throw root.Error(excluded, "with membership.on-demand = true, no site state is kept between tasks, so sites cannot "
                 + "join or leave, have scripted faults, deliver late updates or switch to another seed node; remove one of the "
                 + "two settings.");
         }
@@ -107,8 +106,8 @@ internal static class ScenarioReader
     private static void RefuseRegions(ConfigSection section, ClusterOptions cluster, int centres)
     {
         string? flaw = cluster.Regions == 0 ? null
-            : cluster.OnDemand ? "membership.on-demand = true keeps no state of sites between tasks, but a region must know "
-                + "its sites; remove one of the two settings"
+            : cluster.OnDemand ? "with membership.on-demand = true no site state is kept between tasks, and a region needs "
+                + "that state; remove one of the two settings"
             : cluster.Regions > Math.Min(centres, cluster.Run.CohortSize) ? "each region needs at least one selected site, and "
                 + $"run.cohort selects {cluster.Run.CohortSize} of {centres} sites; use fewer regions or a larger cohort"
             : RegionOptions.ValidateSums(cluster.Run);
@@ -123,8 +122,8 @@ internal static class ScenarioReader
         {
             (true, true) => AvailabilityTrace.Read(Path.Combine(baseDirectory, devices.TraceFile), centres),
             (true, false) => throw section.Error("trace-file", "availability = trace needs the path of a CSV file with the header seconds,centre,state."),
-            (false, true) => throw section.Error("trace-file", $"found \"{devices.TraceFile}\", which only availability = trace "
-                + "reads; set availability = trace or remove trace-file."),
+            (false, true) => throw section.Error("trace-file", $"found \"{devices.TraceFile}\", but the file is read only with "
+                + "availability = trace; set availability = trace or remove trace-file."),
             _ => [],
         };
 
@@ -157,8 +156,8 @@ internal static class ScenarioReader
             int centre = entry.Int("centre", fault.Centre, min: 0, max: centres - 1), seed = entry.Int("seed", fault.Seed, min: 0, max: cluster.Seeds - 1);
             if (fault.Region >= cluster.Regions)
             {
-                throw entry.Error("region", $"found {fault.Region}; cluster.regions = {cluster.Regions} "
-                    + $"{(cluster.Regions == 0 ? "defines no regions" : $"numbers them from 0 to {cluster.Regions - 1}")}.");
+                throw entry.Error("region", $"found {fault.Region}; with cluster.regions = {cluster.Regions}, "
+                    + $"{(cluster.Regions == 0 ? "there are no regions" : $"regions are numbered from 0 to {cluster.Regions - 1}")}.");
             }
 
             if (fault.Kind.StrikesRun())

@@ -58,8 +58,8 @@ internal static class ScenarioSettings
         .Section("compute", Speed("compute"), o => o.Compute, (o, v) => o with { Compute = v },
             "Training speed in examples per second. A task takes overhead + examples x epochs / speed of virtual time, "
             + "regardless of real time.")
-        .Set("overhead", Span, o => o.Overhead, (o, v) => o with { Overhead = v }, "The fixed time that a task takes before "
-            + "its first example. It is a lower bound on a round's duration.")
+        .Set("overhead", Span, o => o.Overhead, (o, v) => o with { Overhead = v }, "The fixed time that a task takes before it "
+            + "processes its first example. It is a lower bound on a round's duration.")
         .Set("duration-sigma", Number(0, 5), o => o.DurationSigma, (o, v) => o with { DurationSigma = v },
             "Standard deviation of the logarithm of a task's duration from task to task; 0 makes a site's duration constant.")
         .Section("upload", Speed("upload"), o => o.Upload, (o, v) => o with { Upload = v },
@@ -67,8 +67,8 @@ internal static class ScenarioSettings
         .Section("download", Speed("download"), o => o.Download, (o, v) => o with { Download = v },
             "Download bandwidth in bytes per second. A model of d parameters has 4 d bytes.")
         .Set("availability", OneOf<AvailabilityKind>(), o => o.Availability, (o, v) => o with { Availability = v },
-            "always; day-night makes each site unavailable for a part of each period, with a random phase; trace follows a "
-            + "file.")
+            "always keeps every site available; day-night makes each site unavailable for a part of each period, with a random "
+            + "phase; trace follows a file.")
         .Set("period", Duration(TimeSpan.FromSeconds(1), DurationMax), o => o.Period, (o, v) => o with { Period = v },
             "With day-night: the length of a day. A short day makes sites join and leave within a run.").In(DayNight)
         .Set("awake-share", Number(above: 0, max: 1), o => o.AwakeShare, (o, v) => o with { AwakeShare = v },
@@ -223,8 +223,8 @@ internal static class ScenarioSettings
             + "median].")
         .Then((section, o) => o.Setting.Length > 0 == o.Values.Count > 0
             ? o
-            : throw section.Error(o.Setting.Length == 0 ? "setting" : "values", "found only one of setting and values; "
-                + "expected both, for example setting = run.cohort, values = [10, 20]."));
+            : throw section.Error(o.Setting.Length == 0 ? "setting" : "values", "only one of 'setting' and 'values' is set; "
+                + "both are required, for example setting = run.cohort, values = [10, 20]."));
 
     public static ClusterOptions Defaults { get; } = new()
     {

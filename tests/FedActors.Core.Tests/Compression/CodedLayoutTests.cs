@@ -54,9 +54,9 @@ public sealed class CodedLayoutTests
     {
         byte[] file = Vectors.File(UpdateEncoder.Encode(new CodePlan(new UpdateCompression { Values = ValueCode.Int8 }, UpdateParts.Model(100)), new float[100], 1));
 
-        Assert.Equal("a compressed update of this run has a tensor 'codes' U8 [64]; in this file it is 'codes' I8 [128].",
+        Assert.Equal("a compressed update of this run must contain the tensor 'codes' U8 [64]; in this file it is 'codes' I8 [128].",
             Refusal(file, new CodePlan(new UpdateCompression { Values = ValueCode.Int4 }, UpdateParts.Model(100))));
-        Assert.Equal("a compressed update of this run has a tensor 'indices' I32 [50]; this file has none of that name.",
+        Assert.Equal("a compressed update of this run must contain the tensor 'indices' I32 [50]; this file has no tensor with that name.",
             Refusal(file, new CodePlan(new UpdateCompression { TopShare = 0.5 }, UpdateParts.Model(100))));
     }
 

@@ -98,7 +98,7 @@ public sealed class QueryClientTests : IDisposable
         Site[] first = [.. cohorts.Select((cohort, run) => Agree($"run-{run}", cohort)[0])];
 
         Assert.Equal([true, true, true, true, false, true], first.Select(site => site.Answer(site.Task, 1) is not null));
-        Assert.StartsWith("refused: the site has answered this study in 2 other sets of sites", first[4].Declined);
+        Assert.StartsWith("refused: the site has already answered this study as part of 2 other sets of sites", first[4].Declined);
     }
 
     [Fact]

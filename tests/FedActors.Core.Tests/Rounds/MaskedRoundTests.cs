@@ -78,7 +78,7 @@ public sealed class MaskedRoundTests
         }
 
         run.ExpectEnd(RunEndReason.Failed, 0);
-        Assert.StartsWith("round 1 failed 2 times in a row; sites that refuse to unmask again, after 2 sums from the same model: 4 (", run.End.Detail, StringComparison.Ordinal);
+        Assert.StartsWith("round 1 failed 2 times in a row; 4 site(s) reached the limit of 2 unmasked sums from the same model", run.End.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed class ReceiptRoundTests : IDisposable
         RoundDriver round = new RoundDriver(receipts: ReceiptDemand.Required).Begin();
 
         round.Offers(0).Expect("[slot 0 Refused]", "drop body of 10", "RefusedInvalid 3.2.0 -> 10#1");
-        Assert.Contains("run.receipts is required", round.Effects.OfType<RoundEffect.Send>().Select(send => send.Message).OfType<ClientMessage.Answer>().Single().Detail, StringComparison.Ordinal);
+        Assert.Contains("run.receipts = required", round.Effects.OfType<RoundEffect.Send>().Select(send => send.Message).OfType<ClientMessage.Answer>().Single().Detail, StringComparison.Ordinal);
         round.Offers(1, Sealed(round, 1)).Expect("fold 3.2.1 of 11 weight 200");
     }
 

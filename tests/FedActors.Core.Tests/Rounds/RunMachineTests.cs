@@ -64,7 +64,7 @@ public sealed class RunMachineTests
 
         Assert.Equal((1, 6), (run.Plan.Round.Value, run.Plan.Attempt));
         run.Due(RunTimer.Deadline).ExpectEnd(RunEndReason.Failed, 0);
-        Assert.StartsWith("round 1 failed 6 times in a row; last failure: 0 of 1 selected sites delivered; the quorum is 1.", run.End.Detail);
+        Assert.StartsWith("round 1 failed 6 times in a row; last failure: 0 of 1 selected sites delivered an update; the quorum is 1.", run.End.Detail);
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class SumProtocolTests
         Step(new RoundInput.Greeted(new ClientId(1), new Incarnation(2), Examples: 10, Working: null, IsBack: true));
 
         Assert.Equal(SlotOutcome.DroppedOut, _round.OutcomeOf(1));
-        Assert.StartsWith("1 of 2 selected sites delivered; the quorum is 2.", _round.FailureReason, StringComparison.Ordinal);
+        Assert.StartsWith("1 of 2 selected sites delivered an update; the quorum is 2.", _round.FailureReason, StringComparison.Ordinal);
     }
 
     private void Deliver(int slot)

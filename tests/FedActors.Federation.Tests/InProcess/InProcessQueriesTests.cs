@@ -36,7 +36,7 @@ public sealed class InProcessQueriesTests
         QueryOutcome stopped = Run(source, sites: 3, isMasked: true, stop: stop);
         Assert.Equal((RunEndReason.Stopped, null), (stopped.End.Reason, stopped.Result));
 
-        Assert.Contains("needs another run name", Run(source, sites: 4, isMasked: true).End.Detail);
+        Assert.Contains("use a new run name", Run(source, sites: 4, isMasked: true).End.Detail);
         Assert.Throws<MalformedInputException>(() => Run(new Counting(rounds: 50) { Length = 2 }, sites: 3, isMasked: true));
         Assert.All([1, 2], _ => Assert.Equal(6L * 50 * 51 / 2, BitConverter.ToInt64(Run(source, sites: 3, isMasked: true).Result)));
         Assert.Equal(50, _journal.Read("sums").Count);

@@ -68,7 +68,7 @@ public sealed class CompressedUpdateTests
 
         Assert.Equal((422, Reasons.BadTensors), (problem.Status, problem.Reason));
         Assert.StartsWith("Invalid update file (", problem.Detail, StringComparison.Ordinal);
-        Assert.Contains("a compressed update of this run has a tensor 'codes' U8 [384]", problem.Detail, StringComparison.Ordinal);
+        Assert.Contains("a compressed update of this run must contain the tensor 'codes' U8 [384]", problem.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class ScenarioTableTests
     }
 
     [Theory]
-    [InlineData("table.columns.setting=\"\"", "only one of setting and values")]
+    [InlineData("table.columns.setting=\"\"", "only one of 'setting' and 'values'")]
     [InlineData("table.rows=null", "rows and columns")]
     public void Half_a_table_is_refused(string setting, string words) => Assert.Contains(
         words, Assert.Throws<HoconException>(() => ScenarioTable.Find(Played.PathOf("byzantine"), new ScenarioOverrides { Settings = [setting] })).Message, StringComparison.Ordinal);
