@@ -47,7 +47,7 @@ public abstract class SiteRegistryContract
 
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => Sites.Register(South with { Client = North.Client }, Boot(2)));
 
-        Assert.Contains("site south identifies itself as client-3, which is site north.", error.Message);
+        Assert.Contains("site south identifies itself as client-3, but that number belongs to site north.", error.Message);
         Assert.Equal([North], Sites.All().Select(site => site.Site));
     }
 

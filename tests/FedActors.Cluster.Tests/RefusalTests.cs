@@ -37,7 +37,7 @@ public sealed class RefusalTests
         Assert.IsType<Terminated>(await watcher.ReceiveAsync(Patience));
         foreach (TestMember side in (TestMember[])[seed, centre])
         {
-            Assert.Contains("node a sent a message of Akka's serializer 16, 'PP', which only seed nodes may send.", side.Refusals);
+            Assert.Contains("node a sent a message with Akka serializer id 16 and manifest 'PP', which only seed nodes may send.", side.Refusals);
             Assert.Contains(side.Refusals, refusal => refusal.Contains("'Akka.Dispatch.SysMsg.Terminate, Akka', which is not allowed between cluster members", StringComparison.Ordinal));
             Assert.DoesNotContain(side.Refusals, refusal => refusal.Contains("ended", StringComparison.Ordinal));
         }

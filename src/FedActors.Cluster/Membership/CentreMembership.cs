@@ -18,7 +18,7 @@ internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
         _port = new AssociationTable(MemberName.Of(identity)!.Value, new AssociationOptions(), TimeProvider.System)
         {
             Ended = (peer, reason) => say($"the cluster connection with {peer} has ended: {reason}"),
-            Refused = (by, reason) => say($"refused by {by} in the cluster: {reason}"),
+            Refused = (by, reason) => say($"{by} refused a cluster message: {reason}"),
         };
         Member = new ClusterMember(_port, seed: null, say, options);
         _ = Member.BeginAsync();

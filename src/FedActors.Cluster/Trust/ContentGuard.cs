@@ -95,7 +95,8 @@ internal static class ContentGuard
         return fields.IsBroken ? "sent a join request that cannot be read" : null;
     }
 
-    private static string Name(SerializedMessage content) => $"a message of Akka's serializer {content.Serializer}{(content.Manifest.IsEmpty ? "" : $", '{Shown(content.Manifest)}'")}";
+    private static string Name(SerializedMessage content) => "a message with Akka serializer id "
+        + $"{content.Serializer}{(content.Manifest.IsEmpty ? "" : $" and manifest '{Shown(content.Manifest)}'")}";
 
     private static string Shown(ReadOnlySpan<byte> text) => ShownText.Shorten(Encoding.UTF8.GetString(text), 100);
 }

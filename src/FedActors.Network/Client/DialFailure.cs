@@ -44,7 +44,7 @@ internal static class DialFailure
 
         return error switch
         {
-            ProblemException problem => $"{at} answered {problem.Problem.Reason}: {problem.Problem.Detail}",
+            ProblemException problem => $"{at} returned the error {problem.Problem.Reason}: {problem.Problem.Detail}",
             OperationCanceledException => Late(at),
             Core.MalformedInputException or Wire.WireException => $"{at} sent an invalid response: {error.Message}",
             _ when WasRefusedInTls(error) => Distrusted(at, own, now),

@@ -33,7 +33,7 @@ internal sealed class LinkWords(TimeProvider time)
             // Not logged here, because the refusal event that follows reports it.
             case LinkEvent.Lost { Refusal.Reason: Reasons.RunEnded or Reasons.ScoresFirst }: return null;
             case LinkEvent.Lost lost:
-                return new LinkLine(Trouble, "disconnected", $"the connection to {Address(lost.Seed)} is lost: "
+                return new LinkLine(Trouble, "disconnected", $"the connection to {Address(lost.Seed)} was lost: "
                     + $"{lost.Reason.TrimEnd('.')}. Reconnecting; work continues.",
                     ("seed", Address(lost.Seed)), ("reason", lost.Reason));
             case LinkEvent.Failed failed: return OfTrouble(Address(failed.Seed), failed.Reason, failed.Reason);

@@ -89,7 +89,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
         if (response.StatusCode == HttpStatusCode.IMUsed && before is not null)
         {
             return download.Complete(await TakeStepAsync(response, before, clock) ?? throw new IOException(
-                "the received delta does not produce the model"));
+                "applying the received delta does not produce the expected model"));
         }
 
         (long position, long began) = (response.StatusCode == HttpStatusCode.OK ? 0 : download.Position, Stopwatch.GetTimestamp());

@@ -227,7 +227,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         string? ofTensors = WelcomeShape.Validate(session.Terms, _options.Shape, _options.Rest, out ModelShape? shape, _options.Fit);
         if (ofTensors is not null && !ReferenceEquals(shape, _options.Shape) && _options.Fit?.Follows(SharedLayout.ModelOf(shape!)) == true)
         {
-            await session.RejectAsync("the node is preparing for the run's tensors", FarewellMax, WebSocketCloseStatus.NormalClosure);
+            await session.RejectAsync("the node is setting up its model to match the run's "
+                + "tensors", FarewellMax, WebSocketCloseStatus.NormalClosure);
             await Task.Delay(Timeout.Infinite, _stopping.Token);
         }
 

@@ -76,8 +76,9 @@ internal sealed class ExaminedCertificate
         if (Identity is not { } identity)
         {
             return new CertificateVerdict(CertificateVerdict.Untrusted, "The certificate is signed by a trusted root but "
-                + "carries no FedActors identity (one alternative name urn:fedactors:FEDERATION:ROLE:NAME[:NUMBER], the common "
-                + "name equal to NAME). Issue it with `fedactors provision issue`.", null);
+                + "carries no FedActors identity (it needs exactly one subject alternative name of the form "
+                + "urn:fedactors:FEDERATION:ROLE:NAME[:NUMBER], and a common name equal to NAME). Issue it with `fedactors "
+                + "provision issue`.", null);
         }
 
         if (identity.Federation != _federation)
@@ -186,6 +187,6 @@ internal sealed class ExaminedCertificate
         X509EnhancedKeyUsageExtension[] purposes = [.. certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()];
         bool mayDoIt = purposes is [{ } only] && only.EnhancedKeyUsages.Cast<Oid>().Any(oid => oid.Value == purpose);
         bool maySign = certificate.Extensions.OfType<X509KeyUsageExtension>().All(usage => usage.KeyUsages.HasFlag(X509KeyUsageFlags.DigitalSignature));
-        return !mayDoIt ? $"it is not issued {words}" : maySign ? null : "its key usage does not allow signatures";
+        return !mayDoIt ? $"it was not issued {words}" : maySign ? null : "its key usage does not allow signatures";
     }
 }

@@ -6,7 +6,7 @@ namespace FedActors.Network.Identity;
 internal static partial class PeerUrn
 {
     /// <summary>The rule for names of federations, sites and seed nodes, as used in error messages.</summary>
-    public const string NameRule = "1 to 63 characters of a-z, 0-9 and hyphen, not starting or ending with a hyphen";
+    public const string NameRule = "1 to 63 characters from a-z, 0-9 and the hyphen, not starting or ending with a hyphen";
 
     /// <summary>The maximum name length. A name must also be a valid common name and DNS label.</summary>
     public const int NameLengthMax = 63;

@@ -24,7 +24,7 @@ internal static class PemText
 
         return blocks.Count == begun && begun > 0
             ? blocks
-            : throw new FormatException(begun == 0 ? $"the file contains no '{label}' block" : $"{begun} blocks begin but only "
-                + $"{blocks.Count} are complete: the file is truncated or damaged");
+            : throw new FormatException(begun == 0 ? $"the file contains no '{label}' block" :
+                $"only {blocks.Count} of the file's {begun} PEM blocks are complete: the file is truncated or damaged");
     }
 }

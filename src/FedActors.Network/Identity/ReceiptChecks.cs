@@ -39,9 +39,11 @@ internal sealed class ReceiptChecks
         [
             SiteCertificate(receipt.Signed),
             Finding("site-signature", CertificateSignature.Verifies(seal.Certificate, words.Text(), seal.Signature),
-                $"the site signed run {words.RunId}, {words.Key}, body {words.Body.Short}, {words.Examples} examples",
+                $"the site signed its update for run {words.RunId}, {words.Key}, body {words.Body.Short}, {words.Examples} "
+                + "examples",
                 "the signature is not the site's, or the receipt was changed"),
-            Finding("proof", receipt.IsIncluded, $"it is receipt {receipt.Index + 1} of {receipt.Count} of round {receipt.Round}", "the proof does not lead to the round's root"),
+            Finding("proof", receipt.IsIncluded, $"it is receipt {receipt.Index + 1} of {receipt.Count} of round {receipt.Round}",
+                "the inclusion proof does not match the root hash of the round's receipts"),
             Certificate("seed-certificate", receipt.Certificate, PeerRole.Seed, _ => null),
             Finding("countersignature", CertificateSignature.Verifies(receipt.Certificate, receipt.Text(), receipt.Signature),
                 $"the seed node's signature confirms that the record of round {receipt.Round} has the hash "

@@ -24,7 +24,7 @@ internal static class SecretFile
 
         UnixFileMode mode = File.GetUnixFileMode(path);
         return (mode & OthersMay) == 0 ? null
-            : $"{path} is a secret, but other users on this machine can read or change it (mode "
+            : $"{path} contains a secret, but other users on this machine can read or change it (mode "
                 + $"{Convert.ToString((int)mode, 8)}). Run: chmod 600 {path}";
     }
 

@@ -59,7 +59,7 @@ internal sealed class SeenLists
             if (_numbers.TryGetValue(root, out BigInteger seen) && list.Number < seen)
             {
                 throw new MalformedInputException(file,
-                    $"list {list.Number} is older than list {seen}, which was in force here before. Copy the newest "
+                    $"revocation list {list.Number} is older than list {seen}, which was in force here before. Copy the newest "
                     + $"{TrustAnchors.RevocationsFile} from the authority. Delete {FileName} in the same directory only if the "
                     + "authority itself was restored from an older backup.");
             }
@@ -90,7 +90,8 @@ internal sealed class SeenLists
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            Trouble = $"{_path} cannot be written ({error.Message}): the next start would not notice an older revocation list.";
+            Trouble = $"{_path} cannot be written ({error.Message}): an outdated revocation list would not be detected at the "
+                + "next start.";
         }
     }
 }

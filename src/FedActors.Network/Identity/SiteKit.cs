@@ -99,7 +99,7 @@ internal sealed class SiteKit
         if (present?.Identity is { } own && identity with { SerialNumber = own.SerialNumber } != own)
         {
             throw new MalformedInputException(PathOf(CertificateFile),
-                $"the new certificate is not that of {own} in '{own.Federation}'; the old one stays in use. To change this "
+                $"the new certificate does not belong to {own} in '{own.Federation}'; the old one stays in use. To change this "
                 + "process's identity, restart it with the other kit.");
         }
 

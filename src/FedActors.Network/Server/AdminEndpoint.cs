@@ -139,7 +139,8 @@ internal sealed class AdminEndpoint(ISeedView view)
         RunWish? wish = order?.Wish switch { "run" => RunWish.Run, "pause" => RunWish.Pause, "stop" => RunWish.Stop, _ => null };
         if (new QuorumChange(order?.MembersMin, order?.UploadsMin) is var change && change != QuorumChange.None)
         {
-            return wish != RunWish.Run ? Malformed("membersMin and uploadsMin need {\"wish\": \"run\"}.") : await Ask(
+            return wish != RunWish.Run ? Malformed("membersMin and uploadsMin can only be set together with {\"wish\": "
+                + "\"run\"}.") : await Ask(
                 context, () => (view.Resume(RunOf(context), change, NameOf(context), out Problem? problem) ? order : null, problem), AdminJson.Default.WishOrder);
         }
 

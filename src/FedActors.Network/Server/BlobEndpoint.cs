@@ -43,8 +43,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
 
         if (Peer.Of(context).Identity.Role == PeerRole.Operator && IsWithheld?.Invoke(digest) == true)
         {
-            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} is withheld, because its raw totals may contain "
-                + "small cells.", Retryable: false);
+            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} is withheld, because its raw totals may include "
+                + "counts below the disclosure threshold.", Retryable: false);
         }
 
         foreach (SessionHub lane in Lanes!.Hubs)
@@ -63,8 +63,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
 
         if (Peer.Of(context).Identity.Role == PeerRole.Node && IsWithheldFromNodes?.Invoke(digest) == true)
         {
-            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} describes the rows of all sites, so only operators "
-                + "may download it.", Retryable: false);
+            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} is derived from the data of all sites, so "
+                + "only operators may download it.", Retryable: false);
         }
 
         if (_small.TryGetValue(digest, out byte[]? bytes))

@@ -106,13 +106,13 @@ internal readonly record struct StateFigure(string Name, string Help, double? Va
         new("rounds_committed", "Committed rounds of the run, as known to this seed node.", status.Run?.Committed),
         new("round_asked", "Sites selected for the open round.", status.Run?.Round?.Asked),
         new("round_counted", "Updates counted in the open round.", status.Run?.Round?.Counted),
-        new("loss", "Loss of the last committed round: on the seed node's test examples, else on the sites' test examples, "
-            + "else the training loss.", status.Run?.Loss),
+        new("loss", "Loss of the last committed round: measured on the seed node's test examples if available, otherwise on "
+            + "the sites' test examples; without either, the training loss.", status.Run?.Loss),
         new("privacy_epsilon", "Epsilon spent by the run's population, at the run's delta.", status.Run?.Epsilon),
         new("privacy_epsilon_max", "The privacy budget of the run's population.", status.Run?.EpsilonMax),
         new("accuracy", "Accuracy of the last committed round on the same examples as the loss, 0 to 1; absent if not "
             + "measured.", status.Run?.Accuracy),
-        new("runs", "Active runs, queued and concurrent; reported only by the leader.",
+        new("runs", "Runs that have not ended, both queued and concurrent; reported only by the leader.",
             status.Standing == "leading" ? status.Runs?.Count(run => run.Phase != "ended") : null),
     ];
 }

@@ -29,8 +29,8 @@ internal static class RequestShape
     /// <summary>Converts an error that Kestrel raised while reading the request body into a problem response.</summary>
     public static Problem ProblemOf(BadHttpRequestException error) => error.StatusCode switch
     {
-        408 => new Problem(408, Reasons.TooSlow, "The body arrived too slowly. The received bytes are kept; resume from "
-            + "there.", Retryable: true),
+        408 => new Problem(408, Reasons.TooSlow, "The body arrived too slowly. The received bytes are kept; resume the upload "
+            + "at the first missing byte.", Retryable: true),
         413 => new Problem(413, Reasons.TooLarge, error.Message, Retryable: false),
         _ => new Problem(400, Reasons.Truncated, error.Message, Retryable: true),
     };

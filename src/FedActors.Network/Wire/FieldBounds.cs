@@ -70,7 +70,7 @@ internal sealed class FieldBounds
 
         return isIn && value >= min && (value < max || (value == max && !isMaxExclusive))
             ? value
-            : throw Refused($"a number from {min} to {(isMaxExclusive ? "below " : "")}{max}");
+            : throw Refused($"a number from {min} {(isMaxExclusive ? "up to but not including" : "to")} {max}");
     }
 
     public string Text(ref Utf8JsonReader json)

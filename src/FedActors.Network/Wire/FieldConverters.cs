@@ -129,7 +129,8 @@ internal static class FieldConverters
                     throw new JsonException($"\"{field.Name}\" has more than {field.CountMax} elements");
                 }
 
-                list.Add(json.TokenType == JsonTokenType.Null && !element.HandleNull ? throw field.Refused("an array without null") : element.Read(ref json, typeof(T), options)!);
+                list.Add(json.TokenType == JsonTokenType.Null && !element.HandleNull ? throw field.Refused(
+                    "an array without null elements") : element.Read(ref json, typeof(T), options)!);
             }
 
             return list;

@@ -133,6 +133,7 @@ internal sealed record RegionTerms(
 
         var finest = FixedPointScale.For(ValueMax, CentreWeightMax, RoundWeightMax);
         return finest.Exponent >= Exponent ? new RegionOrder(finest.CoarsenedTo(Exponent).WithNumbers(Numbers, NumberMax), ExamplesMax, WeightMax)
-            : throw new WireException(Reasons.Malformed, $"train-task: \"region\" has \"exponent\" {Exponent}, and its sum could overflow; at most {finest.Exponent} is possible.");
+            : throw new WireException(Reasons.Malformed, $"train-task: the \"exponent\" of \"region\" is {Exponent}, so the "
+                + $"region's sum could overflow; the maximum is {finest.Exponent}.");
     }
 }

@@ -33,7 +33,7 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
             notes.Require(
                 options?.Privacy is null && !_private.Contains(record.RunId), record.RunId, record.Round,
                 "the record has no privacy cost, although the run's settings or earlier rounds require one: the model was "
-                + "released without a charge.");
+                + "released without being charged to the privacy budget.");
             return;
         }
 
@@ -51,13 +51,14 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
             $"entry {charge.LedgerVersion} of the privacy ledger of {charge.Population} is used by two rounds.");
         notes.Require(
             draw.NoiseMultiplier == charge.NoiseMultiplier && draw.SamplingRate == charge.SamplingRate, record.RunId, record.Round,
-            $"the record has noise {charge.NoiseMultiplier:R} at rate {charge.SamplingRate:R}; the ledger has "
-            + $"{draw.NoiseMultiplier:R} at {draw.SamplingRate:R}.");
+            $"the record has noise multiplier {charge.NoiseMultiplier:R} and sampling rate {charge.SamplingRate:R}; the ledger "
+            + $"has {draw.NoiseMultiplier:R} and {draw.SamplingRate:R}.");
         double epsilon = EpsilonOf(draws.Take((int)charge.LedgerVersion), charge);
         Charges++;
         notes.Require(
             Math.Abs(epsilon - charge.Epsilon) <= Tolerance * Math.Max(1, epsilon), record.RunId, record.Round,
-            $"the record has epsilon {charge.Epsilon:R}, but the first {charge.LedgerVersion} ledger entries cost {epsilon:R}.");
+            $"the record has epsilon {charge.Epsilon:R}, but the first {charge.LedgerVersion} ledger entries give epsilon "
+            + $"{epsilon:R}.");
         if (options is not null)
         {
             CheckPromise(record, charge, options);
@@ -79,8 +80,8 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
 
         (PrivacyMechanism, string, double, AccountantKind) found = (charge.Mechanism, charge.Population, charge.Delta, charge.Accountant);
         (PrivacyMechanism, string, double, AccountantKind) wanted = (promised.Mechanism, promised.Population, promised.Delta, promised.Accountant);
-        notes.Require(found == wanted, record.RunId, record.Round, $"the round was charged with {found}; the run's settings "
-            + $"specify {wanted}.");
+        notes.Require(found == wanted, record.RunId, record.Round, $"the round's privacy mechanism, population, delta and "
+            + $"accountant are {found}; the run's settings specify {wanted}.");
         notes.Require(
             charge.Epsilon <= promised.EpsilonMax, record.RunId, record.Round, "the round raised epsilon to "
                 + $"{charge.Epsilon:R}; the run's settings allow {promised.EpsilonMax:R}.");
@@ -89,8 +90,8 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
             int survivors = encryption.SurvivorsOf(record.Cohort.Count, Math.Min(options.UploadsMin, record.Cohort.Count));
             notes.Require(
                 record.Accepted.Count >= survivors, record.RunId, record.Round,
-                $"{record.Accepted.Count} sites added their shares of the noise; the charged noise level requires {survivors} "
-                + "or more sites.");
+                $"{record.Accepted.Count} sites added their shares of the noise; the noise level used for privacy accounting "
+                + $"requires {survivors} or more sites.");
         }
     }
 
@@ -141,8 +142,9 @@ internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<
                 (double Multiplier, double Rate) wanted = options.Privacy is { } privacy ? (privacy.NoiseMultiplier, privacy.AccountedRate(options.CohortSize)) : default;
                 notes.Require(
                     (draw.NoiseMultiplier, draw.SamplingRate) == wanted, run.Key, draw.Round,
-                    $"entry {draw.Version} of the privacy ledger of {population} charges noise {draw.NoiseMultiplier:R} at rate "
-                    + $"{draw.SamplingRate:R}; the run's settings require {wanted.Multiplier:R} at {wanted.Rate:R}.");
+                    $"entry {draw.Version} of the privacy ledger of {population} has noise multiplier {draw.NoiseMultiplier:R} "
+                    + $"and sampling rate {draw.SamplingRate:R}; the run's settings require {wanted.Multiplier:R} and "
+                    + $"{wanted.Rate:R}.");
             }
 
             if (unknown > 0)

@@ -64,11 +64,11 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
         }
 
         notes.Require(hasModel, last.RunId, last.Round, QueryBlob.IsResult(last)
-            ? $"its result {last.NextModel.Short} is missing from the store or damaged; restore the store, or start the run "
-                + $"again."
+            ? $"the run's result {last.NextModel.Short} is missing from the store or damaged; restore the store, or start the "
+                + $"run again."
             : $"the round's model {last.NextModel.Short} is missing from the store or damaged; the run cannot be resumed.");
         notes.Require(
-            hasMemory, last.RunId, last.Round, $"the state of its strategy {last.Strategy} ({last.ServerVectors?.Short}) is "
+            hasMemory, last.RunId, last.Round, $"the state of the strategy {last.Strategy} ({last.ServerVectors?.Short}) is "
                 + "missing from the store or damaged; the run cannot be resumed.");
     }
 

@@ -27,8 +27,8 @@ internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func
 
         if (kept is null)
         {
-            notes.Damage(record.RunId, record.Round, $"the receipts with root {root.Short} that the record references are not "
-                + "in the store.");
+            notes.Damage(record.RunId, record.Round, $"the record references receipts with the root hash {root.Short}, but they "
+                + "are not in the store.");
             return;
         }
 
@@ -59,8 +59,8 @@ internal sealed class ReceiptAudit(FederationStore store, AuditNotes notes, Func
         }
         else if (_ofOneProcess.Add(record.RunId))
         {
-            notes.Warning(record.RunId, null, "the run's receipts were signed within one process, whose keys no longer exist: "
-                + "the signatures were not checked.");
+            notes.Warning(record.RunId, null, "the run's receipts were signed within one process, using temporary keys that no "
+                + "longer exist: the signatures were not checked.");
         }
 
         if (signerFlaw?.Invoke(receipt) is { } flaw)

@@ -56,8 +56,8 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
             + "missing.");
         notes.Require(
             entry.Round != _expected || entry.Previous == _previous, runId, entry.Round,
-            $"the chain is broken: the record names {entry.Previous.Short} as the previous record's hash, but that hash is "
-            + $"{_previous.Short}.");
+            $"the chain is broken: the record names {entry.Previous.Short} as the previous record's hash, but the actual hash "
+            + $"is {_previous.Short}.");
         if (_before is { } before)
         {
             notes.Require(entry.Epoch.CompareTo(before.Epoch) >= 0, runId, entry.Round, $"the round's epoch {entry.Epoch} is "
@@ -77,13 +77,13 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
 
     private void CheckColumns(JournalEntry entry, RoundRecord record) => notes.Require(
         record.RunId == runId && record.Round == entry.Round && record.Epoch == entry.Epoch && record.Previous == entry.Previous, runId, entry.Round,
-        $"the record belongs to run {record.RunId}, round {record.Round}, epoch {record.Epoch}, after {record.Previous.Short}, "
-        + "which does not match its row in the journal.");
+        $"the record specifies run {record.RunId}, round {record.Round}, epoch {record.Epoch} and previous hash "
+        + $"{record.Previous.Short}, which does not match its row in the journal.");
 
     private void CheckSequence(RoundRecord record)
     {
         _configuration ??= record.Configuration;
-        notes.Require(record.Configuration == _configuration, runId, record.Round, $"the round's configuration is "
+        notes.Require(record.Configuration == _configuration, runId, record.Round, $"the round's configuration digest is "
             + $"{record.Configuration.Short}; the run began with {_configuration?.Short}.");
         notes.Require(_model is null || record.Model == _model, runId, record.Round, "the round starts from model "
             + $"{record.Model.Short}, but the previous round produced {_model?.Short}.");

@@ -35,7 +35,7 @@ internal static class StoreAudit
         var ledger = new LedgerAudit(store, notes, read is null ? null : new SettingsByEpoch(store.Runs, registered, read, settingsOf!).Of);
         if (runId is not null && ends.Count == 0)
         {
-            notes.Warning(runId, null, registered.ContainsKey(runId) ? "it has no committed round yet." :
+            notes.Warning(runId, null, registered.ContainsKey(runId) ? "the run has no committed round yet." :
                 "the store has no such run.");
         }
 

@@ -69,10 +69,10 @@ internal static class PostgresErrors
                 "Check the user, and the password in PGPASSWORD, PGPASSFILE or the address."),
             PostgresErrorCodes.InvalidCatalogName => NeedsHand("Create the database, or correct its name in the address."),
             PostgresErrorCodes.InsufficientPrivilege => NeedsHand(
-                "Grant the user the missing privileges: create on the database for a new schema, usage on the schema, and "
-                + "select, insert, update, delete on its tables."),
+                "Grant the user the missing privileges: CREATE on the database for a new schema, USAGE on the schema, and "
+                + "SELECT, INSERT, UPDATE and DELETE on its tables."),
             PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn or PostgresErrorCodes.InvalidSchemaName => NeedsHand(
-                "A table is missing or changed: restore the schema from a backup, or name another schema."),
+                "A table is missing or has been altered: restore the schema from a backup, or specify another schema."),
             PostgresErrorCodes.ReadOnlySqlTransaction => MayPass("The server is a read-only standby; the address must point to "
                 + "the primary."),
             PostgresErrorCodes.DiskFull => MayPass("The database's disk is full; nothing was changed. Free space, and the "

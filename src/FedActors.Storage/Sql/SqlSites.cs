@@ -49,8 +49,8 @@ internal static class SiteRules
             if (other.Name != site.Name)
             {
                 throw new MalformedInputException(
-                    store, $"site {site.Name} identifies itself as {site.Client}, which is site {other.Name}. Two kits have the "
-                        + "same number: issue a new kit to one of the sites.");
+                    store, $"site {site.Name} identifies itself as {site.Client}, but that number belongs to site {other.Name}. "
+                        + "Two kits have the same number: issue a new kit to one of the sites.");
             }
 
             if (other.Client != site.Client)

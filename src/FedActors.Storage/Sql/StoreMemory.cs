@@ -25,9 +25,9 @@ internal sealed class StoreMemory(string store)
         JournalEntry? last = read();
         if (known is { } before && (last is null || last.Round.Value < before.Round || (last.Round.Value == before.Round && last.Hash != before.Hash)))
         {
-            string found = last is null ? "no round" : $"round {last.Round} with the hash {last.Hash.Short}";
+            string found = last is null ? "has no committed round" : $"ends with round {last.Round} with the hash {last.Hash.Short}";
             throw new MalformedInputException(
-                store, $"run {runId} ends with {found}, but this seed node has seen round {before.Round} with the hash "
+                store, $"run {runId} {found}, but this seed node has seen round {before.Round} with the hash "
                     + $"{before.Hash.Short} committed: the database has lost committed data. {Fix}");
         }
 

@@ -123,7 +123,7 @@ public sealed class RevocationListTests : IDisposable
     {
         Directory.CreateDirectory(Path.Combine(_kit, "revoked.seen.tmp", "in the way"));
         SiteKit kit = SiteKit.Load(_kit);
-        Assert.Contains("older revocation list", kit.Anchors.Forgetfulness, StringComparison.Ordinal);
+        Assert.Contains("outdated revocation list", kit.Anchors.Forgetfulness, StringComparison.Ordinal);
         Assert.Null(kit.Problem);
     }
 

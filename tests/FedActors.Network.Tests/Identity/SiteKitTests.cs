@@ -190,7 +190,7 @@ public sealed class SiteKitTests : IDisposable
 
         _clock.NextLook();
         Assert.Equal("hospital-a", kit.Identity.Name);
-        Assert.Contains("not that of node hospital-a", kit.Problem, StringComparison.Ordinal);
+        Assert.Contains("does not belong to node hospital-a", kit.Problem, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -36,10 +36,10 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     }
 
     [Theory]
-    [InlineData("delete from receipts where round = 2", "damage: run run: round 2: the receipts with root ")]
+    [InlineData("delete from receipts where round = 2", "damage: run run: round 2: the record references receipts with the root hash ")]
     [InlineData("update receipts set receipts = x'7b7d'", "damage: run run: round 1: ")]
     [InlineData("update receipts set receipts = cast(replace(cast(receipts as text), '\"examples\":10', '\"examples\":11') as blob) where round = 1", "damage: run run: round 1: the round's receipts were changed: their root is ")]
-    [InlineData("update privacy_draws set noise_multiplier = 2 where version = 2", "damage: run run: round 2: the record has noise 1.1 at rate 0.1; the ledger has 2 at 0.1.")]
+    [InlineData("update privacy_draws set noise_multiplier = 2 where version = 2", "damage: run run: round 2: the record has noise multiplier 1.1 and sampling rate 0.1; the ledger has 2 and 0.1.")]
     [InlineData("update privacy_draws set noise_multiplier = 0.5 where version = 1", "damage: run run: round 2: the record has epsilon ")]
     [InlineData("update privacy_draws set version = 3 where version = 2", "damage: the privacy ledger of hospitals has entry 3 instead of entry 2: entries are missing.")]
     [InlineData("delete from privacy_draws where version = 2", "damage: run run: round 2: the record references entry 2 of the privacy ledger of hospitals, which does not belong to this round; the ledger has 1 entries.")]
@@ -70,7 +70,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     {
         Commit(Charge(1) with { Epsilon = 0.001 });
 
-        Assert.StartsWith("damage: run run: round 1: the record has epsilon 0.001, but the first 1 ledger entries cost ", Assert.Single(StoreAudit.Check(_ground.Store).Findings).ToString());
+        Assert.StartsWith("damage: run run: round 1: the record has epsilon 0.001, but the first 1 ledger entries give epsilon ", Assert.Single(StoreAudit.Check(_ground.Store).Findings).ToString());
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         Commit(Charge(1));
 
         Assert.Equal(
-            "damage: run run: round 1: entry 1 of the privacy ledger of hospitals charges noise 1.1 at rate 0.1; the run's settings require 0.8 at 0.1.",
+            "damage: run run: round 1: entry 1 of the privacy ledger of hospitals has noise multiplier 1.1 and sampling rate 0.1; the run's settings require 0.8 and 0.1.",
             Assert.Single(CheckAgainst(Privacy with { NoiseMultiplier = 0.8 }).Findings).ToString());
     }
 
@@ -97,7 +97,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         Commit(Charge(1));
         Assert.Equal(CommitOutcome.Committed, _ground.Store.OpenLedger(SomeSeeds.A).Append(new PrivacyDraw(Population, 2, "run", new RoundNumber(2), 1, _run!.Epoch, 9, 0.1)));
 
-        Assert.StartsWith("damage: run run: round 2: entry 2 of the privacy ledger of hospitals charges noise 9 at rate 0.1;", Assert.Single(CheckAgainst(Privacy).Findings).ToString());
+        Assert.StartsWith("damage: run run: round 2: entry 2 of the privacy ledger of hospitals has noise multiplier 9 and sampling rate 0.1;", Assert.Single(CheckAgainst(Privacy).Findings).ToString());
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     public void Other_promises_than_the_settings_make_are_found()
     {
         Commit(Charge(1));
-        Assert.Contains("the round was charged with (Central, hospitals, 1E-05, Rdp); the run's settings specify (Central, hospitals, 1E-06, Rdp).", Sentence(Privacy with { Delta = 1e-6 }));
+        Assert.Contains("the round's privacy mechanism, population, delta and accountant are (Central, hospitals, 1E-05, Rdp); the run's settings specify (Central, hospitals, 1E-06, Rdp).", Sentence(Privacy with { Delta = 1e-6 }));
         Assert.EndsWith("; the run's settings allow 0.1.", Sentence(Privacy with { EpsilonMax = 0.1 }));
         Assert.Contains("the run's settings require 0 at 0.", Sentence(null));
 
@@ -145,7 +145,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         var masks = new SecAggOptions { DropoutRate = 0.2, CorruptionRate = 0.1 };
 
         Assert.Equal(
-            "damage: run run: round 1: 2 sites added their shares of the noise; the charged noise level requires 3 or more sites.",
+            "damage: run run: round 1: 2 sites added their shares of the noise; the noise level used for privacy accounting requires 3 or more sites.",
             Assert.Single(CheckAgainst(Privacy with { Mechanism = PrivacyMechanism.Distributed }, masks).Findings).ToString());
     }
 
@@ -186,7 +186,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
 
         AuditReport report = StoreAudit.Check(_ground.Store);
 
-        Assert.Equal("warning: run run: the run's receipts were signed within one process, whose keys no longer exist: the signatures were not checked.", Assert.Single(report.Findings).ToString());
+        Assert.Equal("warning: run run: the run's receipts were signed within one process, using temporary keys that no longer exist: the signatures were not checked.", Assert.Single(report.Findings).ToString());
         Assert.True(report.IsSound);
     }
 

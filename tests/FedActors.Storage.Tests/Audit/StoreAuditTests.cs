@@ -40,7 +40,7 @@ public sealed class StoreAuditTests : IDisposable
 
         _ground.Store.Blobs.Delete(last.NextModel);
 
-        Assert.StartsWith("its result", Assert.Single(Check().Findings).Sentence);
+        Assert.StartsWith("the run's result", Assert.Single(Check().Findings).Sentence);
     }
 
     [Fact]
@@ -108,9 +108,9 @@ public sealed class StoreAuditTests : IDisposable
     [InlineData("update rounds set epoch = 7 where round = 1", "damage: run run: round 2: the round's epoch 1 is smaller than the previous round's epoch 7.")]
     [InlineData("update rounds set holder = 'x/00000000000000000000000000000000' where round = 3", "damage: run run: round 3: the round was committed by x/")]
     [InlineData("delete from terms", "damage: run run: round 1: the round was committed by seed-a/")]
-    [InlineData("update rounds set run_id = 'other', round = 1 where round = 3", "damage: run other: round 1: the record belongs to run run, round 3,")]
+    [InlineData("update rounds set run_id = 'other', round = 1 where round = 3", "damage: run other: round 1: the record specifies run run, round 3,")]
     [InlineData("update runs set initial_model = zeroblob(32)", "damage: run run: round 1: the round starts from model")]
-    [InlineData("update runs set configuration = zeroblob(32)", "damage: run run: round 1: the round's configuration is")]
+    [InlineData("update runs set configuration = zeroblob(32)", "damage: run run: round 1: the round's configuration digest is")]
     [InlineData("delete from runs", "warning: run run: the run has committed rounds but is not in the list of runs.")]
     [InlineData("delete from lease", "warning: the lease has epoch 0, but epoch 1 was used: the lease row was deleted or rolled back. The next leader gets 2.")]
     [InlineData("update rounds set committed_at = 1 where round = 3", "note: run run: round 3: the round's commit time is earlier than")]

@@ -84,7 +84,7 @@ public sealed class PostgresErrorsTests : IDisposable
         MalformedInputException error = Assert.Throws<MalformedInputException>(
             () => _ground.First.OpenJournal(SomeSeeds.A).Append(Records.Make(1, epoch, null)));
 
-        Assert.Contains("appending round 1 of run run failed: relation \"lease\" does not exist (42P01). A table is missing or changed", error.Message);
+        Assert.Contains("appending round 1 of run run failed: relation \"lease\" does not exist (42P01). A table is missing or has been altered", error.Message);
         Assert.Throws<MalformedInputException>(() => _ground.First.Lease.Claim(SomeSeeds.Claim(SomeSeeds.A)));
     }
 
@@ -147,7 +147,7 @@ public sealed class PostgresErrorsTests : IDisposable
 
     [Theory]
     [InlineData("delete from rounds where round = 2", "run run ends with round 1 with the hash")]
-    [InlineData("delete from rounds", "run run ends with no round, but this seed node has seen round 2")]
+    [InlineData("delete from rounds", "run run has no committed round, but this seed node has seen round 2")]
     public void Database_that_has_lost_committed_rounds_is_refused_by_whoever_saw_them(string loss, string words)
     {
         Epoch epoch = _ground.Lead(SomeSeeds.A);

@@ -53,7 +53,7 @@ public sealed class StoreMemoryTests
     {
         _memory.Check(Records.Run, () => Entry(3));
 
-        Assert.Contains("ends with no round, but this seed node has seen round 3", Loss(() => null).Message);
+        Assert.Contains("has no committed round, but this seed node has seen round 3", Loss(() => null).Message);
         Assert.Contains("ends with round 2", Loss(() => Entry(2)).Message);
         Assert.Contains("ends with round 3", Loss(() => Entry(3) with { Hash = Hash(9) }).Message);
         Assert.Equal(4, _memory.Check(Records.Run, () => Entry(4))?.Round.Value);
