@@ -8,8 +8,8 @@ internal abstract record RunNotice
 {
     private const string WhoIsAway = "`fedactors members` shows which sites are disconnected, and why";
 
-    private const string DifferencingRule = "sums with and without a site disclose its contribution, so a site that has "
-        + "answered under secure aggregation needs changed-sites in node.policy.permissions, or a manual approval";
+    private const string DifferencingRule = "comparing sums with and without a site reveals its contribution, so a site that "
+        + "has answered under secure aggregation needs changed-sites in node.policy.permissions, or a manual approval";
 
     /// <summary>The advice for sites that have not accepted the run.</summary>
     public const string AskTheSites = "contact these sites: `fedactors site pending` shows them the request, and `fedactors "
@@ -136,7 +136,8 @@ internal abstract record RunNotice
     {
         public override string Cause => "waiting for sites to approve or reject the run";
 
-        public override string Next => $"ask them to decide with `fedactors site pending`; `fedactors resume --members-min {Here}` begins without them";
+        public override string Next => "ask them to decide with `fedactors site pending`; `fedactors resume --members-min "
+            + $"{Here}` starts the run without them";
     }
 
     /// <summary>A run of analyses is missing sites that it requires by name.</summary>
@@ -163,7 +164,7 @@ internal abstract record RunNotice
         public override string Cause => $"waiting for {Needed} sites; {Ready(Here)}";
 
         public override string Next => "start more nodes with `fedactors node --kit DIR`, or ask their sites to accept the run"
-            + (Here.Count > 0 ? $". `fedactors resume --members-min {Here.Count}` begins with fewer sites" : "");
+            + (Here.Count > 0 ? $". `fedactors resume --members-min {Here.Count}` starts the run with fewer sites" : "");
     }
 
     /// <summary>A run of analyses specifies neither which sites it needs nor how many.</summary>
@@ -172,7 +173,7 @@ internal abstract record RunNotice
         public override string Cause => "the run file does not specify which sites take part (run.sites) or how many "
             + $"(run.members-min); {Ready(Here)}";
 
-        public override string Next => "`fedactors resume --members-min N` begins as soon as N sites are ready";
+        public override string Next => "`fedactors resume --members-min N` starts the run as soon as N sites are ready";
     }
 
     public sealed record SitesPrepare : RunNotice
@@ -238,8 +239,8 @@ internal abstract record RunNotice
             + "run and is waiting for the next model" :
             "waiting for the parent run to request a round";
 
-        public override string Next => "nothing here: the region continues when the parent run does. Its operators can see "
-            + "whether it is paused or waiting";
+        public override string Next => "nothing in this region, which continues when the parent run does. The parent's "
+            + "operators can see whether that run is paused or waiting";
     }
 
     public sealed record AttemptFailed(int Round, int Attempt, string Reason) : RunNotice
@@ -254,7 +255,7 @@ internal abstract record RunNotice
     {
         public override string Cause => $"round {Round} is not committed yet: the write to the store is failing";
 
-        public override string Next => "see the store's alarm; nodes keep their finished updates";
+        public override string Next => "see the alarm about the store for details; nodes keep their finished updates";
     }
 
     public sealed record Paused : RunNotice
@@ -283,7 +284,7 @@ internal abstract record RunNotice
                 ? ". If the site keeps refusing, `fedactors resume --without SITE` starts the run again without it" : "")
             : IsStudy ? (End.Reason == RunEndReason.TargetReached ? "`fedactors results` shows the results, " : "")
                 + "`fedactors start FILE.conf` begins the next run"
-            : $"`fedactors model export` fetches its model, `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
+            : $"`fedactors model export` fetches its model; `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
 
         /// <summary>Returns a sentence on how to continue an ended run, or null if it cannot be continued.</summary>
         public static string? GoOn(RunEnd end, bool isStarted) => end.Reason switch
@@ -296,7 +297,7 @@ internal abstract record RunNotice
             RunEndReason.NoImprovement => Raise("raise run.patience"),
             RunEndReason.TimeSpent => Raise("raise run.time-budget"),
             RunEndReason.BudgetSpent => "The privacy budget that these sites have spent cannot be restored. Raising "
-                + "privacy.epsilon is a decision about their data, and requires a new run.",
+                + "privacy.epsilon weakens the protection of their data and requires a new run.",
             _ => null,
         };
 

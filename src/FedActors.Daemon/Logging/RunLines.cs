@@ -57,16 +57,18 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
             case RunEvent.WaitingForAbove: Say(LogLevel.Information, "waiting", "the region's nodes are connected; waiting for "
                 + "the parent run to request a round"); break;
             case RunEvent.RoundStarted started:
-                Say(LogLevel.Debug, "round-started", $"round {started.Plan.Round}, attempt {started.Plan.Attempt}: {started.Plan.Slots.Count} nodes asked",
+                Say(LogLevel.Debug, "round-started", $"round {started.Plan.Round}, attempt {started.Plan.Attempt}: "
+                    + $"{started.Plan.Slots.Count} nodes were selected",
                     ("round", started.Plan.Round.Value), ("attempt", started.Plan.Attempt), ("asked", started.Plan.Slots.Count));
                 break;
             case RunEvent.ClientsInvited invited:
                 Say(LogLevel.Debug, "invited", $"round {invited.Plan.Round}: {invited.Plan.Slots.Count - invited.FirstSlot} "
-                    + "more nodes asked",
+                    + "more nodes were selected",
                     ("round", invited.Plan.Round.Value), ("asked", invited.Plan.Slots.Count));
                 break;
             case RunEvent.ClientAsked asked:
-                Say(LogLevel.Debug, "asked", $"round {asked.Key.Round}: {nameOf(asked.Client)} is asked to train", ("round", asked.Key.Round.Value), ("site", nameOf(asked.Client)));
+                Say(LogLevel.Debug, "asked", $"round {asked.Key.Round}: {nameOf(asked.Client)} was asked to "
+                    + "train", ("round", asked.Key.Round.Value), ("site", nameOf(asked.Client)));
                 break;
             case RunEvent.SlotEnded ended: OnSlotEnded(now, ended); break;
             case RunEvent.RoundCommitted committed: OnCommitted(now, committed.Record); break;
@@ -80,16 +82,16 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                 break;
             case RunEvent.JournalTrouble trouble: OnTrouble(now, trouble); break;
             case RunEvent.UpdateLate late:
-                Say(LogLevel.Debug, "late", $"{nameOf(late.Client)} was late with "
-                    + $"{late.Key}{(late.Counted ? "; the update counts" : "")}",
+                Say(LogLevel.Debug, "late", $"the update from {nameOf(late.Client)} for {late.Key} arrived "
+                    + $"late{(late.Counted ? " but was counted" : "")}",
                     ("site", nameOf(late.Client)), ("round", late.Key.Round.Value), ("counted", late.Counted));
                 break;
             case RunEvent.SlotReopened reopened:
                 Say(LogLevel.Debug, "slot-reopened", $"round {reopened.Key.Round}: {nameOf(reopened.Client)} has reconnected "
                     + "and is resuming its task", ("round", reopened.Key.Round.Value), ("site", nameOf(reopened.Client)));
                 break;
-            case RunEvent.Paused: Say(LogLevel.Information, "paused", "the run is paused: the current round finishes, and no "
-                + "new round starts until the run is resumed"); break;
+            case RunEvent.Paused: Say(LogLevel.Information, "paused", "the run is paused: the current round will finish, but "
+                + "no new round will start until the run is resumed"); break;
             case RunEvent.Resumed: Say(LogLevel.Information, "resumed", "the run has been resumed"); break;
         }
     }

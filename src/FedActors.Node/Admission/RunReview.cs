@@ -46,8 +46,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 
         if (!site.Limit.TryEnter(lane))
         {
-            string full = $"has reached its limit of {Figures.Count(options.RunsMax, "run")} at once (node.runs-max), "
-                + "and joins when one of its runs ends";
+            string full = $"has reached its limit of {Figures.Count(options.RunsMax, "run")} at once (node.runs-max), and will "
+                + "join when one of its runs ends";
             return new(run, description, options) { Refusal = new($"it {full}", $"this node {full}") { IsOfLimit = true } };
         }
 
@@ -71,14 +71,14 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         {
             return rules.Approval == ApprovalMode.Manual
                 ? new PolicyRefusal(
-                    "approval", $"run {run}: the seed nodes send no description, so it cannot be approved. Upgrade the seed "
-                        + "nodes")
+                    "approval", $"run {run}: the seed nodes did not send a description of the run, so it cannot be approved. "
+                        + "Upgrade the seed nodes")
                 : rules.Policy?.JudgeName(run);
         }
 
         return rules.ExampleBudget is not null && description.Protection.ExamplePrivacy is null
             ? new PolicyRefusal("example-privacy",
-                $"run {run}: it has no training.example-privacy, which node.example-privacy.epsilon-max requires")
+                $"run {run}: training.example-privacy is not set, but node.example-privacy.epsilon-max requires it")
             : rules.Policy is not { } policy ? null : description.Protection.Judge(policy, run, site.Ledgers.Memory(options))
                 ?? (options.Federation.Model.IsOfScript ? description.Method.Script?.Judge(policy, run) : null);
     }
@@ -142,7 +142,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         if (data.Study is not null && filter is null && SmallCells.IsSmall(selected.Length, cellMin))
         {
             claim = null;
-            string few = $"has fewer than {cellMin} rows that are complete in the study's columns (node.policy.cell-min)";
+            string few = $"has fewer than {cellMin} rows with a value in every column that the study needs "
+                + "(node.policy.cell-min)";
             return new RunRefusal($"it {few}", $"this site {few}") { MayPass = true };
         }
 

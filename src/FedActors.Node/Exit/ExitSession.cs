@@ -134,7 +134,7 @@ internal sealed class ExitSession(
         const string Reason = "policy: approval";
         exit.Warn("trouble", $"policy, rule approval: refused the task for round {task.Key.Round}, because {violation}, which "
             + "the site has not accepted.");
-        exit.Record(Request(part, task.Key, "declined", $"the task is outside what the site has accepted: {violation}"));
+        exit.Record(Request(part, task.Key, "declined", $"the task does not match what the site has accepted: {violation}"));
         link.Send(new AggregatorMessage.TaskDeclined(task.Key, Reason));
 
         // Reconnect. If the run's description has changed, the next welcome message carries the new digest.

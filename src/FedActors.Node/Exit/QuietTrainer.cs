@@ -32,7 +32,8 @@ internal sealed class QuietTrainer(ITrainer trainer, ILogger log, bool tellsReas
         // Divergence is reported explicitly, because only the run's operator can fix it.
         string what = $"Training of {task.Client} in round {task.Round}";
         return new TrainingOutcome.Failed(reason.StartsWith($"{what} diverged", StringComparison.Ordinal)
-            ? $"{what} diverged. Lower the learning rate ({task.Local.LearningRate} now); the node's own log has the details."
+            ? $"{what} diverged. Lower the learning rate (currently {task.Local.LearningRate}); the node's own log has the "
+                + "details."
             : $"{what} failed; the node's own log has the reason.");
     }
 }

@@ -67,7 +67,7 @@ internal sealed class SiteExit(
         if (part is not null && told.Flaw is not null && _told != (part.Run, told))
         {
             _told = (part.Run, told);
-            Record(Release(part, "message", $"reported to the seed node why the site does not take part: {told.Flaw}"));
+            Record(Release(part, "message", $"reported to the seed node why the site is not taking part: {told.Flaw}"));
         }
 
         return BriefAsync(JsonSerializer.SerializeToUtf8Bytes(told, AgreementJson.Default.SiteDecision), -1, cancellation);
@@ -140,7 +140,7 @@ internal sealed class SiteExit(
         table.RequireFits(draft.Schema);
         TableProfile profile = table.ProfileBy(draft.Schema);
         var sums = new ColumnSums(layout, cellMin == 1 ? profile : history.Steady(rows.Fingerprints, profile), cellMin, isMasked);
-        var release = new SumRelease("column-sums", "counts, means and deviations of the columns", isMasked);
+        var release = new SumRelease("column-sums", "counts, means and standard deviations of the columns", isMasked);
         AddingTrainer trainer = SumsRun.PartOf(layout, sums, values => release.Values = values);
         return (new NodeTask(trainer, trainer.Shape), release);
     }

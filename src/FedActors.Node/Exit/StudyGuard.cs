@@ -92,7 +92,7 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
             throw new QueryRefusedException(
                 $"the analysed rows differ by fewer than {part.Rules.CellMin} from those of an earlier run "
                 + "(node.policy.cell-min), and the difference would reveal them. Start the study again under another name: the "
-                + "site then holds back a few rows, and the result reports that");
+                + "site then holds back a few rows, and the result includes a note about this");
         }
     }
 }

@@ -17,8 +17,8 @@ internal sealed class TestRowGuard(IEvaluator tests, int cellMin) : IEvaluator
             [.. found.Metrics.Tested().Where(metric => isFew || _policy.IsSmall(metric)).Select(metric => metric.Name)];
         if (small.Length > 0)
         {
-            Withheld?.Invoke($"These metrics stay at this site, because their count or the number of test examples is below "
-                + $"node.policy.cell-min = {cellMin}: {string.Join(", ", small)}. Check the counts that the script gives.");
+            Withheld?.Invoke("These metrics stay at this site, because their count or the number of test examples is below "
+                + $"node.policy.cell-min = {cellMin}: {string.Join(", ", small)}. Check the counts that the script reports.");
         }
 
         return isFew

@@ -174,7 +174,8 @@ internal static class NodeProgram
             when (error.Data[typeof(TrainerProcesses)] is TrainerException { NeedsSettings: true } cause)
         {
             log.Event(LogLevel.Information, "trainer",
-                $"the script will start when a run sends its settings and arguments. Without them it failed: {cause.Message}");
+                "the script will start when a run sends its settings and arguments. Starting it without them failed: "
+                + $"{cause.Message}");
             return null;
         }
     }

@@ -42,8 +42,8 @@ internal static class FoldStep
         if (!hasSameRows)
         {
             node.Log.Event(LogLevel.Warning, "validation",
-                $"run {part.Run}: this site's rows have changed while the folds were trained, so they are excluded from all "
-                + "scores",
+                $"run {part.Run}: this site's rows changed while the cross-validation models were being trained, so the rows "
+                + "are excluded from all scores",
                     ("run", part.Run));
         }
 

@@ -10,7 +10,7 @@ internal static class LaneFailure
     {
         node.Log.Event(LogLevel.Error, "run-trouble",
             $"this node has left {(node.Lane.IsQueue ? "the queue's" : "the")} run: {reason.TrimEnd('.')}. It will try again in "
-            + $"{Rest.TotalSeconds} s, and stays in its other runs", ("reason", reason));
+            + $"{Rest.TotalSeconds} s; its other runs are not affected", ("reason", reason));
         stopping.WaitHandle.WaitOne(Rest);
     }
 }

@@ -191,8 +191,8 @@ internal sealed class RunFollower(
         if (!part.HasOwnData && !part.Rules.Metrics.Allows(SiteMetrics.Columns))
         {
             _log.Event(LogLevel.Warning, "columns", "node.policy.metrics does not allow disclosing column names, so this node "
-                + "reads its table with the schema that the other sites agree on. Add columns to that setting, and column-sums "
-                + "to contribute to the means and deviations.");
+                + "reads its table with the schema that the other sites agree on. Add columns to that setting; also add "
+                + "column-sums to contribute to the pooled means and standard deviations.");
         }
 
         _described = part;

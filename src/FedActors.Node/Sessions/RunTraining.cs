@@ -33,8 +33,8 @@ internal sealed class RunTraining : IDisposable
         {
             ClipNorm = task.ClipNorm,
             EvaluationFlaw = task.Evaluator is not null ? null
-                : "this site has no test examples to evaluate the model on: "
-                    + "set data.test-share, or give fedactors.tasks test=...",
+                : "this site has no test examples to evaluate the model on: set data.test-share, or pass test=... to "
+                    + "fedactors.tasks",
             Tests = GuardedTests(task, options.Rules.CellMin),
             Memory = _memory,
             Strategies = options.Federation.Strategy.Catalogue,

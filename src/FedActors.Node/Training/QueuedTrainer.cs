@@ -15,6 +15,6 @@ internal sealed class QueuedTrainer(ITrainer trainer, TrainingQueue queue, strin
 
     private void LogWait(RoundNumber round) => log.Event(
         LogLevel.Information, "training-waits",
-        $"round {round}: waiting until another run's task has ended. Raise node.training-slots to let more runs train at once",
+        $"round {round}: waiting for another run's task to finish. Raise node.training-slots to let more runs train at once",
         ("round", round.Value));
 }

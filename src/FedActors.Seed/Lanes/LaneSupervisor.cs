@@ -40,7 +40,7 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
             {
                 string reason = HostFailure.MessageOf(error);
                 lanes.Queue.Log.Event(LogLevel.Error, "aggregator-failed",
-                    $"cannot lead the runs of epoch {term.Epoch}: {reason}",
+                    $"cannot lead the runs in epoch {term.Epoch}: {reason}",
                     ("epoch", term.Epoch.Value), ("reason", reason));
                 _seed.Resign(term.Epoch, reason);
             }

@@ -24,7 +24,8 @@ internal static class LeadershipLines
                 break;
             case LeadershipEvent.StoreLost lost:
                 log.Event(LogLevel.Warning, "store-lost", $"{lost.Reason} Nothing is committed until the store is available "
-                    + "again, and a leader steps down when its lease expires. The store is retried at least once a second.",
+                    + "again, and a leader steps down when its lease expires. This seed node tries to reconnect at least once "
+                    + "a second.",
                     ("reason", lost.Reason));
                 break;
             case LeadershipEvent.StoreBack back:

@@ -112,9 +112,9 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         // Warn if the run was extended by more rounds after it finished, because its cross-validation folds are not retrained.
         if (runs.Journal().Last(run)?.Round.Value is { } rounds && rounds > folds?.Run.RoundsMax)
         {
-            warnings.Add($"The folds were trained for at most {folds.Run.RoundsMax} rounds and the model for {rounds}, so these "
-                + "scores reflect less training than the model had. Start the run under a new name to validate with the full "
-                + "number of rounds.");
+            warnings.Add($"The cross-validation models were trained for at most {folds.Run.RoundsMax} rounds and the final "
+                + $"model for {rounds}, so these scores reflect less training than the final model had. Start the run under a "
+                + "new name to validate with the full number of rounds.");
         }
 
         AnalysisResult Warned(AnalysisResult one) => one with { Warnings = [.. warnings, .. one.Warnings ?? []] };

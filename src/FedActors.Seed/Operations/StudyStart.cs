@@ -16,9 +16,9 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
         {
             string[] known = KnownSites();
             run = known.Length > 1 ? run with { Run = run.Run with { Sites = known } } : throw new MalformedInputException(
-                "run.sites", "the run does not specify which sites take part, and this seed node knows "
-                    + $"{(known is [var one] ? $"only {one}" : "none")}. List the sites, as in run.sites = [north, south, "
-                    + "west], or set run.members-min to their number.");
+                "run.sites", "the run does not specify which sites take part, and this seed node knows of "
+                    + $"{(known is [var one] ? $"only one site, {one}" : "no sites")}. List the sites, as in run.sites = "
+                    + "[north, south, west], or set run.members-min to their number.");
         }
 
         return run.Run is { Encryption: not null, Sites.Count: > 0 and < SecAggSetting.CohortMin } ? throw new MalformedInputException(
@@ -57,8 +57,8 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
             ? $"Run {known.RunId} computes analyses over fixed sites, each of which answers every query. `fedactors resume "
                 + "--without SITE` restarts the run without the named site."
         : change.UploadsMin is not null ? "Every site answers every query of an analysis, so --uploads-min has no effect. Use --members-min."
-        : change.MembersMin < run.Run.UploadsMin ? $"The run file guarantees sums over at least {run.Run.UploadsMin} sites "
-            + "(run.uploads-min)."
+        : change.MembersMin < run.Run.UploadsMin ? $"The run file requires every sum to cover at least {run.Run.UploadsMin} "
+            + "sites (run.uploads-min)."
         : run.Run.Encryption is not null && change.MembersMin < SecAggSetting.CohortMin
             ? $"Secure aggregation (aggregation.encryption) requires {SecAggSetting.CohortMin} or more sites."
         : null;

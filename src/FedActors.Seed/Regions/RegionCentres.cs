@@ -19,9 +19,9 @@ internal static class RegionCentres
     /// setting from the parent's run file.
     /// </summary>
     public static string? LeftOut(SeedOptions options, int centres) => options.Federation.Run is var run && HasCohort(options) && centres > run.CohortSize
-        ? $"the region has {centres} sites, but a round counts only {run.CohortSize} of them, because its file sets run.cohort "
-            + $"= {run.CohortSize}. To include all sites, restart its seed nodes with --set seed-node.ask-all-centres=true; the "
-            + "run will resume."
+        ? $"the region has {centres} sites, but each round uses only {run.CohortSize} of them, because the region's file sets "
+            + $"run.cohort = {run.CohortSize}. To include all sites, restart its seed nodes with --set "
+            + "seed-node.ask-all-centres=true; the run will resume."
         : null;
 
     /// <summary>

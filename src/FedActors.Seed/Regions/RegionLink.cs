@@ -59,8 +59,8 @@ internal sealed class RegionLink : IAsyncDisposable
             }.CreateClient(
                 kit.Identity.Client!.Value, examples: 0, run.Clients,
                 new Capabilities(run.ThreadCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, [run.TrainerKind]), isRegion: true);
-            var limits = new ActorLimits(_work, MailboxMax, cause => stop.Ask("the region's client in the parent run failed: "
-                + $"{cause.Message}", HostExit.Failed));
+            var limits = new ActorLimits(_work, MailboxMax, cause => stop.Ask("the actor that represents the region in the "
+                + $"parent run failed: {cause.Message}", HostExit.Failed));
             RunMailbox<ClientInput> client = above.Tree.StartClient(run.Name, new ClientExecutor(machine, link, bridge, OnEffect, keepReceipt: _receipts.Take), limits);
             bridge.Connect(aggregator, client);
             client.Tell(new ClientInput.Start(null));

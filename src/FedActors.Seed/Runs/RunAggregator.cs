@@ -81,7 +81,8 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
         StalenessMax = 0,
         Welcome = terms.Welcome with { Tensors = [], Design = null },
         Refusal = node => cohort.Cohort.Contains(node.Client!.Value) ? null : new Refusal(Reasons.NotInCohort,
-            $"run {terms.Welcome.RunId} computes analyses over other sites; connect again.", Retryable: true, RetryAfterMilliseconds: 2000),
+            $"run {terms.Welcome.RunId} computes analyses over a set of sites that does not include this one; connect "
+            + "again.", Retryable: true, RetryAfterMilliseconds: 2000),
     };
 
     private LeaderTerms TermsOf(AggregatorHost host, AggregatorHostOptions options)

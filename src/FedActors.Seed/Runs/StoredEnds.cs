@@ -3,8 +3,8 @@ namespace FedActors.Seed.Runs;
 /// <summary>Determines from the store whether and how a run has ended, without starting its aggregator.</summary>
 internal static class StoredEnds
 {
-    public const string StoppedDetail = "an operator stopped the run", ComputedDetail = "its analyses are computed";
-    public const string GrownDetail = "all trees are trained";
+    public const string StoppedDetail = "an operator stopped the run", ComputedDetail = "its analyses are complete";
+    public const string GrownDetail = "all trees have been trained";
 
     /// <summary>
     /// Returns the summary of a finished run of trees, or null for any other run or if the store is unavailable.

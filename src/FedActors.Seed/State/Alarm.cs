@@ -59,8 +59,8 @@ internal abstract record Alarm
 
         public override string Concerns => "This region is missing from the parent run, and its sites are waiting";
 
-        public override string Next => $"ask the operators of {Address} whether it is running, and check the network "
-            + "connection; the region reconnects automatically";
+        public override string Next => $"ask the operators of {Address} whether their seed nodes are running, and check the "
+            + "network connection; the region reconnects automatically";
     }
 
     /// <param name="Run">The parent run.</param>

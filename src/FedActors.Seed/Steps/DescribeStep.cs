@@ -112,8 +112,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
     {
         string[] silent = [.. sites.Where(site => site.HasTable).Select(site => site.Site)];
         run.Log.Event(silent.Length > 0 ? LogLevel.Warning : LogLevel.Information, "columns", silent.Length > 0
-            ? $"{string.Join(", ", silent)}: the site's policy does not disclose column names, so columns are matched by "
-                + "position as in data.declared, and each site scales them using only its own rows. A wrong column order "
+            ? $"{string.Join(", ", silent)}: the site's policy does not allow disclosing column names, so columns are matched "
+                + "by position as in data.declared, and each site scales them using only its own rows. A wrong column order "
                 + "cannot be detected. Add columns and column-sums to node.policy.metrics, or set data.schema in the run file"
             : "no site has a table; inputs are matched by position, as in data.declared");
         return new AgreedColumns(null);
@@ -138,7 +138,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         run.Log.Event(LogLevel.Warning, "columns",
             $"{cause}: each site scales numeric columns using only its own rows, which makes the model worse if the sites "
             + "differ. A site discloses column sums if it has at least node.policy.cell-min rows and allows column-sums in "
-            + "node.policy.metrics. Otherwise set data.schema with means and deviations.");
+            + "node.policy.metrics. Alternatively, set data.schema to a schema with means and standard deviations.");
         return AgreedColumns.Unscaled(draft);
     }
 
@@ -149,7 +149,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             : $"{schema.Columns.Count} columns ({schema.FeatureCount} features)";
         string answer = schema.Label.IsClass
             ? $"the classes {string.Join(", ", classes.Take(10))}{(classes.Count > 10 ? ", ..." : "")} of \"{schema.Label.Name}\""
-            : $"the number \"{schema.Label.Name}\"";
+            : $"the numeric label \"{schema.Label.Name}\"";
         run.Log.Event(LogLevel.Information, "columns",
             $"{sites.Count(site => site.Table is not null)} sites agree on {inputs} and {answer}",
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", classes.Count));

@@ -37,7 +37,7 @@ internal sealed class SupervisedRounds(RunScope run)
         return options with
         {
             Corrected = before => run.Log.Event(LogLevel.Warning, "corrected",
-                "the run has no committed round yet and adopts this seed node's settings; previously it had "
+                "the run has no committed round yet, so it adopts this seed node's settings; previous settings: "
                 + $"{before}", ("before", before)),
             Opened = (_, last, wish) =>
             {

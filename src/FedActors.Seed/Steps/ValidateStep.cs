@@ -111,7 +111,7 @@ internal sealed class ValidateStep : IRunStep
             "scoring the held-out rows", cancellation);
         bool isDone = end.Reason == RunEndReason.TargetReached;
         run.Log.Event(isDone ? LogLevel.Information : LogLevel.Warning, "validation", isDone
-            ? $"run {run.Name} is cross-validated; `fedactors results` shows the scores"
+            ? $"run {run.Name}: cross-validation is complete; `fedactors results` shows the scores"
             : $"run {run.Name} has no cross-validated scores: {run.Lane.WithNames(end.Detail)}", ("run", run.Name));
     }
 

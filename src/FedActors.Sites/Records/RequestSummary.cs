@@ -47,7 +47,7 @@ internal static class RequestSummary
             ("Columns", Columns(request)),
             ("Method", Method(run.Method) + (run.Validation is not { Count: var folds } ? ""
                 : $"; first trains it {folds} more times, each without one fold of the training rows, to cross-validate it")),
-            .. run.Method.Script is { } inputs ? [("Script", $"this site's script gets {inputs}")]
+            .. run.Method.Script is { } inputs ? [("Script", $"this site's script receives {inputs}")]
             : Array.Empty<(string, string)>(),
             (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),
             (LeavingHeading, string.Join(Separator, Leaving(request))),
@@ -92,7 +92,7 @@ internal static class RequestSummary
         yield return protection.IsMasked
             ? $"updates are masked, so the seed node sees only sums over {sitesMin} or more sites"
             : "updates are not masked, so the seed node sees this site's own update";
-        yield return $"each round selects {Figures.Count(protection.Cohort, "site")} and needs at least {sitesMin}";
+        yield return $"each round selects {Figures.Count(protection.Cohort, "site")} and needs updates from at least {sitesMin}";
         if (protection.ClipNorm is { } bound)
         {
             yield return $"updates are clipped to a norm of {bound}";
@@ -119,7 +119,7 @@ internal static class RequestSummary
             yield return "column names and types, and the names of categories and classes";
             if (request.Columns is not null && Allows(SiteMetrics.ColumnSums))
             {
-                yield return $"counts, means, deviations and a coarse histogram of each column{masked}";
+                yield return $"counts, means, standard deviations and a coarse histogram of each column{masked}";
             }
         }
 
@@ -143,8 +143,8 @@ internal static class RequestSummary
 
         if (run.Validation is not null && Allows(SiteMetrics.TestScores))
         {
-            yield return "sums of the errors on the held-out rows and their counts by predicted probability, masked if there "
-                + "are at least three sites"
+            yield return "sums of the errors on the held-out rows, and counts of those rows by predicted probability, masked "
+                + "if there are at least three sites"
                 + (run.Protection.IsMasked ? "" : ", and this site's own scores if its policy allows them");
         }
 

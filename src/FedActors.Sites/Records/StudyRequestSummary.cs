@@ -29,8 +29,9 @@ internal static class StudyRequestSummary
         if (request.Study?.EarlierSites is { } earlier && sites?.SequenceEqual(earlier) != true)
         {
             yield return ("Caution",
-                $"an earlier masked study of these rows had the sites {string.Join(", ", earlier)}. If this run adds or omits "
-                + "one or two sites, the difference reveals their contribution. Approving the run accepts that risk");
+                $"an earlier masked study of these rows included the sites {string.Join(", ", earlier)}. If this run adds or "
+                + "omits one or two sites, the difference between the results reveals their contribution. By approving the "
+                + "run, you accept that risk");
         }
     }
 

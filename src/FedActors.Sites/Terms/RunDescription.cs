@@ -72,7 +72,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     {
         if (task.Terms is not { } terms || !Covers(terms.RunId))
         {
-            return $"it belongs to {(task.Terms is null ? "no named run" : $"run {task.Terms.RunId}")}";
+            return $"it belongs to {(task.Terms is null ? "an unnamed run" : $"run {task.Terms.RunId}")}";
         }
 
         if (Protection.IsMasked && task is { HidesUpdate: false, IsKept: false })

@@ -52,7 +52,7 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
         }
 
         return task.Local.ExamplePrivacy != ExamplePrivacy ? "its example privacy settings differ from the run's description"
-            : ClipNorm is { } bound && !(task.Local.ClipNorm <= bound) ? $"it does not clip updates to {bound}"
+            : ClipNorm is { } bound && !(task.Local.ClipNorm <= bound) ? $"it does not clip updates to a norm of {bound}"
             : terms.UploadsMin < UploadsMin ? $"its round may combine as few as {terms.UploadsMin} updates"
             : null;
     }

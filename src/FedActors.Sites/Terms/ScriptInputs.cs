@@ -50,7 +50,8 @@ internal sealed record ScriptInputs(JsonElement Settings, IReadOnlyList<string> 
         return null;
 
         PolicyRefusal Refusal(string rule, string found, string entry) => new(
-            rule, SafeText.Line($"run {run}: its model.{rule} pass {found} to the script. To allow that, add \"{entry}\" to node.policy.{rule}"));
+            rule, SafeText.Line($"run {run}: model.{rule} would pass {found} to the script. To allow that, add \"{entry}\" to "
+                + $"node.policy.{rule}"));
     }
 
     /// <summary>Describes the inputs for the person who approves the run.</summary>
