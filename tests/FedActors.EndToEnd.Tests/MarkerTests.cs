@@ -231,7 +231,10 @@ public sealed partial class MarkerTests
                 }
             }
 
-            File.WriteAllLines(TableOf(directory, site), rows.Prepend(Header).Select(row => string.Join(',', row)));
+            // Replace the file atomically, because its node may be reading it.
+            string table = TableOf(directory, site);
+            File.WriteAllLines($"{table}.new", rows.Prepend(Header).Select(row => string.Join(',', row)));
+            File.Move($"{table}.new", table, overwrite: true);
         }
     }
 

@@ -28,7 +28,7 @@ public sealed class RuleReaderTests
     [InlineData("run.uploads-min = 6, aggregation { rule = krum, krum.attackers = 2 }", "run.uploads-min", "7 updates", "2f + 3 for f = 2")]
     [InlineData("aggregation { rule = bulyan, bulyan.attackers = 2 }", "run.cohort", "11 updates", "4f + 3 for f = 2")]
     [InlineData("run.cohort = 4, aggregation.rule = krum", "run.cohort", "5 updates", "f = 1")]
-    [InlineData("aggregation { rule = multi-krum, multi-krum { attackers = 2, chosen = 7 } }", "run.cohort", "11 updates", "7 chosen")]
+    [InlineData("aggregation { rule = multi-krum, multi-krum { attackers = 2, chosen = 7 } }", "run.cohort", "11 updates", "7 that are selected")]
     [InlineData("aggregation { rule = trimmed-mean, trimmed-mean.trim = 0.5 }", "aggregation.trimmed-mean.trim", "0.5", "below")]
     [InlineData("run.uploads-min = 4, aggregation { rule = trimmed-mean }", "run.uploads-min", "5 updates", "0.2")]
     [InlineData("run { cohort = 2 }, aggregation.rule = median", "run.cohort", "3 updates", "median")]
