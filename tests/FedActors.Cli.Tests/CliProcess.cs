@@ -29,6 +29,7 @@ internal sealed class CliProcess : IDisposable
         }
 
         start.Environment.Remove("FEDACTORS_DEBUG");
+        start.Environment.Remove("FEDACTORS_DATA");
         _process = Process.Start(start)!;
         _errors = _process.StandardError.ReadToEndAsync();
     }

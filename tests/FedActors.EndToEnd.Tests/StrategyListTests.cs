@@ -38,7 +38,8 @@ public sealed class StrategyListTests
             """);
         for (int node = 0; node < Nodes; node++)
         {
-            cluster.Node(node, Own);
+            // Cluster members would restart their actor systems for every new seed node.
+            cluster.Node(node, Own, "node.membership=guest");
         }
 
         foreach (string[] line in Lines())

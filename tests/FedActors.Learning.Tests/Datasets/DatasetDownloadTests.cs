@@ -140,7 +140,7 @@ public sealed class DatasetDownloadTests : IDisposable
 
     public static TheoryData<byte[], string> WrongFiles => new()
     {
-        { IdxFiles.Compress([.. Contents.Reverse()]), $"SHA-256 {Sha256Digest.Of([.. Contents.Reverse()])}; expected {Sha256Digest.Of(Contents)}" },
+        { IdxFiles.Compress([.. Contents.Reverse()]), $"contents is {Sha256Digest.Of([.. Contents.Reverse()])}; expected {Sha256Digest.Of(Contents)}" },
         { IdxFiles.Compress(Contents[..^1]), "49999 bytes (its gzip trailer declares 49999), not the expected 50000 bytes" },
         { IdxFiles.Compress([.. Contents, 1]), "more than the expected 50000 bytes" },
         { [.. File, 7], "its gzip trailer declares" },

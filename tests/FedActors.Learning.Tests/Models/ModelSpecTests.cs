@@ -58,7 +58,7 @@ public sealed class ModelSpecTests
         ExampleSet labelled = ExampleSet.Classification([1, 2, 3, 4], 2, [0, 2], 3), valued = ExampleSet.Regression([1, 2], 1, [1, 2], 1);
         Assert.Contains("3 features", Refusal(ModelSpec.SoftmaxRegression(3, 3), labelled));
         Assert.Contains("at most 2 classes", Refusal(ModelSpec.SoftmaxRegression(2, 2), labelled));
-        Assert.Contains("labels of 2 classes", Refusal(ModelSpec.LogisticRegression(2), labelled));
+        Assert.Contains("class labels for 2 classes", Refusal(ModelSpec.LogisticRegression(2), labelled));
         Assert.Contains("1 regression targets", Refusal(ModelSpec.LinearRegression(2), labelled));
         Assert.Contains("class labels", Refusal(ModelSpec.SoftmaxRegression(1, 2), valued));
     }

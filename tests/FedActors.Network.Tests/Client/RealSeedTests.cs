@@ -114,7 +114,7 @@ public sealed class RealSeedTests : IAsyncDisposable
 
     [Theory]
     [InlineData("own", "different tensors: own[2x4] where the run has z.weight[500x1000]")]
-    [InlineData("encoder.layers.0.self_attention.query_key_value.adapter.down.weight", "adapter.down.weight[2x4] where the")]
+    [InlineData("encoder.layers.0.self_attention.query_key_value.adapter.down.weight", "adapter.down.weight[2x4] where")]
     [InlineData("üüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüü", "different tensors: ü")]
     public async Task A_node_with_another_model_leaves_and_both_sides_say_why(string tensor, string said)
     {

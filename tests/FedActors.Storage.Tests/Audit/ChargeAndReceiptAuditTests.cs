@@ -125,7 +125,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         Commit(Charge(1));
         Assert.Contains("the round's privacy mechanism, population, delta and accountant are (Central, hospitals, 1E-05, Rdp); the run's settings specify (Central, hospitals, 1E-06, Rdp).", Sentence(Privacy with { Delta = 1e-6 }));
         Assert.EndsWith("; the run's settings allow 0.1.", Sentence(Privacy with { EpsilonMax = 0.1 }));
-        Assert.Contains("the run's settings require 0 at 0.", Sentence(null));
+        Assert.Contains("the run's settings require 0 and 0.", Sentence(null));
 
         string Sentence(ClientPrivacy? settings) => CheckAgainst(settings).Findings[0].Sentence;
     }
