@@ -72,7 +72,7 @@ internal static class CommandLine
         new("Approve and audit", SiteCommand.Build(), ReceiptCommand.Build(), VerifyCommand.Build()),
         new("Develop (with ./fedactors in a clone)",
             AbsentCommands.BuildForLauncher("test", "Build everything and run the tests."),
-            AbsentCommands.BuildForLauncher("bench", "Run benchmarks against a hardware limit or another tool."),
+            AbsentCommands.BuildForLauncher("bench", "Run benchmarks, and compare the results with those of other tools."),
             AbsentCommands.BuildForLauncher("pack", "Build the NuGet packages and the Python wheel."),
             AbsentCommands.BuildForLauncher("build-trainer", "Download and build the libtorch trainer in advance."),
             AbsentCommands.BuildForLauncher("clean", "Remove the build output.")),

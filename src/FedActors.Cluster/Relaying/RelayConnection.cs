@@ -59,7 +59,7 @@ internal sealed class RelayConnection : IChannelEnd
         _relay.Detach(this);
     }
 
-    /// <summary>Whether a frame is exempt from the <see cref="NewsPerSecond"/> limit or within it.</summary>
+    /// <summary>Returns false if the frame would exceed the <see cref="NewsPerSecond"/> rate limit.</summary>
     public bool MayTell(in Frame frame) =>
         Peer.IsSeed || frame.Kind != FrameKind.Data || !AkkaMessage.TryRead(frame.Payload.Span, out AkkaMessage message)
             || !(message.IsOfCluster || message.IsInstruction) || _news.Take(1) == TimeSpan.Zero;

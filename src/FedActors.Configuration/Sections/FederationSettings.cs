@@ -97,5 +97,5 @@ internal static class ExportSettings
     public static SettingSection<ExportOptions> Section { get; } = new SettingSection<ExportOptions>()
         .Set("tensorboard", ModelSettings.OwnFile with { Words = "directory or null" }, o => o.TensorBoard,
             "The directory for TensorBoard event files, with one folder per run and a subfolder per site. The leader writes "
-            + "the files. Runs that operators start use the value in the seed node's own file.");
+            + "the files. For runs started by an operator, this setting is read from the seed node's configuration file.");
 }

@@ -56,7 +56,7 @@ public abstract record ClientInput
     public sealed record Stored(string? Trouble) : ClientInput;
 
     /// <summary>
-    /// Saving a receipt has completed, successfully or not. If saving failed, only the aggregator has the receipt.
+    /// An attempt to save a receipt has finished. If it failed, only the aggregator has the receipt.
     /// </summary>
     public sealed record ReceiptKept(string? Trouble) : ClientInput;
 

@@ -441,8 +441,8 @@ internal sealed class SessionHub : IClientLinks
 
         if (!isTaken)
         {
-            Refusals!.Note(session.Identity, "session", Reasons.TooSlow, $"{_limits.SessionQueueMax} frames are queued for the "
-                + "node; it is not reading and is disconnected.");
+            Refusals!.Note(session.Identity, "session", Reasons.TooSlow, "Disconnecting the node because it has stopped "
+                + $"reading: {_limits.SessionQueueMax} frames are queued for it.");
         }
     }
 

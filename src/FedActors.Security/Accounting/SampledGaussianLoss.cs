@@ -31,7 +31,8 @@ internal sealed class SampledGaussianLoss
     public double[] RemoveMass { get; }
 
     /// <summary>
-    /// The probability masses at grid indices -First, -First - 1, ... if the data set lacks the unit (noise only).
+    /// The probability masses at grid indices -First, -First - 1, ... if the protected record or site is absent, so that the
+    /// output is only noise.
     /// </summary>
     public double[] AddMass { get; }
 
