@@ -17,7 +17,7 @@ internal sealed class StudySource : IQuerySource
     private Step? _lastStep;
 
     /// <exception cref="AnalysisFailedException">The settings of an analysis do not match the study's columns.</exception>
-    /// <param name="inputs">The pages that the settings refer to by key, such as a model to continue from.</param>
+    /// <param name="inputs">The binary inputs that the settings refer to by digest, such as a model to continue from.</param>
     public StudySource(StudyPlan plan, MethodCatalogue methods, Study study, params IEnumerable<byte[]> inputs)
     {
         foreach (byte[] page in inputs)

@@ -112,6 +112,6 @@ internal static class FederationJob
 /// </param>
 internal sealed record FederationRequest(string File, ScenarioOverrides Changes, string? OutputDirectory, string? Store, bool IsResumed, string? ReportDirectory, bool WantsContributions)
 {
-    /// <summary>The command line's overrides, as <c>path=value</c>.</summary>
+    /// <summary>The settings overridden on the command line, as <c>path=value</c>.</summary>
     public IReadOnlyList<string> Settings => Scenario.SettingsOf(Changes with { Threads = null });
 }

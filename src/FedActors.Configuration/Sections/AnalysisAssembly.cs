@@ -13,7 +13,7 @@ internal static class AnalysisAssembly
     public static SettingEntry Entry { get; } = new(
         Name,
         "A .dll that contains your own analysis methods (docs/ANALYSES.md). They are installed in this process only, so each "
-        + "participating seed node and node must set this in its own file. The code runs with the privileges of the process.",
+        + "participating seed node and node must set this in its configuration file. The code runs with the privileges of the process.",
         SettingType.TextOrNull.Words, "null", []);
 
     public static FederationOptions Read(ConfigSection root, FederationOptions options)

@@ -56,7 +56,7 @@ internal static class ModelSettings
     private static readonly SettingScope SiteCode = Trainers with
     {
         Advice = use => use.Place is SettingPlace.Seed or SettingPlace.Start or SettingPlace.Region
-            ? "Seed nodes never send code: each site trains with the script or module named in its own file." : null,
+            ? "Seed nodes never send code: each site trains with the script or module named in its configuration file." : null,
     };
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()

@@ -7,7 +7,7 @@ namespace FedActors.Configuration.Sections;
 internal static class SqlSettings
 {
     public const string OnlyAtSites =
-        "a query belongs in a site's own file, because seed nodes neither run nor send queries. Set data.source = declared, "
+        "a query belongs in a site's configuration file, because seed nodes neither run nor send queries. Set data.source = declared, "
         + "and select the run's rows with data.set and data.where.";
 
     private static readonly string[] Connections = ["connection", "connection-file"];

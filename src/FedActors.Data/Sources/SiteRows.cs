@@ -90,7 +90,7 @@ internal sealed class SiteRows : IDisposable
 
     /// <summary>Rejects a schema that uses a column excluded by the site or the request.</summary>
     /// <param name="isOfRun">
-    /// Whether the schema comes from a seed node. A schema in the site's own file overrides <c>data.csv.ignored</c>.
+    /// Whether the schema comes from a seed node. A schema in the site's configuration file overrides <c>data.csv.ignored</c>.
     /// </param>
     /// <exception cref="DataRequestException">The schema uses an excluded column.</exception>
     public void RequireOffered(Schema schema, bool isOfRun)

@@ -1,12 +1,12 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>The steps of an attempt in which updates arrive unmasked and the aggregator adds noise to their sum.</summary>
-/// <param name="cohort">The run's expected cohort.</param>
+/// <param name="cohort">The run's expected cohort size.</param>
 /// <param name="uploadsMin">The run's quorum.</param>
 internal sealed class CentralNoiseSteps(RoundMachine round, BudgetSteps budget, int cohort, int uploadsMin) : ISumSteps
 {
     /// <summary>
-    /// Tasks state the expected cohort and quorum, because the actual number of selected sites must stay secret.
+    /// Tasks state the expected cohort size and quorum, because the actual number of selected sites must stay secret.
     /// </summary>
     public RunTerms Promise(RunTerms plain) => plain with { Cohort = cohort, UploadsMin = uploadsMin, Privacy = budget.Terms };
 

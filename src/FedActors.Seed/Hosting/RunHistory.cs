@@ -24,7 +24,7 @@ internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?
         RunRow? resumed = isQueueOpen ? null : rows.LastOrDefault(row => row is { IsConcurrent: false, State: not "queued" });
         List<ListedRun> runs = [.. rows.Select(row => Listed(row.RunId, row == resumed ? null : row.State))];
 
-        // Add the run from the seed node's own file if it is missing: it is stored only after the sites have agreed on their
+        // Add the run from the seed node's configuration file if it is missing: it is stored only after the sites have agreed on their
         // columns.
         if (state.Queue is { RunId: var own } queue && !runs.Exists(run => run.Run == own))
         {

@@ -4,7 +4,7 @@ namespace FedActors.Seed.Lanes;
 /// Reads from the store which runs the leader must lead, and their order in the queue. One instance serves one term.
 /// </summary>
 /// <param name="ownTask">
-/// The model and strategy of the run in the seed node's own file, or null if that run computes analyses.
+/// The model and strategy of the run in the seed node's configuration file, or null if that run computes analyses.
 /// </param>
 internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
 {

@@ -3,7 +3,7 @@ namespace FedActors.Seed.Operations;
 /// <summary>Lists the runs in the store, with their state as far as this seed node knows it.</summary>
 internal sealed class RunCatalog(SeedState state, StoreConnection connection, string seed)
 {
-    /// <summary>The run in this seed node's own file. It is stored only after the sites have agreed on their columns.</summary>
+    /// <summary>The run in this seed node's configuration file. It is stored only after the sites have agreed on their columns.</summary>
     public FederationOptions? OwnRun { get; set; }
 
     /// <exception cref="IOException">The store has not been reached yet.</exception>

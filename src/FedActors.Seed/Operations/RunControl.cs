@@ -165,7 +165,7 @@ internal sealed class RunControl(
     }
 
     /// <summary>
-    /// Finds a run, registering it if necessary. The run in this seed node's own file is not stored while it is waiting for
+    /// Finds a run, registering it if necessary. The run in this seed node's configuration file is not stored while it is waiting for
     /// sites.
     /// </summary>
     private RegisteredRun? FindOrRegister(string? run) => run is null ? null : runs.Find(run)

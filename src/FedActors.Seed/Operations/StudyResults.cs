@@ -89,7 +89,7 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
     }
 
     /// <summary>
-    /// Returns the newest run with results. The run in the seed node's own file is stored only when it begins; until then it is
+    /// Returns the newest run with results. The run in the seed node's configuration file is stored only when it begins; until then it is
     /// treated as newer than the runs stored by earlier processes.
     /// </summary>
     private string? Newest()

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Registration;
 
 /// <summary>
-/// Lets a seed node resume the run in its own file even though the file's options have changed since the run began.
+/// Lets a seed node resume the run in its configuration file even though the file's options have changed since the run began.
 /// </summary>
 internal static class BegunRun
 {

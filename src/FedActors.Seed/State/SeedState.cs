@@ -19,7 +19,7 @@ internal sealed class SeedState : IDisposable
     private (string Name, string Address)? _leader;
     private (string Trouble, DateTimeOffset Since)? _storeTrouble;
 
-    /// <param name="own">The run in the seed node's own file.</param>
+    /// <param name="own">The run in the seed node's configuration file.</param>
     /// <param name="openExports">Opens the exporters for the run queue or for one concurrent run; null for no exporters.</param>
     public SeedState(Func<Instant> clock, RunOptions own, Func<RunExports>? openExports = null)
     {

@@ -89,7 +89,7 @@ internal sealed class SiteTraining(
         LocalUpdate result = Tamper(_job is not null ? _job.Wait() : (_work ?? WorkOf(_asked!))(CancellationToken.None));
         if (Run.IsTrainerBroken)
         {
-            replyTo.Tell(new ClientInput.TrainingFailed(key, "the trainer is broken (fault run-failure)"));
+            replyTo.Tell(new ClientInput.TrainingFailed(key, "the trainer failed (injected fault: run-failure)"));
             return;
         }
 

@@ -158,7 +158,7 @@ internal sealed class Scenario
 /// <summary>One run of a scenario file, parsed and validated.</summary>
 internal sealed record ScenarioRunOptions(ConfigSection Root, FederationOptions Options, ClusterOptions Cluster, TimeSpan StartsAt);
 
-/// <summary>The command line's overrides of a scenario file.</summary>
+/// <summary>Command-line overrides for the settings in a scenario file.</summary>
 internal sealed record ScenarioOverrides
 {
     /// <summary>The random seed; null uses the one in the scenario file.</summary>
