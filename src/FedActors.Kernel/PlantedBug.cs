@@ -16,13 +16,13 @@ internal enum PlantedBug
     /// <summary>A resumed aggregator continues from the initial model.</summary>
     ResumeForgetsModel,
 
-    /// <summary>A round closes without a quorum once all its slots have a final outcome.</summary>
+    /// <summary>A round closes without a quorum once every selected client has finished or dropped out.</summary>
     QuorumOnlyAtDeadline,
 
     /// <summary>A late update is counted although the same work has been requested again, so it is counted twice.</summary>
     LateCountsAgain,
 
-    /// <summary>The sum of a failed attempt is carried into the next attempt.</summary>
+    /// <summary>The sum from a failed attempt at a round is carried into the next attempt.</summary>
     SumOutlivesAttempt,
 
     /// <summary>A standby that takes over from a failed leader keeps that leader's epoch.</summary>
@@ -34,7 +34,7 @@ internal enum PlantedBug
     /// <summary>An aggregator keeps adding and answering updates after its seed node has stepped down.</summary>
     StepDownIgnored,
 
-    /// <summary>A site does not offer a late update again after a failover has lost the sum that contained it.</summary>
+    /// <summary>A site does not resend a late update after the sum that contained it is lost in a failover.</summary>
     LentIsForgotten,
 
     /// <summary>A site reuses one training result for every run that has a task with the same round and slot.</summary>

@@ -1,4 +1,4 @@
-// These namespaces are imported globally, here and in projects that reference this one.
+// These namespaces are imported globally in this project and in the projects that reference it.
 global using FedActors.Core;
 global using FedActors.Core.Aggregation;
 global using FedActors.Core.Clients;

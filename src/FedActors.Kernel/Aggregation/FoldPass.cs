@@ -1,8 +1,9 @@
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// Adds one update to an integer ring in a single pass. Each partition validates and adds its own index range in chunks. If any
-/// partition finds an invalid value, all partitions subtract what they added. This rollback is exact in a ring.
+/// Adds one update to an array of wrapping int64 sums (the ring) in a single pass. Each partition validates and adds its own
+/// index range in chunks. If any partition finds an invalid value, all partitions subtract what they added. This rollback is
+/// exact, because the arithmetic is modular.
 /// </summary>
 internal sealed unsafe class FoldPass
 {
@@ -37,7 +38,7 @@ internal sealed unsafe class FoldPass
     /// <summary>False if a failed pass could not be rolled back. The ring then contains part of an update.</summary>
     public bool IsIntact { get; private set; } = true;
 
-    /// <summary>Clears the flag that records a failed rollback. Call this method after clearing the ring.</summary>
+    /// <summary>Clears the flag that records a failed rollback. Call this method after clearing the sum.</summary>
     public void Forget() => IsIntact = true;
 
     public FoldOutcome Run(ReadOnlySpan<float> values, double factor, IRangeRunner runner)
@@ -58,7 +59,7 @@ internal sealed unsafe class FoldPass
         return Run(factor, runner);
     }
 
-    /// <summary>Adds a region's integer sum to the ring, element by element.</summary>
+    /// <summary>Adds a region's integer sum to the running sum, element by element.</summary>
     public FoldOutcome Run(IUpdateSource body, long sizeMax, IRangeRunner runner)
     {
         (_source, _sizeMax) = (body, sizeMax);

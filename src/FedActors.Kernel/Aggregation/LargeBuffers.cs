@@ -1,21 +1,24 @@
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// Holds the part of a sum that exceeds the range of the integer ring. Model buffers, such as the running variance of unscaled
-/// inputs, can change far more than parameters are allowed to. Each large value is split exactly into a whole number of
-/// fixed-size units and a remainder. The units are summed here, and the remainder is added to the ring.
+/// Holds the part of a sum that exceeds the range of the int64 accumulators. Model buffers, such as the running variance of
+/// unscaled inputs, can change far more than parameters are allowed to. Each large value is split exactly into a whole number
+/// of fixed-size units and a remainder. The units are summed here, and the remainder is added to the int64 accumulators.
 /// </summary>
 internal sealed class LargeBuffers
 {
-    /// <summary>The maximum number of units in one value, chosen so that the weighted sum fits into 128 bits.</summary>
+    /// <summary>
+    /// The maximum number of whole units into which one large value may be split. The limit keeps the weighted sum within 128
+    /// bits.
+    /// </summary>
     private const double UnitsMax = 1L << 40;
 
     private readonly Dictionary<int, Int128> _units = [];
     private double _unit;
 
     /// <summary>
-    /// Returns the update with each out-of-range buffer value replaced by its remainder, or null if all buffer values are in
-    /// range.
+    /// Splits each out-of-range buffer value into whole units and a remainder. Returns the update with the remainders in place
+    /// of those values, or null if all buffer values are in range.
     /// </summary>
     public static Split? Of(IUpdateSource update, IReadOnlyList<TensorShape> buffers, float valueMax)
     {
@@ -47,7 +50,7 @@ internal sealed class LargeBuffers
     }
 
     /// <summary>
-    /// Adds the mean of the units accumulated here to a range of the mean that was computed from the integer ring.
+    /// Adds the contribution of the large buffer values to a range of the mean that was computed from the int64 accumulators.
     /// </summary>
     public void AddMeanTo(Span<double> mean, int offset, double divisor)
     {

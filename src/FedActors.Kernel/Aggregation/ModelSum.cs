@@ -63,7 +63,9 @@ internal sealed class ModelSum : IClosedSum
     }
 
     /// <summary>Adds weight * update. A refused update leaves the sum unchanged.</summary>
-    /// <param name="update">float32[d], finite and at most <see cref="FixedPointScale.ValueMax"/> in magnitude.</param>
+    /// <param name="update">
+    /// The update's values, which must be finite and at most <see cref="FixedPointScale.ValueMax"/> in magnitude.
+    /// </param>
     /// <param name="runner">Provides worker threads; null to use only the calling thread.</param>
     public FoldOutcome Fold(ReadOnlySpan<float> update, long weight, IRangeRunner? runner = null) =>
         Change(update, weight, 1, runner);
@@ -143,7 +145,7 @@ internal sealed class ModelSum : IClosedSum
     /// <summary>
     /// Subtracts exactly what <see cref="Fold(ReadOnlySpan{float}, long, IRangeRunner?)"/> added for the same arguments.
     /// </summary>
-    /// <param name="update">The float32[d] values that were added. The caller must ensure this; it is not checked.</param>
+    /// <param name="update">The values that were added earlier. This method does not check that they were added.</param>
     public FoldOutcome Subtract(ReadOnlySpan<float> update, long weight, IRangeRunner? runner = null) =>
         Change(update, weight, -1, runner);
 
@@ -177,7 +179,8 @@ internal sealed class ModelSum : IClosedSum
     }
 
     /// <summary>
-    /// Returns the SHA-256 digest of the scale exponent, count, total weight and ring, all as little-endian int64.
+    /// Returns the SHA-256 digest of the scale exponent, update count, total weight and accumulators, all as little-endian
+    /// int64.
     /// </summary>
     public Sha256Digest Digest()
     {
@@ -195,7 +198,7 @@ internal sealed class ModelSum : IClosedSum
         return new Sha256Digest(hash.GetHashAndReset());
     }
 
-    /// <summary>Adds noise to the ring in place. The count and the total weight do not change.</summary>
+    /// <summary>Adds noise to the sum in place. The update count and the total weight do not change.</summary>
     internal void AddNoise(RingNoise noise)
     {
         ThrowIfNotIntact();
@@ -216,7 +219,7 @@ internal sealed class ModelSum : IClosedSum
         (Count, TotalWeight) = (0, 0);
     }
 
-    /// <summary>Clears the sum and changes its scale, so that one ring can be reused for every round.</summary>
+    /// <summary>Clears the sum and changes its scale, so that one accumulator array can be reused for every round.</summary>
     public void Reset(FixedPointScale scale)
     {
         if (scale == default)

@@ -11,7 +11,7 @@ internal static class RegionBody
     /// <summary>The length of the header that precedes the int64 sums, in float32 slots.</summary>
     public const int HeadLength = 2 * PerElement;
 
-    /// <summary>The number of float32 slots per ring element.</summary>
+    /// <summary>The number of float32 slots that one int64 sum occupies.</summary>
     public const int PerElement = sizeof(long) / sizeof(float);
 
     /// <summary>Returns the number of float32 slots needed for a sum of the given dimension.</summary>
@@ -34,7 +34,7 @@ internal static class RegionBody
         return body;
     }
 
-    /// <summary>Returns the ring elements of a serialised sum.</summary>
+    /// <summary>Returns the int64 sums that follow the header of a serialised body.</summary>
     public static ReadOnlySpan<long> RingOf(ReadOnlySpan<float> body) => Elements(body[HeadLength..]);
 
     /// <summary>Reads the site count and the total weight from the body's header.</summary>
@@ -45,7 +45,7 @@ internal static class RegionBody
         return new RegionShare((int)Math.Clamp(head[0], 0, int.MaxValue), head[1]);
     }
 
-    /// <summary>Reads the last <paramref name="count"/> elements of the ring.</summary>
+    /// <summary>Reads the last <paramref name="count"/> int64 sums in the body.</summary>
     public static long[] Last(IUpdateSource body, int count)
     {
         var last = new long[count];
@@ -55,7 +55,9 @@ internal static class RegionBody
 
     public static ReadOnlySpan<long> Elements(ReadOnlySpan<float> places) => MemoryMarshal.Cast<float, long>(places);
 
-    /// <summary>Adds terms to a ring or subtracts them. Returns whether all terms are within the bound.</summary>
+    /// <summary>
+    /// Adds terms to the accumulators or subtracts them. Returns whether all terms are within the magnitude limit.
+    /// </summary>
     public static bool Add(ReadOnlySpan<long> terms, Span<long> ring, bool takesOut, long sizeMax)
     {
         if (takesOut)

@@ -28,8 +28,8 @@ public interface ICentreMemory
 }
 
 /// <summary>
-/// Persists a site's latest finished update across node restarts, so that training need not be repeated. If the update is lost,
-/// it is simply trained again. Implementations are thread-safe.
+/// Persists a site's latest finished update across node restarts, so that training need not be repeated. If the saved update is
+/// lost, the site trains again. Implementations are thread-safe.
 /// </summary>
 public interface IFinishedUpdates
 {

@@ -34,7 +34,9 @@ public abstract record ClientEffect
     /// </summary>
     public sealed record Mask(TaskKey Key, MaskingOrder Order) : ClientEffect;
 
-    /// <summary>Compute the answer to a stage of secure aggregation; answered by <see cref="ClientInput.Answered"/>.</summary>
+    /// <summary>
+    /// Compute the reply for a stage of secure aggregation. The result arrives as <see cref="ClientInput.Answered"/>.
+    /// </summary>
     public sealed record AnswerStage(TaskKey Key, StageOrder Order) : ClientEffect;
 
     /// <summary>
@@ -60,7 +62,7 @@ public abstract record ClientEffect
 
     /// <summary>
     /// The client has finished the task, with or without an answer from the aggregator. If <paramref name="Settles"/> is true,
-    /// the state that was saved provisionally with the update is confirmed now; otherwise a later task determines whether that
+    /// the state that was saved provisionally with the update is confirmed now. Otherwise, a later task determines whether that
     /// state is confirmed.
     /// </summary>
     public sealed record TaskEnded(TaskKey Key, UpdateAnswer? Answer, string Detail, bool Settles = false) : ClientEffect;

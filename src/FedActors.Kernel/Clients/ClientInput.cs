@@ -12,7 +12,9 @@ public abstract record ClientInput
 
     /// <summary>A new session has started, possibly with a different aggregator. Earlier messages may not have arrived.</summary>
     /// <param name="Heartbeat">The heartbeat interval that the aggregator requests; null keeps the current interval.</param>
-    /// <param name="Run">The run that the aggregator leads; null if unchanged. Work for any other run is discarded.</param>
+    /// <param name="Run">
+    /// The name of the aggregator's run; null if the run has not changed. Work for any other run is discarded.
+    /// </param>
     public sealed record Connected(TimeSpan? Heartbeat = null, string? Run = null) : ClientInput;
 
     public sealed record FromAggregator(ClientMessage Message) : ClientInput;
@@ -50,13 +52,13 @@ public abstract record ClientInput
     public sealed record UploadFailed(TaskKey Key, string Reason) : ClientInput;
 
     /// <summary>
-    /// Saving or deleting the finished update has completed, successfully or not. If saving failed, the node repeats the
-    /// training after a restart.
+    /// An attempt to save or delete the finished update has ended. If saving failed, the node repeats the training after a
+    /// restart.
     /// </summary>
     public sealed record Stored(string? Trouble) : ClientInput;
 
     /// <summary>
-    /// An attempt to save a receipt has finished. If it failed, only the aggregator has the receipt.
+    /// An attempt to save a receipt has finished. If the attempt failed, only the aggregator has a copy of the receipt.
     /// </summary>
     public sealed record ReceiptKept(string? Trouble) : ClientInput;
 

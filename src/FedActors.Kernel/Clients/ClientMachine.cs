@@ -66,7 +66,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     /// </summary>
     public int LentGivenUp => _late.Dropped;
 
-    /// <summary>Whether this client is working on the task, or is keeping its update until the outcome is known.</summary>
+    /// <summary>
+    /// Whether this client is working on the given task, or is keeping the task's update until the outcome is known.
+    /// </summary>
     public bool Keeps(TaskKey key) => Task == key || _late.Contains(key);
 
     /// <summary>Processes one input and appends the resulting effects to <paramref name="effects"/>.</summary>
@@ -106,7 +108,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
         if (TakeUpLateOffer())
         {
-            // Send a heartbeat first. It identifies the task, so the aggregator then expects the task's update.
+            // Send a heartbeat first. The heartbeat identifies the current task, so the aggregator knows to expect the task's
+            // update.
             Greet(isFirst: false);
             Upload(_body!);
         }
@@ -131,7 +134,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
     }
 
-    // 1. Join the aggregator.
+    // 1. Join the run.
 
     private void OnStart(FinishedUpdate? finished)
     {
@@ -193,8 +196,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     // 2. Accept a task.
 
     /// <summary>
-    /// Acknowledges a repeated task again, ignores an older task, and replaces the current task with a newer one. A new
-    /// aggregator restarts attempt numbers at 1, so the first task of a session is never treated as old.
+    /// Handles an incoming task. A duplicate is acknowledged again, an older task is ignored, and a newer task replaces the
+    /// current one. A new aggregator restarts attempt numbers at 1, so the first task of a session is never treated as old.
     /// </summary>
     private void OnTask(ClientMessage.TrainTask task)
     {
@@ -325,7 +328,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     // 4. Upload the update, and resend the offer until the aggregator answers.
 
     /// <summary>
-    /// Passes the update to the sum protocol. If the task defers the upload, this method only reports that the update is ready.
+    /// Passes the update to the protocol that sums the updates. If the task defers the upload, this method only reports that
+    /// the update is ready.
     /// </summary>
     internal void SendUpdate()
     {
@@ -419,7 +423,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             return;
         }
 
-        // The next offer must wait until this upload has finished.
+        // Do not offer the update again until the new upload has finished.
         Emit(new ClientEffect.CancelTimer(ClientTimer.Retry));
         Upload(_body);
     }
@@ -440,7 +444,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         return true;
     }
 
-    // 5. End the task, and handle the commit and the end of the run.
+    // 5. End the task, and handle round commits and the end of the run.
 
     internal void Decline(string reason, bool isOfTraining = false)
     {
@@ -470,9 +474,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             Emit(new ClientEffect.CancelTimer(ClientTimer.TrainingEnd));
         }
 
-        // A round may still fail after an update is counted. If tasks carry the last counted round, the site's provisional
-        // state is confirmed by the next task instead of here. A region confirms its state immediately, because it can undo the
-        // confirmation and receives no task after its last round.
+        // A round may still fail after an update is counted. If tasks include the last round in which the site was counted, the
+        // next task confirms the site's provisional state, so it is not confirmed here. A region confirms its state
+        // immediately, because it can undo the confirmation and receives no task after its last round.
         bool settles = answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate && (IsRegion || task.LastCounted is null);
         Emit(new ClientEffect.TaskEnded(task.Key, answer, detail, settles));
         (_task, _body, _reoffered, Phase) = (null, null, null, ClientPhase.Idle);
@@ -584,7 +588,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     // Helpers for changing phase and emitting effects.
 
-    /// <summary>Starts a step of the current task.</summary>
+    /// <summary>Enters the given phase of the current task.</summary>
     internal void Enter(ClientPhase phase) => (Phase, Work) = (phase, _task!.Key);
 
     /// <summary>Whether a result belongs to the current step. The result of a cancelled step may still arrive.</summary>

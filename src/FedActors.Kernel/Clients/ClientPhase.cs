@@ -18,7 +18,9 @@ public enum ClientPhase
     /// <summary>The body has been uploaded. The client is waiting for the aggregator's answer.</summary>
     Offering,
 
-    /// <summary>The client has stopped, because a newer incarnation replaced it or the host requested a stop.</summary>
+    /// <summary>
+    /// The client has stopped, because a newer process of the same site replaced it or the host requested a stop.
+    /// </summary>
     Stopped,
 }
 

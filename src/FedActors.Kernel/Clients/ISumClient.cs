@@ -14,8 +14,8 @@ internal interface ISumClient
         : null;
 
     /// <summary>
-    /// Whether the task starts a new attempt of the sum protocol. A new attempt invalidates any update body that was prepared
-    /// earlier.
+    /// Whether the task starts a new attempt at summing the round's updates. A new attempt invalidates any update body that was
+    /// prepared earlier.
     /// </summary>
     bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) => false;
 
@@ -33,7 +33,10 @@ internal interface ISumClient
     /// </summary>
     void Step(ClientMachine client, ClientInput input) { }
 
-    /// <summary>Discards the protocol state of all rounds up to the given one, or of all rounds if it is null.</summary>
+    /// <summary>
+    /// Discards the protocol state of all rounds up to the given round. If the argument is null, the state of every round is
+    /// discarded.
+    /// </summary>
     void Forget(RoundNumber? committed) { }
 }
 

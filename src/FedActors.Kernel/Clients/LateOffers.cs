@@ -55,8 +55,8 @@ internal sealed class LateOffers
     }
 
     /// <summary>
-    /// Drops the counted updates that were trained for a round before the committed one. An update trained for the committed
-    /// round itself is kept, because a late update can be included only in a later round.
+    /// Drops the counted updates that were trained for a round earlier than the given committed round. An update trained for
+    /// the committed round itself is kept, because a late update can be included only in a later round.
     /// </summary>
     public void OnCommitted(RoundNumber round)
     {

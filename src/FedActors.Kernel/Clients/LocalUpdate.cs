@@ -32,7 +32,7 @@ public abstract record LocalUpdate
 }
 
 /// <summary>
-/// A trained update and the parameters of its task. An equivalent task reuses the update, even after the node restarts.
+/// A trained update and the parameters of its task. The update is reused for an equivalent task, even after the node restarts.
 /// </summary>
 public sealed record FinishedUpdate(RoundNumber Round, Sha256Digest Model, ulong RunSeed, LocalTraining Local, LocalUpdate.Ready Update)
 {
@@ -45,7 +45,7 @@ public sealed record FinishedUpdate(RoundNumber Round, Sha256Digest Model, ulong
     /// <summary>The fixed-point scale of a region's sum; null for a site's update.</summary>
     internal FixedPointScale? Scale { get; init; }
 
-    /// <summary>The ring encoding of a region's masked sum; null for an unmasked sum or a site's update.</summary>
+    /// <summary>The fixed-point encoding of a region's masked sum; null for an unmasked sum or a site's update.</summary>
     internal RingEncoding? Ring { get; init; }
 
     internal static FinishedUpdate For(ClientMessage.TrainTask task, LocalUpdate.Ready update) =>

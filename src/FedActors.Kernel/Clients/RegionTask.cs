@@ -1,6 +1,8 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>The parent run's task for a region: one round among the region's sites.</summary>
+/// <summary>
+/// A task that the parent run gives to a region. The region performs the task by running one round among its sites.
+/// </summary>
 /// <param name="Round">The round number in the parent run. The region's round has the same number.</param>
 /// <param name="Model">The digest of the starting model, which is also the result of the region's previous round.</param>
 /// <param name="RunSeed">The random seed for the batch order.</param>
@@ -33,7 +35,7 @@ internal sealed record RegionTask(RoundNumber Round, Sha256Digest Model, ulong R
     /// <summary>The parameters of secure aggregation among regions; null if sums are sent unmasked.</summary>
     public MaskedTask? Masked { get; init; }
 
-    /// <summary>The query of a computation; null for training.</summary>
+    /// <summary>The query to answer in a federated computation; null for a training task.</summary>
     public QueryTask? Query { get; init; }
 
     /// <summary>Creates a region task from the training task received from the parent run.</summary>

@@ -1,6 +1,8 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>The work that a sum protocol does on an update before the upload. It runs once, on the work pool.</summary>
+/// <summary>
+/// The processing, such as masking, that is applied to an update before the upload. It runs once, on the work pool.
+/// </summary>
 public abstract record MaskingOrder(LocalUpdate.Ready Update, long Weight)
 {
     /// <summary>Returns the body to upload, or null if the protocol refuses the update.</summary>
@@ -9,8 +11,8 @@ public abstract record MaskingOrder(LocalUpdate.Ready Update, long Weight)
 }
 
 /// <summary>
-/// The expensive computation of a client's reply to a sum protocol request from the aggregator. The computation runs once, on
-/// the work pool.
+/// Computes a client's reply to a secure aggregation request from the aggregator. The computation is expensive and runs once,
+/// on the work pool.
 /// </summary>
 public abstract class StageOrder(SecAggStage stage)
 {

@@ -8,7 +8,7 @@ namespace FedActors.Core.Clients;
 public sealed record TrainingTask(ulong RunSeed, RoundNumber Round, ClientId Client, LocalTraining Local)
 {
     /// <summary>
-    /// When this token is signalled, training stops after the current step and returns its partial result. At least one step
+    /// When this token is signalled, training stops after the current step and returns a partial result. At least one step
     /// always runs.
     /// </summary>
     public CancellationToken Enough { get; init; }
@@ -31,8 +31,8 @@ public sealed record TrainingTask(ulong RunSeed, RoundNumber Round, ClientId Cli
     internal ICentreMemory? Memory { get; init; }
 
     /// <summary>
-    /// Whether this training only produces the site's personal model. Such training is not part of a round, so it must not
-    /// change the trainer's state.
+    /// Whether this task only trains the site's personal model. Such training is not part of a round, so it must not change the
+    /// trainer's state.
     /// </summary>
     internal bool IsPersonalising { get; init; }
 

@@ -14,8 +14,8 @@ namespace FedActors.Core.Execution;
 /// <param name="slots">The number of runs that may train concurrently.</param>
 internal sealed class FairQueue<T>(int slots) where T : class
 {
-    // Limits how long a task waits for a slot that is reserved for another run: at most the duration of the previous task of
-    // the waiting run, divided by this number. The reservation bounds below also apply.
+    // Limits how long a task waits for a slot that is reserved for another run. The limit is the duration of the waiting run's
+    // previous task divided by this number, subject to the bounds below.
     private const int TaskOverReservation = 10;
     private static readonly TimeSpan ReservationMin = TimeSpan.FromMilliseconds(10), ReservationMax = TimeSpan.FromSeconds(1);
 
@@ -161,7 +161,9 @@ internal sealed class FairQueue<T>(int slots) where T : class
         /// <summary>The time at which the run's last task ended; null while the run has a task.</summary>
         public TimeSpan? IdleSince { get; set; }
 
-        /// <summary>How long a slot stays reserved for the run after <see cref="IdleSince"/>; zero if none is reserved.</summary>
+        /// <summary>
+        /// How long a slot stays reserved for the run after <see cref="IdleSince"/>; zero if no slot is reserved.
+        /// </summary>
         public TimeSpan Reservation { get; set; }
 
         public TimeSpan ReservedFor(TimeSpan now) => IdleSince is { } since ? Min(now - since, Reservation) : TimeSpan.Zero;

@@ -16,7 +16,7 @@ internal interface IAggregation
     /// <summary>The accumulator for updates, usually created by the run's <see cref="ISumProtocol"/>.</summary>
     ISumWork Sum { get; }
 
-    /// <summary>The length of the sum; 0 before <see cref="Open"/>.</summary>
+    /// <summary>The number of values in the sum; 0 before <see cref="Open"/> is called.</summary>
     int Dimension { get; }
 
     /// <summary>
@@ -29,7 +29,7 @@ internal interface IAggregation
     void Open(RoundRecord? last);
 
     /// <summary>
-    /// Stores the model from which the first round after <see cref="Open"/> starts, so that the sites can fetch it.
+    /// Stores the starting model for the first round after <see cref="Open"/>, so that the sites can fetch the model.
     /// </summary>
     Sha256Digest StoreModel();
 
@@ -52,7 +52,7 @@ internal interface IAggregation
     /// <summary>Makes the result of the last <see cref="Close"/> the current state. Runs on the actor's thread.</summary>
     void Advance(RoundRecord committed);
 
-    // The members below are needed only by schedules that define custom effects.
+    // The members below are needed only for round schedules that define custom effects.
 
     QueryTask? Query => null;
 

@@ -7,7 +7,7 @@ public interface ITrainingService
     void Start(TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo);
 
     /// <summary>
-    /// Stops the task's training after the current step, if it is still running. The answer carries the partial result.
+    /// Stops the task's training after the current step, if it is still running. The partial result is still delivered.
     /// </summary>
     void Finish(TaskKey key);
 

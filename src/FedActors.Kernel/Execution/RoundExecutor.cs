@@ -15,7 +15,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     private readonly Queue<RoundEffect> _waiting = new();
     private bool _isWorking;
 
-    /// <summary>Opens the run, either from the start or from its journal. Must be called before any input.</summary>
+    /// <summary>Starts a new run or resumes a run from its journal. Must be called before any input is processed.</summary>
     public void Begin(IExecutorHost<RunInput> host) =>
         host.RunWork(_work.Open, outcome => outcome.Status == WorkStatus.Completed ? outcome.Result : throw NotOpened(outcome));
 
@@ -115,7 +115,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
                 case RoundEffect.Fold { Order: var order } when aggregation.Dimension <= ports.FoldInTurnMax:
                     return new RunInput.ForRound(new RoundInput.Folded(order, FoldInTurn(order)));
                 case RoundEffect.Fold { Order: var order }:
-                    // If adding the update fails, the update is not necessarily invalid, so the client is asked to upload it
+                    // A failure here does not mean that the update is invalid, so the client is asked to upload the update
                     // again.
                     Run(
                         host, () => new RoundInput.Folded(order, _work.Fold(order)),
@@ -169,7 +169,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     }
 
     /// <summary>
-    /// Runs a write to the store. If the write fails, its outcome is unknown and the state machine retries the write.
+    /// Performs a write to the store. If the write throws, its outcome is unknown, so the state machine retries the write.
     /// </summary>
     private void AskStore(IExecutorHost<RunInput> host, RoundNumber round, Func<RoundInput> work, Func<RoundInput> unknown) =>
         Run(host, work, end =>

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>The external services that the kernel needs to lead a run.</summary>
+/// <summary>The external services that the aggregator needs to conduct a run.</summary>
 public record RoundPorts
 {
     /// <summary>
@@ -12,7 +12,7 @@ public record RoundPorts
     /// <summary>The journal of committed rounds.</summary>
     public required IRoundJournal Journal { get; init; }
 
-    /// <summary>The update bodies that have arrived.</summary>
+    /// <summary>The store of uploaded update bodies.</summary>
     public required IUpdateStore UpdateStore { get; init; }
 
     /// <summary>The connections to the clients.</summary>
@@ -33,7 +33,9 @@ public record RoundPorts
     /// </summary>
     public Func<SignedReceipt, string?>? ValidateReceipt { get; init; }
 
-    /// <summary>The store for receipts. If null, only the receipts' Merkle root is kept, in the round's record.</summary>
+    /// <summary>
+    /// The store for receipts. If null, the receipts are not saved, and the round's record contains only their Merkle root.
+    /// </summary>
     public IReceiptStore? Receipts { get; init; }
 
     /// <summary>The identity with which this aggregator countersigns receipts; null if it does not countersign.</summary>

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// The slow work of a run: opening the journal, validating and adding updates, and closing and committing rounds. The effects
-/// of the run's state machine are performed one at a time. The <see cref="IAggregation"/> interprets the sum.
+/// Performs a run's slow operations, one at a time: opening the journal, validating and adding updates, and closing and
+/// committing rounds. The <see cref="IAggregation"/> interprets the sum.
 /// </summary>
 internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggregation aggregation)
 {

@@ -7,8 +7,8 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
     private readonly WorkPool _pool;
     private readonly ConcurrentDictionary<TaskKey, Training> _open = new();
 
-    // Tracks the tasks in progress. It is never disposed, because a client may still request training after shutdown. Such a
-    // request is rejected, because the count has then reached zero.
+    // Counts the tasks in progress. The counter is never disposed, because a client may still request training after shutdown.
+    // Such a request is rejected, because the count has then reached zero.
     private readonly CountdownEvent _atWork = new(1);
 
     /// <summary>Creates a pool with dedicated threads.</summary>
@@ -21,7 +21,9 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
         _pool = new WorkPool(threads, waitingMax);
     }
 
-    /// <summary>The training threads. Other work that is queued here waits for the tasks that are ahead of it.</summary>
+    /// <summary>
+    /// The pool of training threads. Any other work that is queued on this pool waits for the training tasks ahead of it.
+    /// </summary>
     public IWorkPool Threads => _pool;
 
     public void Start(TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo)
@@ -75,7 +77,7 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
     private sealed class Training(
         TrainingPool pool, TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo) : IWorkItem
     {
-        // Never disposed: it holds no timer or handle, and a late Cancel call may still use it.
+        // This token source is never disposed: it holds no timer or handle, and a late Cancel call may still use it.
         private readonly CancellationTokenSource _cancellation = new();
         private readonly CancellationTokenSource _enough = new();
 

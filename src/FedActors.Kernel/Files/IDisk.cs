@@ -7,7 +7,7 @@ internal interface IDisk
     /// <param name="mode">The file permissions, applied at creation; null uses the process's defaults.</param>
     Stream Create(string path, UnixFileMode? mode);
 
-    /// <summary>Blocks until a file from <see cref="Create"/> is on disk.</summary>
+    /// <summary>Blocks until a file that was opened with <see cref="Create"/> has been written to disk.</summary>
     /// <exception cref="IOException">
     /// The flush failed. Discard the file, because its content is unknown and a second flush would not report the error.
     /// </exception>

@@ -39,7 +39,9 @@ internal sealed partial class LocalDisk : IDisk
         }
     }
 
-    /// <remarks>Does nothing on Windows, which cannot flush a directory and journals directory entries itself.</remarks>
+    /// <remarks>
+    /// Does nothing on Windows, where a directory cannot be flushed and the file system journals directory entries.
+    /// </remarks>
     public void FlushDirectory(string directory)
     {
         if (OperatingSystem.IsWindows())

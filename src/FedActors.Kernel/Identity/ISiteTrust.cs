@@ -31,11 +31,13 @@ public interface ISiteBook : ISiteVerifier
 }
 
 /// <summary>
-/// Verifies signatures by cohort slot. Each site is identified by its certificate instead of by the aggregator's claim, so one
-/// site can never sign for two slots.
+/// Verifies the signatures of the sites in a cohort's slots. Each site is identified by its certificate, not by what the
+/// aggregator claims, so one site can never sign for two slots.
 /// </summary>
 public interface ISiteVerifier
 {
-    /// <summary>Whether the slot's site signed exactly these bytes. False for an empty slot or a malformed signature.</summary>
+    /// <summary>
+    /// Whether the site in the given slot signed exactly these bytes. False for an empty slot or a malformed signature.
+    /// </summary>
     bool Verify(int slot, ReadOnlySpan<byte> text, ReadOnlySpan<byte> signature);
 }

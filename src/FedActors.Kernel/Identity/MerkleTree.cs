@@ -31,8 +31,8 @@ internal static class MerkleTree
     }
 
     /// <summary>
-    /// Verifies that the leaf is at the given index of the list with the given root. Returns false if the path has the wrong
-    /// length.
+    /// Verifies that the leaf is at the given index in the Merkle tree with the given root. Returns false if the proof has the
+    /// wrong length.
     /// </summary>
     public static bool Includes(Sha256Digest leaf, int index, int count, IReadOnlyList<Sha256Digest> path, Sha256Digest root)
     {

@@ -17,12 +17,12 @@ public abstract record LeadershipInput
     /// </param>
     public sealed record StoreAnswered(LeaseView View, Instant AskedAt) : LeadershipInput;
 
-    /// <summary>A lease claim or read timed out or failed. The outcome of a claim is unknown.</summary>
+    /// <summary>A request to claim or read the lease timed out or failed. A failed claim may still have taken effect.</summary>
     public sealed record StoreFailed(string Reason, Instant AskedAt) : LeadershipInput;
 
     /// <summary>
-    /// The leader of the given epoch is known to be down: its session was lost and its host refuses new connections. A timeout
-    /// alone is not sufficient evidence.
+    /// The leader of the given epoch is known to be down: the session with it was lost, and its host refuses new connections. A
+    /// timeout alone is not sufficient evidence.
     /// </summary>
     public sealed record LeaderGone(Epoch Epoch) : LeadershipInput;
 

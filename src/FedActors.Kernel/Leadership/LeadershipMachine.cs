@@ -14,8 +14,8 @@ public sealed class LeadershipMachine
     private readonly SeededRandom _jitter;
     private readonly FalseDeaths _falselyGone = new();
 
-    // The start time of the pending store request, if any. Either a request is pending or the claim timer is set, so an answer,
-    // a failure or the timer always triggers the next request.
+    // The start time of the pending store request, if any. At all times, either a request is pending or the claim timer is set,
+    // so the next request is always triggered by an answer, a failure or the timer.
     private Instant? _asked;
     private Epoch? _askedOver;
     private bool _onlyLooked;
@@ -283,7 +283,8 @@ public sealed class LeadershipMachine
         }
         else if (view.Epoch.CompareTo(_seen) < 0)
         {
-            // Ignore a stale answer. If the answer to the current request has an older epoch, the store has lost data.
+            // An answer with an older epoch is normally stale and is ignored. If it answers the current request, however, the
+            // store has lost data.
             if (isAwaited)
             {
                 OnStoreWentBack(view, effects);

@@ -2,7 +2,7 @@ namespace FedActors.Core.Leadership;
 
 /// <summary>
 /// The timing settings for the lease. They affect only how long the cluster can be without a leader; the store alone determines
-/// who may commit.
+/// which seed node may commit.
 /// </summary>
 public sealed record LeadershipOptions
 {
@@ -14,7 +14,7 @@ public sealed record LeadershipOptions
 
     /// <summary>
     /// How long a leader stays active after the start of its last successful lease claim, measured on its own monotonic clock.
-    /// This is shorter than <see cref="TimeToLive"/>, to tolerate a clock that runs 25% slow.
+    /// This period is shorter than <see cref="TimeToLive"/>, to tolerate a clock that runs 25% slow.
     /// </summary>
     public TimeSpan DemoteAfter { get; init; } = TimeSpan.FromSeconds(2.25);
 

@@ -11,7 +11,7 @@ public readonly record struct SeedIncarnation(string Name, Guid Boot)
     public override string ToString() => $"{Name}/{Boot:n}";
 
     /// <summary>Parses the format of <see cref="ToString"/>.</summary>
-    /// <exception cref="FormatException">The text has a different format.</exception>
+    /// <exception cref="FormatException">The text is not a name followed by a slash and 32 hexadecimal digits.</exception>
     public static SeedIncarnation Parse(string text)
     {
         int slash = text.LastIndexOf('/');

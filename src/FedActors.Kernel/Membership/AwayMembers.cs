@@ -34,7 +34,7 @@ internal sealed class AwayMembers
         _order.Enqueue((client, incarnation, until));
     }
 
-    /// <summary>Removes a member that has reconnected or was lost for another reason.</summary>
+    /// <summary>Stops tracking a member that has reconnected or has been declared lost for another reason.</summary>
     public bool Remove(ClientId client) => _until.Remove(client);
 
     /// <summary>Removes and returns a member whose grace period has expired. Returns null if there is none.</summary>

@@ -12,7 +12,8 @@ namespace FedActors.Core.Membership;
 /// </remarks>
 internal struct HeartbeatRhythm
 {
-    // The weight of one interval in the mean and variance, so that roughly the last sixteen intervals matter.
+    // The weight of the newest heartbeat interval in the moving mean and variance. Roughly the last sixteen intervals affect
+    // the result.
     private const float Share = 1f / 16;
     private const double DeviationMin = 0.1, SecondsMax = 3600;
 

@@ -52,8 +52,8 @@ public sealed class Roster
             _availableIsStale = true;
         }
 
-        // Only members with at least one example can be selected, so the list of available members is stale if the count
-        // changes to or from zero.
+        // Only members with at least one example can be selected, so the list of available members becomes stale if a member's
+        // example count changes to or from zero.
         _availableIsStale |= (entry.Examples > 0) != (examples > 0);
         entry.Examples = Math.Max(examples, 0);
         entry.HeardAt = now;
@@ -143,8 +143,7 @@ public sealed class Roster
     }
 
     /// <summary>
-    /// Marks a member as unfit or fit to run the tasks, based on its hardware. An unfit member stays in the roster but is not
-    /// selected.
+    /// Records whether a member's hardware is unable to run the tasks. Such a member stays in the roster but is not selected.
     /// </summary>
     public void SetUnfit(ClientId client, bool unfit)
     {
@@ -263,6 +262,6 @@ public enum JoinOutcome
     /// <summary>A known site joined with a newer incarnation. The older incarnation is considered lost.</summary>
     Restarted,
 
-    /// <summary>The incarnation is older than the known one, and must stop.</summary>
+    /// <summary>The site's process is older than one that has already joined, so the older process must stop.</summary>
     Superseded,
 }

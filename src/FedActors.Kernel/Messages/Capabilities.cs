@@ -18,7 +18,7 @@ public sealed record Capabilities(
     double? DownloadBytesPerSecond = null,
     double? UploadBytesPerSecond = null)
 {
-    /// <summary>Per-class counts are not reported if there are more classes than this.</summary>
+    /// <summary>The maximum number of classes for which a site reports per-class example counts.</summary>
     public const int ClassesMax = 4096;
 
     private const int CoresMax = 1 << 16, TrainersMax = 16, TrainerNameMax = 64;

@@ -18,7 +18,7 @@ public abstract record ClientMessage
     /// <param name="TimeLeft">The time left until the round's deadline.</param>
     /// <param name="Masked">The secure aggregation parameters; null if the update is sent unmasked.</param>
     /// <param name="Terms">
-    /// The run's guarantees, which the site's policy checks; null if the aggregator runs an older release.
+    /// The run's guarantees, which the site checks against its policy; null if the aggregator runs an older release.
     /// </param>
     /// <param name="TrainFor">The site stops training after this time and sends its partial result; null for no limit.</param>
     /// <param name="Deferred">
@@ -47,7 +47,8 @@ public abstract record ClientMessage
         public RegionOrder? Region { get; init; }
 
         /// <summary>
-        /// The query metadata of a computation; null for training. If set, <see cref="Model"/> is the digest of the query.
+        /// The query metadata in a federated computation; null for training. If set, <see cref="Model"/> is the digest of the
+        /// query.
         /// </summary>
         public QueryTask? Query { get; init; }
 
@@ -58,8 +59,8 @@ public abstract record ClientMessage
         public string? Trace { get; init; }
 
         /// <summary>
-        /// Returns the commit of the preceding round, or null if the task does not identify one. The hash of that round's
-        /// record is computed from this task's model and round number, which binds the task to the record.
+        /// Returns the commit message for the preceding round, or null if the task does not identify that round's record. The
+        /// record's hash is computed from this task's model and round number, which binds the task to the record.
         /// </summary>
         public RoundCommitted? GoesOnFrom()
         {
@@ -100,8 +101,8 @@ public abstract record ClientMessage
             && Region?.Scale == other.Region?.Scale && SumRing == other.SumRing;
 
         /// <summary>
-        /// The ring encoding in which a region's sum is masked; null for a single site, whose trained update does not depend on
-        /// the encoding.
+        /// The fixed-point encoding in which a region's sum is masked; null for a single site, whose trained update does not
+        /// depend on the encoding.
         /// </summary>
         internal RingEncoding? SumRing => Region is null ? null : Masked?.Setting.Encoding;
     }

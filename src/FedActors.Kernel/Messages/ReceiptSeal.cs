@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Core.Receipts;
 
 /// <summary>
-/// The signature data that a site attaches to an offered update, so that the two together form a receipt. The other signed
-/// fields are omitted, because the aggregator already knows them.
+/// The signature data that a site attaches to an update. Together with the update's metadata, it forms a receipt. The other
+/// signed fields are omitted, because the aggregator already knows them.
 /// </summary>
 /// <param name="Nonce">128 random bits generated at the site.</param>
 /// <param name="Model">Digest of the model that the update was trained from.</param>

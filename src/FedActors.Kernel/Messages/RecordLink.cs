@@ -10,7 +10,7 @@ namespace FedActors.Core.Rounds;
 /// </param>
 public sealed record RecordLink(Sha256Digest Previous, Sha256Digest Body)
 {
-    // The hash is cached, because all sites in one process share the same instance of this record.
+    // The hash is cached, because all sites in one process share this object and would otherwise each recompute the hash.
     private Cached<Named> _named;
 
     /// <summary>Computes the record's hash.</summary>

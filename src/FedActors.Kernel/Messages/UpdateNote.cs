@@ -82,7 +82,7 @@ public enum UpdateAnswer
     /// <summary>A different update from this client has already been accepted for the same task.</summary>
     RefusedSecond,
 
-    /// <summary>The client was not given this task, or is an older incarnation.</summary>
+    /// <summary>The client was not given this task, or the update comes from a superseded process of the site.</summary>
     RefusedUnknownTask,
 
     /// <summary>
@@ -96,8 +96,8 @@ public enum UpdateAnswer
 }
 
 /// <summary>
-/// Identifies an update that a site trained earlier and kept back. The site must now send it, masked together with other sites'
-/// updates.
+/// Identifies an update that a site trained earlier but has not sent yet. The site must now mask and send the update, so that
+/// it can be summed with other sites' updates.
 /// </summary>
 /// <param name="Weight">The update's weight in the sum; at least 1.</param>
 public sealed record DeferredUpdate(

@@ -41,12 +41,11 @@ public sealed record SignedReceipt(UpdateReceipt Receipt, ReceiptSeal Seal)
 }
 
 /// <summary>
-/// A committed receipt, with its inclusion proof and the aggregator's signature over the round's record hash. The holder can
-/// later prove that the update was counted, or that the record was altered.
+/// A committed receipt, with its inclusion proof and the aggregator's signature over the hash of the round's record. The holder
+/// can later prove that the update was counted, or that the record was altered.
 /// </summary>
 /// <param name="Round">
-/// The round in which the update was counted. If a late update was carried over, this is later than the round named in the
-/// receipt.
+/// The round in which the update was counted. For a late update, this round is later than the round named in the receipt.
 /// </param>
 /// <param name="Index">The receipt's index among the round's receipts.</param>
 /// <param name="Certificate">The aggregator's certificate; at most <see cref="ReceiptSeal.CertificateBytesMax"/> bytes.</param>

@@ -13,7 +13,7 @@ public sealed record AdaptiveClipOptions
     public double LearningRate { get; init; } = 0.2;
 
     /// <summary>
-    /// The standard deviation of the noise on the count of unclipped updates (sigma_b in the paper); null uses the expected
+    /// The standard deviation of the noise on the count of unclipped updates (sigma_b in the paper); null to use the expected
     /// cohort size divided by 20.
     /// </summary>
     public double? CountNoise { get; init; }

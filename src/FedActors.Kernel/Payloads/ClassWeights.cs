@@ -2,7 +2,8 @@ namespace FedActors.Core.Clients;
 
 /// <summary>Per-class weights in the sites' training loss. Reported metrics are not weighted.</summary>
 /// <param name="numbers">
-/// One non-negative weight per class, in class order and not all zero; empty to balance the classes.
+/// One non-negative weight per class, in class order. At least one weight must be positive. An empty list balances the classes
+/// automatically.
 /// </param>
 public sealed class ClassWeights(IReadOnlyList<double> numbers) : IEquatable<ClassWeights>
 {
@@ -17,10 +18,10 @@ public sealed class ClassWeights(IReadOnlyList<double> numbers) : IEquatable<Cla
     /// </summary>
     public static ClassWeights Balanced { get; } = new([]);
 
-    /// <summary>The weights by class; empty if the classes are balanced.</summary>
+    /// <summary>The weight of each class; empty if the weights are derived automatically to balance the classes.</summary>
     /// <remarks>
-    /// The property has a setter because nodes omit read-only properties when they write JSON files. It may be absent from
-    /// files written by earlier releases.
+    /// The property has a setter because nodes omit read-only properties when they write JSON files. The property may be absent
+    /// from files written by earlier releases.
     /// </remarks>
     public IReadOnlyList<double> Numbers { get; init; } = numbers ?? [];
 

@@ -106,14 +106,14 @@ public sealed record ClientPrivacy
     }
 }
 
-/// <summary>The privacy accounting method, which computes epsilon from the recorded releases.</summary>
+/// <summary>The privacy accounting method, which computes epsilon from the entries in the privacy ledger.</summary>
 public enum AccountantKind
 {
     /// <summary>Privacy loss distributions, which give the tightest bound.</summary>
     Pld,
 
     /// <summary>
-    /// Rényi differential privacy. It is faster to compute, but the resulting epsilon is higher, by a few per cent up to 20%.
+    /// Rényi differential privacy. This method is faster, but the resulting epsilon is between a few per cent and 20% higher.
     /// </summary>
     Rdp,
 }

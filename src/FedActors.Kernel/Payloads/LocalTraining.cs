@@ -23,7 +23,9 @@ public sealed record LocalTraining
     [Range(0, 1, MaximumIsExclusive = true)]
     public double Momentum { get; init; }
 
-    /// <summary>L2 penalty: weight_decay x parameter is added to each gradient. Zero or more.</summary>
+    /// <summary>
+    /// The L2 penalty coefficient; zero or more. Each parameter, multiplied by this coefficient, is added to its gradient.
+    /// </summary>
     [Range(0, double.MaxValue)]
     public double WeightDecay { get; init; }
 
@@ -66,8 +68,8 @@ public sealed record LocalTraining
     public double? ClipNorm { get; init; }
 
     /// <summary>
-    /// Whether the site reports if its update's norm was within <see cref="ClipNorm"/> before clipping. Adaptive clipping uses
-    /// these reports to adjust the bound.
+    /// If true, the site reports whether its update's norm was within <see cref="ClipNorm"/> before clipping. Adaptive clipping
+    /// uses these reports to adjust the bound.
     /// </summary>
     [DefaultValue(false)]
     public bool TellWithinClip { get; init; }
@@ -132,7 +134,7 @@ public enum LocalOptimizer
 }
 
 /// <summary>
-/// Additional terms of the local objective. With loss F, training minimises F(w) + mu/2 |w - anchor|^2 + correction . w.
+/// Additional terms of the local objective. With loss F, training minimises F(w) + mu/2 |w - anchor|^2 + dot(correction, w).
 /// </summary>
 public sealed record LocalObjective
 {

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Metrics;
 
 /// <summary>
-/// The metric that <c>run.best-by</c> compares, and whether to maximise it. The metric is either built in or defined by a
-/// training script.
+/// The metric by which <c>run.best-by</c> ranks models, and whether to maximise it. The metric is either built in or defined by
+/// a training script.
 /// </summary>
 /// <param name="Name">The metric's name, as spelt in the setting or the script.</param>
 /// <param name="IsMoreBetter">Whether a greater value is better.</param>
@@ -11,8 +11,8 @@ public sealed record MetricGoal(string Name, bool IsMoreBetter)
     internal static MetricGoal Of(ModelMeasure measure) => new(measure.Name(), measure.IsMoreBetter());
 
     /// <summary>
-    /// Returns whether a standard script metric (such as Dice or perplexity) is maximised or minimised. Returns null if the
-    /// name is not known.
+    /// Returns the direction (maximise or minimise) of a well-known script metric, such as Dice or perplexity. Returns null if
+    /// the name is not known.
     /// </summary>
     internal static MetricDirection? DirectionOf(string name) => name switch
     {
@@ -27,9 +27,9 @@ public sealed record MetricGoal(string Name, bool IsMoreBetter)
 /// <summary>Whether a metric is maximised or minimised.</summary>
 public enum MetricDirection
 {
-    /// <summary>Greater is better.</summary>
+    /// <summary>Higher values are better.</summary>
     Max,
 
-    /// <summary>Smaller is better.</summary>
+    /// <summary>Lower values are better.</summary>
     Min,
 }

@@ -51,19 +51,19 @@ public sealed record NamedMetric(string Name, MetricKind Kind, double Total, dou
 [JsonConverter(typeof(JsonStringEnumConverter<MetricKind>))]
 public enum MetricKind
 {
-    /// <summary>total / count.</summary>
+    /// <summary>The value is total / count.</summary>
     [JsonStringEnumMemberName("mean")]
     Mean,
 
-    /// <summary>exp(total / count).</summary>
+    /// <summary>The value is exp(total / count).</summary>
     [JsonStringEnumMemberName("perplexity")]
     Perplexity,
 
-    /// <summary>sqrt(total / count).</summary>
+    /// <summary>The value is sqrt(total / count).</summary>
     [JsonStringEnumMemberName("root-mean")]
     RootMean,
 
-    /// <summary>The total.</summary>
+    /// <summary>The value is the total itself.</summary>
     [JsonStringEnumMemberName("sum")]
     Sum,
 }

@@ -16,7 +16,9 @@ public sealed class PaillierPublicKey
     /// <summary>The maximum modulus length in bits. Encryption time grows with the cube of the length.</summary>
     public const int BitsMax = 8192;
 
-    /// <summary>Key lengths are multiples of this value, so that half-lengths and exponents are whole bytes.</summary>
+    /// <summary>
+    /// Key lengths in bits must be multiples of this value, so that half-length numbers and exponents occupy whole bytes.
+    /// </summary>
     public const int BitsStep = 16;
 
     internal PaillierPublicKey(BigInteger modulus, BigInteger residue)
@@ -88,7 +90,7 @@ public sealed class PaillierPublicKey
 /// </summary>
 public readonly record struct PaillierPacking
 {
-    /// <summary>The width in bits of the prime field in which encrypted sums are secret-shared.</summary>
+    /// <summary>The width in bits of an element of the prime field in which encrypted sums are secret-shared.</summary>
     internal const int NumberBits = 61;
 
     /// <summary>The exclusive upper bound on a sum's magnitude. Within this bound, the sum's sign can be recovered.</summary>

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// The number of sites in a region and their weights. The parent run derives its fixed-point scale from these values as if each
-/// site were connected directly, so a two-level federation and a flat one give bit-identical results.
+/// The number of sites in a region, and the maximum and total of their weights. The parent run derives its fixed-point scale
+/// from these values as if each site were connected directly, so a two-level federation and a flat one give bit-identical
+/// results.
 /// </summary>
 /// <param name="Centres">The number of sites in the region.</param>
 /// <param name="WeightMax">The maximum weight of one site's update.</param>

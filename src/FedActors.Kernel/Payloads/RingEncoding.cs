@@ -8,13 +8,14 @@ namespace FedActors.Core.SecureAggregation;
 /// </summary>
 /// <param name="ValueMax">The clamping bound C: the maximum magnitude of a value; positive and finite.</param>
 /// <param name="NoiseMax">
-/// The headroom for one client's noise, in ring units. Larger noise is not clipped and may wrap around, which affects accuracy
-/// but never privacy.
+/// The headroom for one client's noise, in fixed-point units. Larger noise is not clipped and may wrap around, which affects
+/// accuracy but never privacy.
 /// </param>
 public readonly record struct RingEncoding(int RingBits, float ValueMax, long WeightMax, int Exponent, long NoiseMax = 0)
 {
     /// <summary>
-    /// The minimum number of quantisation levels from -C to C. With fewer, rounding error would dominate the update.
+    /// The minimum number of quantisation levels across the range of allowed values. With fewer levels, rounding error would
+    /// dominate the update.
     /// </summary>
     public const int LevelsMin = 16;
 
@@ -30,12 +31,16 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
 
     public int ElementLength => RingBits / 8;
 
-    /// <summary>The maximum magnitude of one client's element, in ring units, without noise.</summary>
+    /// <summary>
+    /// The maximum magnitude of an element in one client's encoded update, in fixed-point units, before noise is added.
+    /// </summary>
     public double TermSizeMax => Math.Ceiling((double)ValueMax * WeightMax * Math.ScaleB(1, Exponent));
 
     /// <summary>Returns the encoding with the highest resolution for which a sum over the cohort cannot overflow.</summary>
-    /// <param name="noiseMax">The headroom for one client's noise, in ring units.</param>
-    /// <exception cref="ArgumentException">No scale both avoids overflow and leaves enough resolution for the values.</exception>
+    /// <param name="noiseMax">The headroom for one client's noise, in fixed-point units.</param>
+    /// <exception cref="ArgumentException">
+    /// Every scale either could overflow or leaves too little resolution for the values.
+    /// </exception>
     public static RingEncoding For(int ringBits, float valueMax, long weightMax, int cohort, long noiseMax = 0)
     {
         for (int exponent = ExponentMax; exponent >= -ExponentMax; exponent--)
@@ -97,7 +102,9 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
     /// <param name="update">The update as float32[d]. Each element must be finite, and is clamped to ValueMax.</param>
     /// <param name="ring">The destination buffer for d + 1 little-endian elements.</param>
     /// <param name="rounding">The randomness for unbiased stochastic rounding; null rounds to nearest, ties to even.</param>
-    /// <exception cref="ArgumentException">A length or the weight is wrong, or an element is not finite.</exception>
+    /// <exception cref="ArgumentException">
+    /// A buffer has the wrong length, the weight is out of range, or an element is not finite.
+    /// </exception>
     [SkipLocalsInit]
     public void Encode(ReadOnlySpan<float> update, long weight, Span<byte> ring, ISecretRandomness? rounding = null, RingNoise? noise = null)
     {
@@ -139,7 +146,9 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
         }
     }
 
-    /// <summary>Decodes elements from ring units to values, and divides them by a divisor such as the total weight.</summary>
+    /// <summary>
+    /// Converts fixed-point integers to floating-point values, and divides them by a divisor such as the total weight.
+    /// </summary>
     /// <param name="ring">The little-endian ring elements, one for each element of <paramref name="values"/>.</param>
     [SkipLocalsInit]
     public void Decode(ReadOnlySpan<byte> ring, double divisor, Span<double> values)

@@ -1,9 +1,12 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The metrics of a round. Means are computed in slot order over the accepted updates, excluding carried-over ones.
+/// The metrics of a round. Means are computed in slot order over the accepted updates, excluding late updates from earlier
+/// rounds.
 /// </summary>
-/// <param name="TrainLoss">The mean training loss, weighted by examples; null if only carried-over updates were accepted.</param>
+/// <param name="TrainLoss">
+/// The mean training loss, weighted by example count; null if only late updates from earlier rounds were accepted.
+/// </param>
 /// <param name="LocalLoss">
 /// The mean loss of the round's starting model on the sites' training examples, weighted by example count. For sites of equal
 /// size, this is the plain mean of the sites' losses. Null if no site measured the loss.

@@ -44,7 +44,7 @@ public enum NoiseKind
 /// </summary>
 /// <param name="LedgerVersion">The version of the ledger entry that was written before the noise was drawn.</param>
 /// <param name="Epsilon">The population's total epsilon after this round, at <paramref name="Delta"/>.</param>
-/// <param name="SamplingRate">The sampling rate q used for accounting.</param>
+/// <param name="SamplingRate">The sampling rate q used for privacy accounting.</param>
 /// <param name="ClipNorm">The clip bound C of this round.</param>
 /// <param name="NextClipNorm">The clip bound C of the next round.</param>
 public sealed record PrivacyCharge(

@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Policy;
 
-/// <summary>The description of a run that is included in each task, so that a site can decide whether to take part.</summary>
+/// <summary>The description of a run. It is included in each task, so that a site can decide whether to take part.</summary>
 /// <param name="UploadsMin">The minimum number of updates required to release a round's result.</param>
 /// <param name="Privacy">The run's differential privacy guarantee; null if there is none.</param>
 public sealed record RunTerms(

@@ -10,7 +10,7 @@ public sealed class SecAggException(SecAggRule rule, string found) : Exception($
 {
     public SecAggRule Rule => rule;
 
-    /// <summary>The message without the rule's name.</summary>
+    /// <summary>The exception message without the name of the violated rule.</summary>
     public string Found => found;
 }
 
@@ -27,7 +27,7 @@ public enum SecAggRule
     /// <summary>The message belongs to a different run, round, attempt, model, cohort or set of protocol parameters.</summary>
     ForeignMessage,
 
-    /// <summary>The message comes from, or refers to, a slot that is not allowed.</summary>
+    /// <summary>The message comes from, or refers to, a cohort slot that is not valid at this point in the protocol.</summary>
     UnknownSlot,
 
     /// <summary>A slot, key or share occurs twice.</summary>
@@ -55,7 +55,7 @@ public enum SecAggRule
     /// <summary>The update body arrived after the survivor list was finalised.</summary>
     Late,
 
-    /// <summary>The total weight in the sum is outside the range that the surviving clients could have contributed.</summary>
+    /// <summary>The total weight in the sum is outside the range that the remaining clients could have contributed.</summary>
     Weight,
 }
 

@@ -24,7 +24,7 @@ public abstract record SecAggAsk
         public override SecAggStage Stage => SecAggStage.Masking;
     }
 
-    /// <summary>Stage 3: asks the client to sign the survivor list.</summary>
+    /// <summary>Stage 3: asks the client to sign the list of clients whose updates are in the sum.</summary>
     public sealed record Sign(SurvivorList Survivors) : SecAggAsk
     {
         public override SecAggStage Stage => SecAggStage.Signing;
@@ -81,7 +81,7 @@ public enum SecAggStage
     Masking,
     Signing,
 
-    /// <summary>The survivors reveal the shares that unmask the sum.</summary>
+    /// <summary>The remaining clients reveal the secret shares that unmask the sum.</summary>
     Revealing,
     Done,
     Aborted,
@@ -97,9 +97,10 @@ public sealed record KeyAdvertisement(
     Sha256Digest Context, int Slot, AgreementPoint ShareKey, AgreementPoint MaskKey, byte[] Signature, PaillierPublicKey? SumKey = null);
 
 /// <summary>
-/// Stage 1, server to every client: all key advertisements, because the neighbour graph is derived from all keys.
+/// Stage 1, server to every client: the public keys of the whole cohort. Each client needs all the keys, because the neighbour
+/// graph is derived from them.
 /// </summary>
-/// <param name="Advertised">The advertisements in ascending slot order.</param>
+/// <param name="Advertised">The clients' signed public keys, in ascending slot order.</param>
 public sealed record NeighbourKeys(Sha256Digest Context, IReadOnlyList<KeyAdvertisement> Advertised);
 
 /// <summary>Stage 1, client to server: the shares of the client's two secrets, encrypted for each neighbour.</summary>
@@ -118,7 +119,7 @@ public sealed record ShareInbox(Sha256Digest Context, IReadOnlyList<SealedShare>
 /// <summary>
 /// Stage 3, server to every survivor: the list of survivors, that is, the clients whose updates are in the sum.
 /// </summary>
-/// <param name="Survivors">The slots in ascending order.</param>
+/// <param name="Survivors">The slots of the clients whose updates are in the sum, in ascending order.</param>
 public sealed record SurvivorList(Sha256Digest Context, IReadOnlyList<int> Survivors);
 
 /// <summary>
@@ -132,7 +133,9 @@ public sealed record SurvivorSignature(Sha256Digest Context, int Slot, byte[] Si
 /// </summary>
 /// <param name="Alive">The surviving neighbours, whose self-masks must be removed, in ascending order.</param>
 /// <param name="Dropped">The neighbours that dropped out, whose pair masks must be removed, in ascending order.</param>
-/// <param name="Signatures">Signatures by distinct survivors, as many as the protocol parameters require.</param>
+/// <param name="Signatures">
+/// Signatures of the survivor list by distinct clients. The protocol parameters determine how many signatures are required.
+/// </param>
 /// <param name="Sum">
 /// The sum encrypted under this client's key, <see cref="SecAggSetting.SumLength"/> bytes long; null if updates are masked.
 /// </param>
@@ -140,7 +143,8 @@ public sealed record UnmaskRequest(
     Sha256Digest Context, IReadOnlyList<int> Alive, IReadOnlyList<int> Dropped, IReadOnlyList<SurvivorSignature> Signatures, byte[]? Sum = null);
 
 /// <summary>
-/// Stage 4, client to server: for each requested neighbour, a share of exactly one of that neighbour's two secrets.
+/// Stage 4, client to server: the revealed secret shares. For each requested neighbour, the client reveals a share of exactly
+/// one of that neighbour's two secrets.
 /// </summary>
 /// <param name="Alive">Shares of the survivors' self-masks.</param>
 /// <param name="Dropped">Shares of the mask keys of the clients that dropped out.</param>

@@ -24,8 +24,8 @@ public sealed record SecAggOptions
     public int Dimension { get; init; }
 
     /// <summary>
-    /// The maximum weight of an update. Examples beyond this count do not increase the weight. Halving this limit gives the
-    /// values one more bit of precision.
+    /// The maximum weight of an update. An update trained on more examples than this gets the maximum weight. Halving this
+    /// limit gives the values one more bit of precision.
     /// </summary>
     public long WeightMax { get; init; } = 1000;
 }
@@ -33,11 +33,11 @@ public sealed record SecAggOptions
 /// <summary>The secure aggregation protocol.</summary>
 public enum SecAggKind
 {
-    /// <summary>Every client shares secrets with every other client: Bonawitz et al. 2017.</summary>
+    /// <summary>Every client shares secrets with every other client (Bonawitz et al. 2017).</summary>
     Secagg,
 
     /// <summary>
-    /// Each client shares secrets with its neighbours in a random regular graph: Bell et al. 2020. Small cohorts use the
+    /// Each client shares secrets with its neighbours in a random regular graph (Bell et al. 2020). Small cohorts use the
     /// complete graph.
     /// </summary>
     SecaggPlus,
@@ -51,10 +51,11 @@ public enum SecAggKind
 
 /// <summary>The secure aggregation parameters of a task.</summary>
 /// <param name="NoiseDeviation">
-/// The standard deviation of the noise that the client adds to each element, in ring units; null for no noise.
+/// The standard deviation of the noise that the client adds to each element, in fixed-point units; null for no noise.
 /// </param>
 /// <param name="CountDeviation">
-/// The standard deviation of the client's noise on the count of unclipped updates; null if they are not counted.
+/// The standard deviation of the noise that the client adds to the count of unclipped updates; null if unclipped updates are
+/// not counted.
 /// </param>
 public sealed record MaskedTask(
     SecAggSetting Setting, long? NoiseDeviation, NoiseKind Noise = NoiseKind.DiscreteGaussian, long? CountDeviation = null);

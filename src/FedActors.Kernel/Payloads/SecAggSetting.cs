@@ -33,7 +33,9 @@ public sealed record SecAggSetting
 
     public required int Attempt { get; init; }
 
-    /// <summary>The digest of the model that the updates are based on, as this party received it.</summary>
+    /// <summary>
+    /// The digest of the model that the updates are based on. Each party uses the digest of the model that it received.
+    /// </summary>
     public required Sha256Digest Model { get; init; }
 
     /// <summary>The number of values in the update, d, excluding the weight element.</summary>
@@ -41,7 +43,7 @@ public sealed record SecAggSetting
 
     public required RingEncoding Encoding { get; init; }
 
-    /// <summary>The number of slots in the cohort. Fewer clients may take part.</summary>
+    /// <summary>The number of slots in the cohort. The number of clients that take part may be smaller.</summary>
     public required int CohortMax { get; init; }
 
     /// <summary>
@@ -82,7 +84,9 @@ public sealed record SecAggSetting
     /// </summary>
     internal const int MetricSlotLength = 20;
 
-    /// <summary>The number of slots reserved for named metrics in front of the update in a client's vector; 0 for none.</summary>
+    /// <summary>
+    /// The number of named metrics for which space is reserved before the update in a client's vector; 0 for none.
+    /// </summary>
     public int MetricSlots { get; init; }
 
     internal int MetricElements => MetricSlots * MetricSlotLength;
@@ -123,8 +127,8 @@ public sealed record SecAggSetting
     public PaillierPacking Packing => new(KeyBits, CohortMax);
 
     /// <summary>
-    /// The slots of the Paillier key holders. The role rotates among the slots each round to spread the work. Empty if updates
-    /// are masked.
+    /// The slots of the Paillier key holders; empty if updates are masked. The key holders change each round to spread the
+    /// work.
     /// </summary>
     public IReadOnlyList<int> Holders => IsMasked ? []
         : [.. Enumerable.Range(0, Degree).Select(place => (int)((((long)Round.Value * Degree) + Attempt + place) % CohortMax))];
@@ -156,7 +160,7 @@ public sealed record SecAggSetting
             ? Refused($"The update has {Dimension} elements; 1 to {DimensionMax} are allowed.")
         : (IsMasked ? null : ValidateKeys()) ?? ValidateThreshold();
 
-    /// <exception cref="ArgumentException">The setting is invalid.</exception>
+    /// <exception cref="ArgumentException">The secure aggregation parameters are invalid.</exception>
     internal void ThrowIfInvalid()
     {
         if (Validate() is { } flaw)

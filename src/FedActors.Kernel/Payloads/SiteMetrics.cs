@@ -40,6 +40,6 @@ public enum SiteMetrics
     /// <summary>The metrics that a script reports from evaluation and training, other than test loss and accuracy.</summary>
     NamedMetrics = 1024,
 
-    /// <summary>All of the above. This is what a site without a policy discloses.</summary>
+    /// <summary>All of the above. A site without a policy may disclose everything.</summary>
     All = TrainLoss | GlobalLoss | GlobalAccuracy | Examples | Steps | TestLoss | TestAccuracy | Columns | ColumnSums | TestScores | NamedMetrics,
 }

@@ -20,8 +20,8 @@ public sealed record UpdateCompression
     public ValueCode Values { get; init; }
 
     /// <summary>
-    /// The fraction of each vector's values that is sent, in (0, 1]. The largest magnitudes are kept, and the others are
-    /// treated as zero.
+    /// The fraction of each vector's values to send, in (0, 1]. The values with the largest magnitudes are kept, and the others
+    /// are treated as zero.
     /// </summary>
     public double TopShare { get; init; } = 1;
 

@@ -9,7 +9,8 @@ internal sealed class ArrayCache<T>
 {
     private const int BytesMin = 1 << 16, TotalBytesMax = 1 << 24;
 
-    // A length that was requested only once has a null entry. Most such lengths, as in the search for bin edges, never recur.
+    // The cached arrays, by length. The entry is null for a length that has been requested only once, because most such
+    // lengths, as in the search for bin edges, never recur.
     private readonly Dictionary<int, T[]?> _arrays = [];
     private long _bytes;
 

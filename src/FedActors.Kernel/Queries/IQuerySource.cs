@@ -47,10 +47,10 @@ internal interface IQuerySource
 }
 
 /// <summary>The query that one round sends to every site.</summary>
-/// <param name="AnswerLength">The number of int64 values in each answer.</param>
+/// <param name="AnswerLength">The number of int64 values in each site's answer.</param>
 internal sealed record Query(byte[] Body, int AnswerLength)
 {
-    /// <summary>The maximum <see cref="AnswerLength"/>, which is 64 MiB per answer.</summary>
+    /// <summary>The maximum <see cref="AnswerLength"/>, which corresponds to 64 MiB per answer.</summary>
     public const int AnswerLengthMax = 1 << 23;
 
     /// <summary>A description of the round for progress displays, such as "glm: iteration 3".</summary>

@@ -47,7 +47,7 @@ internal static class QueryBlob
         return new ModelVector(ModelShape.Flat(values.Length), values);
     }
 
-    /// <exception cref="MalformedInputException">The vector was not made by <see cref="Pack"/>.</exception>
+    /// <exception cref="MalformedInputException">The vector was not created by <see cref="Pack"/>.</exception>
     public static byte[] Unpack(ModelVector blob)
     {
         ReadOnlySpan<byte> packed = MemoryMarshal.AsBytes(blob.Values);

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// The schedule of a computation: every round queries the same sites and needs all of them. The run waits indefinitely for a
-/// missing site, because sums over different sets of sites cannot be combined.
+/// The schedule of a computation: every round queries the same sites and needs an answer from each of them. The run waits
+/// indefinitely for a missing site, because sums over different sets of sites cannot be combined.
 /// </summary>
 internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(run)
 {
@@ -16,7 +16,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
     private int _failures;
     private string? _closeFailure;
 
-    // The query for the round after the open one. It takes effect when the open round is committed.
+    // The query for the next round. It takes effect when the current round is committed.
     private QueryTask? _next;
 
     // The plan of the last committed round, kept if the next round may reuse that round's masking keys.

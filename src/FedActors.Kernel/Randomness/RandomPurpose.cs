@@ -20,7 +20,7 @@ public enum RandomPurpose
     Faults = 8,
     Schedule = 9,
 
-    /// <summary>Lost and torn writes of the simulated journal.</summary>
+    /// <summary>Lost and torn writes in the simulated journal.</summary>
     Disk = 10,
     Jitter = 11,
     SyntheticUpdate = 12,

@@ -32,7 +32,7 @@ public sealed class SeededRandom
     /// Returns the first <see cref="NextDouble"/> value of a stream without allocating the stream. Use this method if only one
     /// number is needed from each of millions of streams.
     /// </summary>
-    /// <param name="seed">The random seed. All parameters have the same meaning as in the constructor.</param>
+    /// <param name="seed">The random seed. The other parameters have the same meaning as in the constructor.</param>
     public static double FirstDouble(ulong seed, int round, int slot, RandomPurpose purpose)
     {
         ulong key = KeyOf(seed, purpose);

@@ -1,10 +1,10 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>One update in a committed round.</summary>
-/// <param name="Key">The key of the update's task. The task belongs to an earlier round if the update was carried over.</param>
+/// <param name="Key">The key of the update's task. The task belongs to an earlier round if the update arrived late.</param>
 /// <param name="Examples">The number of local examples that the update was trained on.</param>
 /// <param name="Weight">The update's integer weight in the sum.</param>
-/// <param name="Body">SHA-256 of the update.</param>
+/// <param name="Body">The SHA-256 digest of the update.</param>
 /// <param name="Loss">The loss that the site reported. Null unless cohort selection uses losses.</param>
 /// <param name="Took">
 /// The time from sending the task to receiving the update. Null unless cohort selection uses durations and the task was sent

@@ -7,7 +7,7 @@ public enum CommitOutcome
     Committed,
 
     /// <summary>
-    /// A newer epoch holds the lease, or a different record exists for this round. This aggregator must step down.
+    /// The lease is held at a newer epoch, or a different record exists for this round. This aggregator must step down.
     /// </summary>
     Fenced,
 

@@ -25,8 +25,8 @@ internal static class ReceiptJson
         RecordTypes.Default.CountersignedText);
 
     /// <summary>
-    /// Serialises a round's receipts. Each certificate is replaced by its digest, because the certificates are the same in
-    /// every round and would double the size of the output.
+    /// Serialises a round's receipts. Each certificate is replaced by its digest, because certificates do not change between
+    /// rounds and would double the size of the output.
     /// </summary>
     public static byte[] Write(IReadOnlyList<SignedReceipt> receipts) => JsonSerializer.SerializeToUtf8Bytes(
         new RoundText<Sha256Digest>(RoundFormat, [.. receipts.Select(receipt => ReceiptText<Sha256Digest>.Of(receipt, receipt.Receipt.Certificate))]),

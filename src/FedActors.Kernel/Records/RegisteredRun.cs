@@ -2,7 +2,7 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>A run's entry in the store.</summary>
 /// <param name="Settings">The configuration as canonical JSON, for later audits.</param>
-/// <param name="InitialModel">The digest of the initial model; zeros for a run that is still queued.</param>
+/// <param name="InitialModel">The digest of the initial model; all zeros for a run that is still queued.</param>
 /// <param name="Wish">The run's desired state.</param>
 /// <param name="CreatedAt">
 /// The time at which the run was first opened, by the store's clock. The value passed in when opening a run is ignored.
@@ -16,7 +16,9 @@ public sealed record RegisteredRun(
     /// <summary>The digest of the complete initial model, if the run trains only some tensors; null if it trains all.</summary>
     public Sha256Digest? WholeModel => ModelIn("whole", "");
 
-    /// <summary>The digest of the weights in <c>model.from</c>; null if the run initialises its model randomly.</summary>
+    /// <summary>
+    /// The digest of the weights loaded from <c>model.from</c>; null if the run initialises its model randomly.
+    /// </summary>
     internal Sha256Digest? StartingWeights => ModelIn("from", "sha256:");
 
     /// <summary>Whether both runs have the same settings and the same initial model.</summary>

@@ -31,10 +31,10 @@ public sealed record RoundRecord
     /// <summary>When the attempt started.</summary>
     public required Instant StartedAt { get; init; }
 
-    /// <summary>When the round's next model was ready.</summary>
+    /// <summary>The time at which the round's resulting model was ready.</summary>
     public required Instant ClosedAt { get; init; }
 
-    /// <summary>SHA-256 of the run's effective configuration.</summary>
+    /// <summary>The SHA-256 digest of the run's effective configuration.</summary>
     public required Sha256Digest Configuration { get; init; }
 
     /// <summary>The name of the aggregation strategy, followed by the name of the robust aggregation rule, if any.</summary>
@@ -61,24 +61,28 @@ public sealed record RoundRecord
     /// <summary>The selected clients, in slot order.</summary>
     public required IReadOnlyList<ClientId> Cohort { get; init; }
 
-    /// <summary>The accepted updates, ordered by round and then by slot, so carried-over updates come first.</summary>
+    /// <summary>
+    /// The accepted updates, ordered by round and then by slot, so late updates from earlier rounds come first.
+    /// </summary>
     public required IReadOnlyList<AcceptedUpdate> Accepted { get; init; }
 
-    /// <summary>Slots that were still training or uploading when the round closed.</summary>
+    /// <summary>The slots of the clients that were still training or uploading when the round closed.</summary>
     public required IReadOnlyList<int> Stragglers { get; init; }
 
-    /// <summary>Slots whose client was lost, left or declined.</summary>
+    /// <summary>The slots of the clients that were lost, left the run or declined the task.</summary>
     public required IReadOnlyList<int> Dropouts { get; init; }
 
-    /// <summary>Slots whose update failed validation.</summary>
+    /// <summary>The slots of the clients whose updates failed validation.</summary>
     public required IReadOnlyList<int> Refused { get; init; }
 
-    /// <summary>The slots that were given less training work than the others, in ascending order.</summary>
+    /// <summary>
+    /// The slots of the clients that were given less training work than the rest of the cohort, in ascending order.
+    /// </summary>
     [JsonIgnore]
     public IReadOnlyList<SizedSlot> Sized { get; init; } = [];
 
     /// <summary>
-    /// The serialised form of the list of reduced slots. It is omitted if all slots were given the same work, which keeps the
+    /// The serialised form of the list of slots with reduced training work. The list is omitted if it is empty, which keeps the
     /// JSON compatible with older records.
     /// </summary>
     [JsonInclude, JsonPropertyName("sized")]
@@ -111,19 +115,19 @@ public sealed record RoundRecord
     /// </summary>
     public RecordLink? Link => Format == 1 ? null : OwnLink;
 
-    /// <summary>The hash by which the next record refers to this one.</summary>
+    /// <summary>This record's hash, which the next record stores to form the hash chain.</summary>
     public Sha256Digest Hash => HashOf(OwnLink);
 
     /// <summary>
-    /// The link is cached, because serialising a record with a large cohort takes milliseconds, and the journal, the state
-    /// machine and the nodes all need the hash.
+    /// The digests are cached, because serialising a record with a large cohort takes milliseconds, and the journal, the state
+    /// machine and the nodes all need the record's hash.
     /// </summary>
     private RecordLink OwnLink =>
         _link.Of(this) ?? _link.Keep(this, new RecordLink(Previous, Sha256Digest.Of(RoundRecordJson.Write(this))));
 
     private Cached<RecordLink> _link;
 
-    /// <summary>Returns the canonical JSON for the journal, and caches its hash.</summary>
+    /// <summary>Returns the canonical JSON for the journal, and caches the record's hash.</summary>
     public byte[] ToJson()
     {
         byte[] json = RoundRecordJson.Write(this);

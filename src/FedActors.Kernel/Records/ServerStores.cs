@@ -6,12 +6,12 @@ namespace FedActors.Core.Edges;
 public interface IRoundJournal
 {
     /// <summary>
-    /// Appends a record if the record's epoch holds the lease and its round directly follows the last round. Idempotent:
-    /// appending the same record again reports it as committed.
+    /// Appends a record if the lease is held at the record's epoch and the record's round directly follows the last round.
+    /// Idempotent: appending the same record again reports it as committed.
     /// </summary>
     CommitOutcome Append(RoundRecord record);
 
-    /// <summary>Whether the given epoch holds the lease, and may therefore append records.</summary>
+    /// <summary>Whether the lease is held at the given epoch, so that the leader of that epoch may append records.</summary>
     bool IsLedIn(string runId, Epoch epoch);
 
     /// <summary>Returns the last committed record of a run, or null if no round is committed yet.</summary>
@@ -31,8 +31,8 @@ public interface IRoundJournal
 public interface IClosedRounds
 {
     /// <summary>
-    /// Stores a record that has no next model yet, replacing the previously stored record. The record's epoch must hold the
-    /// lease.
+    /// Stores the record of a round whose resulting model is not known yet, replacing the previously stored record. The lease
+    /// must be held at the record's epoch.
     /// </summary>
     CommitOutcome Keep(RoundRecord closed);
 
@@ -47,8 +47,8 @@ public interface IClosedRounds
 public interface IPrivacyLedgerStore
 {
     /// <summary>
-    /// Appends an entry if the entry's epoch holds the lease and its version directly follows the population's latest version.
-    /// Idempotent: appending the same entry again reports it as committed.
+    /// Appends an entry if the lease is held at the entry's epoch and the entry's version directly follows the population's
+    /// latest version. Idempotent: appending the same entry again reports it as committed.
     /// </summary>
     CommitOutcome Append(PrivacyDraw draw);
 
@@ -69,7 +69,7 @@ public interface IReceiptStore
     IReadOnlyList<SignedReceipt>? Find(string runId, RoundNumber round, Sha256Digest root);
 }
 
-/// <summary>The runs and their desired states, shared by all seed nodes.</summary>
+/// <summary>The registry of runs and their desired states, shared by all seed nodes.</summary>
 public interface IRunRegistry
 {
     /// <summary>
@@ -107,13 +107,13 @@ public interface IRunRegistry
 public interface ISiteRegistry
 {
     /// <summary>
-    /// Records that a site's process has connected. An unknown process gets the next incarnation; a reconnecting process keeps
-    /// its incarnation.
+    /// Records that a site's process has connected. A new process is assigned the next incarnation number; a reconnecting
+    /// process keeps its number.
     /// </summary>
     /// <param name="site">The site's name and number, from its certificate.</param>
     /// <param name="boot">The process's identity: 128 random bits, generated when it started.</param>
     /// <exception cref="MalformedInputException">
-    /// The number belongs to another site, or the site is registered with a different number.
+    /// The site number belongs to another site, or the site is registered with a different number.
     /// </exception>
     Incarnation Register(SiteName site, Guid boot);
 

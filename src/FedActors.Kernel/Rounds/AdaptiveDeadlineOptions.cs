@@ -15,9 +15,9 @@ public sealed record AdaptiveDeadlineOptions
     /// <summary>The factor by which the duration quantile is multiplied to get the deadline; at least 1.</summary>
     public double Factor { get; init; } = 2;
 
-    /// <summary>The minimum deadline.</summary>
+    /// <summary>The lower limit for the adaptive deadline.</summary>
     public TimeSpan AtLeast { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The number of recent updates that are considered.</summary>
+    /// <summary>The number of recent updates whose durations are used to compute the deadline.</summary>
     public int Window { get; init; } = 200;
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The late updates from earlier rounds that are added to this round. Their total weight is limited to the weight capacity that
-/// remains after reserving enough for this round's cohort.
+/// The late updates from earlier rounds that are added to this round. Their total weight is limited to what the sum can hold
+/// after room has been reserved for this round's cohort.
 /// </summary>
 internal sealed class CarriedUpdates
 {
@@ -23,17 +23,17 @@ internal sealed class CarriedUpdates
     }
 
     /// <summary>
-    /// The carried-over updates in the sum, ordered by their original rounds. The list is incomplete while any update is still
-    /// being added.
+    /// The late updates in the sum, ordered by their original rounds. The list is incomplete while any update is still being
+    /// added.
     /// </summary>
     public IReadOnlyList<AcceptedUpdate> Counted => [.. _updates
         .Where(update => !_folding.Contains(update.Key))
         .OrderBy(update => update.Key.Round).ThenBy(update => update.Key.Attempt).ThenBy(update => update.Key.Slot)];
 
-    /// <summary>The number of carried-over updates that are in the sum so far.</summary>
+    /// <summary>The number of late updates that have been added to the sum so far.</summary>
     public int CountedUpdates => _updates.Count - _folding.Count;
 
-    /// <summary>Returns the client's carried-over update from the given round, or null if there is none.</summary>
+    /// <summary>Returns the client's late update from the given round, or null if there is none.</summary>
     public AcceptedUpdate? Find(RoundNumber round, ClientId client) =>
         _updates.Find(update => update.Key.Round == round && update.Client == client);
 
@@ -107,8 +107,8 @@ internal sealed class CarriedUpdates
         var answer = new ClientMessage.Answer(order.Key, outcome, isMissing ? null : result.Detail);
         _round.Emit(new RoundEffect.Send(order.Client, incarnation, answer));
 
-        // Do not report a missing body, because that is not a final outcome. Also do not report an update that an earlier,
-        // failed attempt has already reported.
+        // Do not report a missing body, because that is not a final outcome. Also skip an update that was already reported
+        // during an earlier, failed attempt.
         if (!isMissing && !(isCounted && _offers[order.Key].WasCounted))
         {
             Report(order.Key, order.Client, isCounted, result.Detail, isVersion);
@@ -116,8 +116,8 @@ internal sealed class CarriedUpdates
     }
 
     /// <summary>
-    /// Deletes the bodies of the carried-over updates. Call this method once the round is committed, when no further attempt
-    /// needs them.
+    /// Deletes the bodies of the late updates. Call this method once the round is committed, when no further attempt needs
+    /// them.
     /// </summary>
     public void DropBodies()
     {

@@ -25,6 +25,6 @@ public sealed record CloseResult(
     /// </summary>
     internal long[]? MetricSums { get; init; }
 
-    /// <summary>The query of a computation's next round; null for training and after the last round.</summary>
+    /// <summary>The query for the next round of a computation; null for training and after the last round.</summary>
     internal QueryTask? NextQuery { get; init; }
 }

@@ -5,12 +5,12 @@ namespace FedActors.Core.Rounds;
 /// The round whose sum receives the update. If that sum is no longer open, the update's body is reported as missing.
 /// </param>
 /// <param name="Attempt">The attempt number within the receiving round.</param>
-/// <param name="Key">The key of the update's task. The task belongs to an earlier round if the update is carried over.</param>
+/// <param name="Key">The key of the update's task. The task belongs to an earlier round if the update arrived late.</param>
 /// <param name="Body">The digest of the uploaded update body.</param>
 /// <param name="Weight">The update's integer weight in the sum.</param>
 public sealed record FoldOrder(RoundNumber Into, int Attempt, TaskKey Key, ClientId Client, Sha256Digest Body, long Weight)
 {
-    /// <summary>The update's receipt, not yet verified; null if there is none or receipts are off.</summary>
+    /// <summary>The update's receipt, not yet verified; null if there is none or receipts are disabled.</summary>
     public SignedReceipt? Receipt { get; init; }
 
     /// <summary>The digest of the keys with which the answer to a query must be masked; null if there are no keys.</summary>

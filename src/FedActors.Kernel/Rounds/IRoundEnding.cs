@@ -1,8 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// An extension point through which a schedule ends a round whose next model is computed elsewhere, such as by a region's
-/// parent run.
+/// An extension point for ending a round whose next model is computed elsewhere, for example by a region's parent run.
 /// </summary>
 internal interface IRoundEnding
 {

@@ -6,11 +6,11 @@ namespace FedActors.Core.Rounds;
 /// </summary>
 internal interface ISumProtocol
 {
-    /// <summary>Returns the reason why a cohort of the given size cannot be summed, or null if it can.</summary>
+    /// <summary>Returns the reason why the updates of a cohort of the given size cannot be summed, or null if they can.</summary>
     string? ValidateCohort(int cohort, double clipNorm);
 
     /// <summary>Adds the protocol's parameters to a round plan that was built for a plain sum.</summary>
-    /// <param name="clipNorm">The round's clip bound, if the protocol adapts it.</param>
+    /// <param name="clipNorm">The round's clip bound. Used if the protocol adapts the bound between rounds.</param>
     /// <param name="capabilitiesOf">Returns a client's capabilities; null if clients send no metrics in this round.</param>
     RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf);
 
@@ -53,10 +53,10 @@ internal interface ISumSteps
     /// </summary>
     void Step(RoundInput input) { }
 
-    /// <summary>Repeats unanswered requests.</summary>
+    /// <summary>Resends the requests that clients have not answered.</summary>
     void Resend() { }
 
-    /// <summary>Called when the slot's client will no longer answer.</summary>
+    /// <summary>Called when the client in the given slot can no longer be expected to reply.</summary>
     void Leave(int slot) { }
 
     /// <summary>Called when a client whose update is in the sum has reconnected.</summary>
@@ -81,14 +81,16 @@ internal interface ISumSteps
 /// </summary>
 internal interface ISumWork
 {
-    /// <summary>False if an update was only partly added.</summary>
+    /// <summary>Whether the sum is usable. False if an update was only partly added.</summary>
     bool IsIntact { get; }
 
     /// <summary>Loads the protocol's stored state when the run is opened. Returns the privacy budget, if there is one.</summary>
     PrivacyStanding? Load() => null;
 
     /// <summary>Starts an empty sum.</summary>
-    /// <param name="buffers">The buffer tensors, which are averaged at a separate scale.</param>
+    /// <param name="buffers">
+    /// The model's buffer tensors (non-trainable state), which are averaged at a separate fixed-point scale.
+    /// </param>
     void Open(RoundEffect.OpenSum attempt, int dimension, IReadOnlyList<TensorShape> buffers);
 
     /// <summary>
@@ -100,8 +102,8 @@ internal interface ISumWork
     IClosedSum Total();
 
     /// <summary>
-    /// Prepares <see cref="Total"/> to be released, for example by adding privacy noise. Returns the next round's clip bound,
-    /// if the protocol adapts it.
+    /// Prepares the result of <see cref="Total"/> for release, for example by adding privacy noise. Returns the next round's
+    /// clip bound, if the protocol adapts it.
     /// </summary>
     double? Release(RoundPlan plan) => null;
 

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>The sum protocol without protection: updates arrive in the clear and are added to a <see cref="ModelSum"/>.</summary>
+/// <summary>Sums updates without protecting them: they arrive unmasked and are added to a <see cref="ModelSum"/>.</summary>
 internal sealed class PlainSum : ISumProtocol
 {
     public static PlainSum Instance { get; } = new();

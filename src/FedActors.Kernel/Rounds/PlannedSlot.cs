@@ -4,7 +4,9 @@ namespace FedActors.Core.Rounds;
 /// <param name="ExamplesMax">
 /// The number of examples that the client reported. The example count in the client's update must not exceed this number.
 /// </param>
-/// <param name="Local">This client's training settings if it is given less work than the others; otherwise null.</param>
+/// <param name="Local">
+/// This client's training settings if it is given less work than the rest of the cohort; otherwise null.
+/// </param>
 /// <param name="Budget">This client's time limit for training; null for no limit.</param>
 /// <param name="Deferred">The deferred update that the client must now mask and send; null if the client must train.</param>
 /// <param name="LastCounted">

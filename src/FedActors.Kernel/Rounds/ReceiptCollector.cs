@@ -6,7 +6,9 @@ namespace FedActors.Core.Rounds;
 /// </summary>
 internal sealed class ReceiptCollector(string runId, ReceiptDemand demand)
 {
-    /// <summary>The receipts covered by the record; null if there are none or the record does not exist yet.</summary>
+    /// <summary>
+    /// The receipts covered by the round's record; null if there are none or the record has not been created yet.
+    /// </summary>
     public RoundReceipts? Collected { get; set; }
 
     /// <summary>

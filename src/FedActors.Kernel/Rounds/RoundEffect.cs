@@ -67,12 +67,14 @@ public abstract record RoundEffect
     /// <summary>The run has ended. This is the last effect.</summary>
     public sealed record StopRun(RunEnd End) : RoundEffect;
 
-    /// <summary>An effect that the sum protocol performs. The round's state machine and executor only forward it.</summary>
+    /// <summary>
+    /// An effect that the secure aggregation or privacy protocol performs. The round's state machine and executor only forward
+    /// the effect.
+    /// </summary>
     public abstract record SumStep : RoundEffect
     {
         /// <summary>
-        /// If this step accesses a store, the round number under which a failure is reported as a store failure; otherwise
-        /// null.
+        /// The round number to use when reporting a store failure in this step; null if the step does not access a store.
         /// </summary>
         internal virtual RoundNumber? StoreRound => null;
     }
@@ -101,12 +103,14 @@ public abstract record RoundEffect
         internal override RoundNumber? StoreRound => Round;
     }
 
-    /// <summary>A message from the schedule to the run's aggregation, delivered immediately on the actor's thread.</summary>
+    /// <summary>
+    /// A notification from the run's schedule to its aggregation component, delivered immediately on the actor's thread.
+    /// </summary>
     internal abstract record Notice : RoundEffect;
 
     /// <summary>
-    /// Work that the schedule requests from the run's aggregation. Jobs run in FIFO order, in the same queue as the work of
-    /// adding updates and committing rounds.
+    /// Work that the run's schedule requests from its aggregation component. Jobs run in FIFO order, in the same queue as the
+    /// work of adding updates and committing rounds.
     /// </summary>
     internal abstract record Job : RoundEffect
     {

@@ -7,7 +7,7 @@ public abstract record RoundInput
     {
     }
 
-    /// <summary>More clients are added to the attempt. An asynchronous run invites clients as they become free.</summary>
+    /// <summary>More clients have been invited to the round. An asynchronous run invites clients as they become free.</summary>
     public sealed record Invited(IReadOnlyList<PlannedSlot> Slots) : RoundInput;
 
     /// <summary>No client is working or available, so no more updates can arrive for this model version.</summary>
@@ -23,13 +23,13 @@ public abstract record RoundInput
     public sealed record UpdateReady(TaskKey Key, ClientId Client, Incarnation Incarnation, UpdateNote Note) : RoundInput;
 
     /// <summary>A straggler's update from an earlier round should be counted in this round, at a discounted weight.</summary>
-    /// <param name="Incarnation">The incarnation that offered the update.</param>
-    /// <param name="WasCounted">Whether a failed attempt had already counted the update.</param>
+    /// <param name="Incarnation">The incarnation of the client that offered the update.</param>
+    /// <param name="WasCounted">Whether the update was already counted in an attempt that later failed.</param>
     public sealed record CarriedUpdate(
         TaskKey Key, ClientId Client, Incarnation Incarnation, UpdateNote Note, bool WasCounted = false) : RoundInput;
 
     /// <summary>A member sent a heartbeat.</summary>
-    /// <param name="Examples">The number of examples that the member now announces.</param>
+    /// <param name="Examples">The number of examples that the member currently reports.</param>
     /// <param name="IsBack">Whether the member is returning after a restart, a failure or a lost session.</param>
     public sealed record Greeted(ClientId Client, Incarnation Incarnation, long Examples, TaskKey? Working, bool IsBack)
         : RoundInput;
@@ -43,7 +43,7 @@ public abstract record RoundInput
     /// <summary>The round's deadline has passed.</summary>
     public sealed record DeadlineDue : RoundInput;
 
-    /// <summary>An update was validated and, if it passed, added to the sum.</summary>
+    /// <summary>An update has been validated, and either added to the sum or refused.</summary>
     public sealed record Folded(FoldOrder Order, AdmissionResult Answer) : RoundInput;
 
     /// <summary>The next model has been computed, stored and evaluated.</summary>
@@ -69,7 +69,7 @@ public abstract record RoundInput
     /// <summary>Retry a store operation whose outcome was unknown.</summary>
     public sealed record AskAgain : RoundInput;
 
-    /// <summary>The model that the parent run sent to this region has been saved in the region's store.</summary>
+    /// <summary>An attempt to save the parent run's model in the region's store has finished.</summary>
     /// <param name="Trouble">The reason why the model could not be saved; null on success.</param>
     public sealed record ModelTaken(Sha256Digest Model, string? Trouble) : RoundInput;
 
@@ -91,7 +91,7 @@ public abstract record RoundInput
     /// <summary>Abandon the attempt.</summary>
     public sealed record Abandon(string Reason) : RoundInput;
 
-    /// <summary>An input for the sum protocol. The round only forwards the input.</summary>
+    /// <summary>An input for the protocol that sums the updates. The round's state machine only forwards the input.</summary>
     public abstract record ForSum : RoundInput;
 
     /// <summary>A client replied in a stage of secure aggregation.</summary>
@@ -115,7 +115,7 @@ public abstract record RoundInput
 
     /// <summary>The result of writing a charge to the privacy ledger.</summary>
     /// <param name="Outcome">Whether the entry is durable.</param>
-    /// <param name="Standing">The state of the budget after the charge.</param>
+    /// <param name="Standing">The state of the privacy budget after the charge.</param>
     public sealed record Charged(CommitOutcome Outcome, PrivacyDraw Draw, PrivacyStanding Standing) : ForSum;
 
     /// <summary>The journal reported whether this aggregator is still the leader.</summary>

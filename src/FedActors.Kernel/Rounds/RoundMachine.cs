@@ -45,7 +45,7 @@ public sealed class RoundMachine
 
     internal RoundSlots Slots { get; } = new();
 
-    /// <summary>The late updates of earlier rounds that count in this one.</summary>
+    /// <summary>The late updates from earlier rounds that are counted in this round.</summary>
     internal CarriedUpdates Carried { get; }
 
     internal ReceiptCollector Receipts { get; }
@@ -97,7 +97,7 @@ public sealed class RoundMachine
             case RoundInput.AskAgain: OnAskAgain(); break;
             case RoundInput.Abandon abandon: Abandon(abandon.Reason); break;
 
-            // The remaining inputs belong to optional features.
+            // The remaining inputs are used only by optional features.
             case RoundInput.ForSum: _sum.Step(input); break;
             case RoundInput.CarriedUpdate late: Carried.Admit(late, isVersion: _buffer is not null); break;
             case RoundInput.Invited invited: _buffer!.Invite(invited.Slots); break;
@@ -194,7 +194,8 @@ public sealed class RoundMachine
         bool isRestarted = Plan.Slots[slot].Incarnation != input.Incarnation;
         bool isOpen = Phase == RoundPhase.Collecting && Slots.IsOpen(slot);
 
-        // The sum's scale was chosen for the example count that the client originally announced, so the count must not grow.
+        // The sum's scale was chosen for the example count that the client originally reported, so a larger count is not
+        // allowed.
         bool fits = input.Examples >= 1 && input.Examples <= Plan.Slots[slot].ExamplesMax;
         if (isRestarted && (!_sum.AllowsRejoin || (isOpen && !fits)))
         {
@@ -454,7 +455,10 @@ public sealed class RoundMachine
 
     // 4. Compute the next model from the sum, and commit the round.
 
-    /// <summary>Called by the sum protocol when the sum is ready to use. A plain sum is ready immediately.</summary>
+    /// <summary>
+    /// Starts computing the next model. Called by the sum protocol when the sum is ready to use, which is immediately for a
+    /// plain sum.
+    /// </summary>
     internal void MakeModel()
     {
         Phase = RoundPhase.Closing;
@@ -554,7 +558,7 @@ public sealed class RoundMachine
         }
     }
 
-    /// <summary>Ends the attempt without reporting a failure. Returns false if the attempt had already ended.</summary>
+    /// <summary>Ends the attempt without reporting a failure. Returns false if the attempt has already ended.</summary>
     private bool Abandon(string reason)
     {
         if (Phase is RoundPhase.Committed or RoundPhase.Failed or RoundPhase.Fenced)
@@ -616,7 +620,8 @@ public sealed class RoundMachine
     internal bool HasRoom => _buffer?.HasRoom ?? true;
 
     /// <summary>
-    /// Whether the given client has no task in this round and did not deliver an update in an earlier attempt at the round.
+    /// Whether the given client may be invited: it has no task in this round and did not deliver an update in an earlier
+    /// attempt at the round.
     /// </summary>
     internal bool MayInvite(ClientId client) => !Asks(client) && Carried.Find(Plan.Round, client) is null;
 

@@ -13,7 +13,7 @@ public record RoundOptions
     public required string RunId { get; init; }
 
     /// <summary>
-    /// The operator who started the run with a command; null for a run defined in the seed nodes' configuration files.
+    /// The operator who started the run from the command line; null for a run defined in the seed nodes' configuration files.
     /// </summary>
     public string? StartedBy { get; init; }
 
@@ -83,7 +83,7 @@ public record RoundOptions
 
     /// <summary>
     /// The settings of the failure detector, which can declare a member lost before <see cref="SilenceMax"/> expires. The
-    /// detector is disabled if heartbeats or <see cref="SilenceMax"/> are disabled.
+    /// detector is disabled if the heartbeat interval or <see cref="SilenceMax"/> is zero.
     /// </summary>
     public SuspicionOptions Suspicion { get; init; } = new();
 
@@ -117,19 +117,19 @@ public record RoundOptions
     /// <summary>How the cohort is selected.</summary>
     public SelectionOptions Selection { get; init; } = new();
 
-    /// <summary>Whether sites send signed receipts with their updates.</summary>
+    /// <summary>The run's policy on signed receipts for updates.</summary>
     public ReceiptDemand Receipts { get; init; }
 
     /// <summary>The total number of sites, connected or not; 0 if unknown.</summary>
     public int Population { get; init; }
 
-    /// <summary>The training settings in every task. The kernel only forwards them.</summary>
+    /// <summary>The training settings that are sent in every task. The kernel does not interpret them.</summary>
     public LocalTraining Local { get; init; } = new();
 
     /// <summary>The number of clients selected for a full round.</summary>
     public int SlotsMax => (int)Math.Ceiling(CohortSize * OverSelection);
 
-    /// <summary>The largest valid quorum: the target number of updates per round or version.</summary>
+    /// <summary>The largest valid quorum: the target number of updates per round or model version.</summary>
     public int QuorumMax => Math.Min(CohortSize, Versions?.BufferSize ?? CohortSize);
 
     /// <summary>Whether the failure detector is enabled.</summary>
@@ -152,7 +152,7 @@ public record RoundOptions
     /// <summary>Whether the sum protocol hides individual updates from the aggregator.</summary>
     internal virtual bool HidesUpdates => false;
 
-    /// <summary>The bound on the norm of an update in the first round; 0 for none.</summary>
+    /// <summary>The maximum norm of an update in the first round; 0 for no limit.</summary>
     internal virtual double ClipNorm => 0;
 
     /// <summary>In an asynchronous run, the weight of an update before any staleness discount is applied.</summary>
@@ -173,7 +173,7 @@ public record RoundOptions
     /// <summary>Creates the round rules for this kind of run.</summary>
     internal virtual RoundRules CreateRules() => new(this);
 
-    /// <summary>The weight of an update that is on time.</summary>
+    /// <summary>Returns the weight of an update that arrives on time.</summary>
     internal virtual long WeightOf(IUpdateWeighting weighting, long examples) =>
         weighting.WeightOf(Math.Min(examples, ExamplesMax));
 

@@ -11,7 +11,7 @@ public enum RoundPhase
     /// </summary>
     Draining,
 
-    /// <summary>The survivors sign the survivor list and reveal the shares that unmask the sum.</summary>
+    /// <summary>The remaining clients sign the survivor list and reveal the secret shares that unmask the sum.</summary>
     Unmasking,
 
     /// <summary>
@@ -32,7 +32,7 @@ public enum RoundPhase
     /// <summary>The attempt failed, and none of its results count.</summary>
     Failed,
 
-    /// <summary>The journal refused the record because a newer epoch holds the lease.</summary>
+    /// <summary>The journal refused the record because the lease is held at a newer epoch.</summary>
     Fenced,
 }
 

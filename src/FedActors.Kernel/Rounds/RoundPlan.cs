@@ -35,7 +35,9 @@ public sealed record RoundPlan
     /// <summary>The fixed-point scale that converts update values to integers in this round.</summary>
     public required FixedPointScale Scale { get; init; }
 
-    /// <summary>A fixed divisor for the sum, independent of which updates arrive; null lets the strategy choose.</summary>
+    /// <summary>
+    /// A fixed divisor for the sum, independent of which updates arrive; null if the strategy chooses the divisor.
+    /// </summary>
     public double? Denominator { get; init; }
 
     /// <summary>The differential privacy parameters; null if the run has no client-level privacy.</summary>
@@ -44,7 +46,7 @@ public sealed record RoundPlan
     /// <summary>The secure aggregation parameters; null if updates are sent unmasked.</summary>
     public MaskedTask? Masked { get; init; }
 
-    /// <summary>The query of a computation; null for training.</summary>
+    /// <summary>The query of this round in a federated computation; null for training.</summary>
     public QueryTask? Query { get; init; }
 
     /// <summary>The digest of the keys that mask the answers to a query; null until key agreement has finished.</summary>
@@ -64,7 +66,7 @@ public sealed record RoundPlan
     /// </summary>
     public int? UnclippedCount { get; init; }
 
-    /// <summary>The default training settings, used by every slot whose task has not been reduced.</summary>
+    /// <summary>The default training settings, used by every client whose amount of work has not been reduced.</summary>
     public required LocalTraining Local { get; init; }
 
     /// <summary>Returns the training settings of the given slot.</summary>

@@ -34,7 +34,7 @@ internal class RoundRules(RoundOptions options)
 
     /// <summary>Adds the metrics that are specific to this kind of run to the record of a closed round.</summary>
     /// <param name="notes">
-    /// The metadata of the updates in <see cref="RoundRecord.Accepted"/>, in the same order (late updates first).
+    /// The metadata of the updates in <see cref="RoundRecord.Accepted"/>, in the order of that list (late updates first).
     /// </param>
     public virtual RoundRecord Describe(
         RoundRecord record, RoundPlan plan, RoundSetting setting, IReadOnlyList<UpdateNote> notes, CloseResult result) => record;

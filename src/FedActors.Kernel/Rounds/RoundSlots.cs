@@ -31,7 +31,7 @@ internal sealed class RoundSlots
     /// <summary>The number of updates in the sum that were reported to be within the clip bound.</summary>
     public int WithinClip => Where(outcome => outcome == SlotOutcome.Counted).Count(slot => _slots[slot].Note!.WithinClip == true);
 
-    /// <summary>The current time, used to timestamp the start and end of slots.</summary>
+    /// <summary>The current time, used to record when each slot's task starts and ends.</summary>
     public Instant Now { get; set; }
 
     /// <summary>

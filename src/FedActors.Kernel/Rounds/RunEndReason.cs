@@ -24,6 +24,6 @@ public enum RunEndReason
     /// <summary>Too many consecutive attempts at a round failed.</summary>
     Failed,
 
-    /// <summary>Another aggregator holds a newer epoch.</summary>
+    /// <summary>Another aggregator has taken over with a newer epoch.</summary>
     SteppedDown,
 }

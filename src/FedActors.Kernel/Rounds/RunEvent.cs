@@ -44,7 +44,7 @@ public abstract record RunEvent
     public sealed record RoundStarted(RoundPlan Plan) : RunEvent;
 
     /// <summary>
-    /// More clients were added after an attempt had started. An asynchronous run invites clients as they become free.
+    /// More clients were invited after the round had started. An asynchronous run invites clients as they become free.
     /// </summary>
     /// <param name="FirstSlot">The slot of the first new client. The new clients occupy the last slots of the plan.</param>
     public sealed record ClientsInvited(RoundPlan Plan, int FirstSlot) : RunEvent;
@@ -55,7 +55,7 @@ public abstract record RunEvent
     /// </summary>
     public sealed record ClientAsked(TaskKey Key, ClientId Client) : RunEvent;
 
-    /// <summary>A slot reached its final outcome.</summary>
+    /// <summary>A selected client's task has reached its final outcome.</summary>
     public sealed record SlotEnded(TaskKey Key, ClientId Client, SlotOutcome Outcome, string? Detail) : RunEvent
     {
         /// <summary>

@@ -32,7 +32,7 @@ public abstract record RunInput
         /// </summary>
         internal ClosedRound? Closed { get; init; }
 
-        /// <summary>The query of a computation's next round; null for training.</summary>
+        /// <summary>The query for the next round of a computation; null for training.</summary>
         internal QueryTask? Query { get; init; }
     }
 
@@ -57,7 +57,9 @@ public abstract record RunInput
     /// <summary>An operator changed the run's desired state.</summary>
     public sealed record SetWish(RunWish Wish) : RunInput;
 
-    /// <summary>An operator has changed how many sites the run waits for; an open round keeps its quorum.</summary>
+    /// <summary>
+    /// An operator has changed the number of sites that the run waits for. A round that is already open keeps its quorum.
+    /// </summary>
     internal sealed record SetQuorum(QuorumChange Change) : RunInput;
 
     /// <summary>

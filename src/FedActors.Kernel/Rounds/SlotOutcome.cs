@@ -18,7 +18,7 @@ public enum SlotOutcome
     /// <summary>The client had not delivered its update when the round closed.</summary>
     Straggler,
 
-    /// <summary>The client was lost, left, or restarted without its task.</summary>
+    /// <summary>The client was lost, left the run, or lost its task in a restart.</summary>
     DroppedOut,
 
     /// <summary>The client declined the task.</summary>

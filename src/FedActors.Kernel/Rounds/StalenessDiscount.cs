@@ -16,7 +16,9 @@ public sealed record StalenessDiscount
     /// <summary>The parameter a of the polynomial function; positive.</summary>
     public double Exponent { get; init; } = 0.5;
 
-    /// <summary>The parameter a of the hinge function: how steeply weights fall once the staleness exceeds b; positive.</summary>
+    /// <summary>
+    /// The parameter a of the hinge function: how steeply weights fall once the staleness exceeds the hinge delay; positive.
+    /// </summary>
     public double HingeSlope { get; init; } = 10;
 
     /// <summary>The parameter b of the hinge function: the staleness up to which there is no discount; zero or more.</summary>

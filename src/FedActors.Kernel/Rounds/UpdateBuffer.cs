@@ -33,8 +33,8 @@ internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
     }
 
     /// <summary>
-    /// Handles the case in which no client can add to the buffer. The buffer is closed, unless no client has been invited
-    /// yet. The attempt fails if the closed buffer is below the quorum.
+    /// Closes the buffer when no more updates can arrive, unless no client has been invited yet. The attempt fails if the
+    /// closed buffer holds fewer updates than the quorum.
     /// </summary>
     public void OnNobodyLeft()
     {

@@ -12,7 +12,9 @@ namespace FedActors.Core.Rounds;
 /// </remarks>
 public sealed record VersionOptions
 {
-    /// <summary>The weight of an undiscounted update: the largest power of two that is a valid weight.</summary>
+    /// <summary>
+    /// The weight of an update with no staleness discount. This is the largest power of two that is a valid weight.
+    /// </summary>
     public const long FullWeight = 1L << 28;
 
     /// <summary>The number of updates per model version, K; at least 1. The sum is always divided by K.</summary>
@@ -21,7 +23,7 @@ public sealed record VersionOptions
     /// <summary>How staleness reduces an update's weight.</summary>
     public StalenessDiscount Discount { get; init; } = new();
 
-    /// <summary>The maximum staleness in versions. Older updates are refused, and their sites get a new task.</summary>
+    /// <summary>The maximum staleness, in model versions. Older updates are refused, and their sites get a new task.</summary>
     public int StalenessMax { get; init; } = 100;
 
     /// <summary>

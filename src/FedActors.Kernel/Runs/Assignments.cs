@@ -1,8 +1,8 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// Tracks the latest attempt assigned to each member. A member is busy until its work for that attempt ends; a reply for an
-/// earlier attempt does not free the member.
+/// Tracks the latest task assigned to each member. A member is busy until that task ends; a reply for a task from an earlier
+/// attempt does not free the member.
 /// </summary>
 internal sealed class Assignments(Roster roster)
 {
@@ -38,7 +38,9 @@ internal sealed class Assignments(Roster roster)
         }
     }
 
-    /// <summary>Marks the members of an attempt as free, once the attempt's updates are no longer accepted.</summary>
+    /// <summary>
+    /// Marks the members that took part in an attempt as free, once the attempt's updates are no longer accepted.
+    /// </summary>
     public void FreeAll(PastAttempt ended)
     {
         foreach (PlannedSlot slot in ended.Slots)

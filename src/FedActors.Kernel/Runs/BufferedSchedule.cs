@@ -56,8 +56,8 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
     }
 
     /// <summary>
-    /// If a newly joined member is already training from the current model version, invites it to that version, so that it can
-    /// continue training after a failover.
+    /// If a newly joined member is already training from the current model version, this method adds the member to the open
+    /// round, so that it can continue training after a failover.
     /// </summary>
     public override void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew)
     {

@@ -30,8 +30,8 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
             var client = new ClientId(cohort[slot]);
             RegionSize? region = members.RegionOf(client);
 
-            // A region's task always includes the region's last counted round, because the region records in its own journal
-            // whether its sum was counted.
+            // A region's task always includes the last round in which the region's sum was counted, because the region records
+            // that outcome in its own journal.
             bool isTold = setting.Options.TellsLastCounted || (_isBookComplete && region is not null);
             PlannedSlot planned = RoundPlanner.SlotOf(members.Roster, client) with
             {

@@ -12,8 +12,8 @@ internal sealed class LateUpdates(RoundOptions options)
     private readonly List<LateUpdate> _waiting = [];
 
     /// <summary>
-    /// Records an attempt that has ended. Returns the attempt for which updates can no longer be counted from now on, or null
-    /// if there is none.
+    /// Records an attempt that has ended. Returns the attempt whose updates can no longer be counted as a result, or null if
+    /// there is none.
     /// </summary>
     public PastAttempt? Remember(RoundMachine ended)
     {
@@ -40,13 +40,13 @@ internal sealed class LateUpdates(RoundOptions options)
     /// Returns the final answer to a late update, or null if the late-update policy allows the update to be counted.
     /// </summary>
     /// <param name="open">The open round, or null between rounds.</param>
-    /// <param name="announced">The number of examples that the site now announces.</param>
+    /// <param name="announced">The number of examples that the site currently reports.</param>
     public UpdateAnswer? FinalAnswer(LateUpdate late, RoundMachine? open, RoundNumber committed, long announced)
     {
         PastTask task = IsOf(open, late.Key) ? OpenTask(open!, late) : _past.Find(late.Key, late.Client, late.Incarnation);
 
-        // An update counted by a failed attempt has already been validated. It stays valid even if its original attempt has
-        // since been evicted from the history.
+        // An update that was counted in a failed attempt has already been validated. The update stays valid even if its
+        // original attempt has since been evicted from the history.
         if (!task.WasAsked && !late.WasCounted)
         {
             return late.Key.Round.Value <= committed.Value ? UpdateAnswer.RefusedLate : UpdateAnswer.RefusedUnknownTask;
@@ -77,7 +77,7 @@ internal sealed class LateUpdates(RoundOptions options)
 
     /// <summary>
     /// Queues a late update for the next round. The queue holds at most as many updates as a round has slots; an update that
-    /// does not fit is not lost, because its sender offers it again. An update that a failed attempt had counted is always
+    /// does not fit is not lost, because its sender offers it again. An update that was counted in a failed attempt is always
     /// queued, because it will not be offered again. The capacity of that attempt's sum limits the number of such updates.
     /// </summary>
     public void Wait(LateUpdate late)
@@ -94,7 +94,7 @@ internal sealed class LateUpdates(RoundOptions options)
     }
 
     /// <summary>
-    /// Whether the client has a queued update that will not be offered again, so that the update's body must be kept.
+    /// Whether the client has a queued update that it will not offer again. The body of such an update must be kept.
     /// </summary>
     public bool Holds(ClientId client) => _waiting.Exists(waiting => waiting.Client == client && waiting.WasCounted);
 

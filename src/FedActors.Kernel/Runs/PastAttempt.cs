@@ -2,15 +2,15 @@ namespace FedActors.Core.Runs;
 
 /// <summary>The data needed to validate late updates for an attempt that has ended.</summary>
 /// <param name="IsRecalled">
-/// Whether the attempt was led by another aggregator and read from the journal. The clients' incarnations and announced example
-/// counts are then unknown.
+/// Whether the attempt was conducted by another aggregator and reconstructed from the journal. The clients' incarnations and
+/// reported example counts are then unknown.
 /// </param>
 internal sealed record PastAttempt(RoundNumber Round, int Attempt, IReadOnlyList<PlannedSlot> Slots, bool IsRecalled = false)
 {
     /// <summary>The counted updates for this round, by client.</summary>
     public Dictionary<ClientId, TakenUpdate> Taken { get; } = [];
 
-    /// <summary>The slots for which a refused update has already been reported.</summary>
+    /// <summary>The slots whose refused update has already been reported.</summary>
     public HashSet<int> Reported { get; } = [];
 
     /// <summary>Reconstructs the attempt from a committed record.</summary>

@@ -18,8 +18,8 @@ internal static class RoundPlanner
 
         if (options.Late == LateUpdatePolicy.Carry)
         {
-            // Double the total weight that the sum can hold, to make room for carried-over updates. Updates that still do not
-            // fit are refused as late.
+            // Double the total weight that the sum can hold, to make room for late updates from earlier rounds. Updates that
+            // still do not fit are refused as late.
             weightMax = Math.Max(weightMax, setting.WeightOf(Math.Max(1, options.ExamplesMax >> 8)));
             weightTotal = Math.Max(2 * weightTotal, weightMax);
         }
@@ -44,7 +44,7 @@ internal static class RoundPlanner
         return options.Sum.Plan(plain, setting.ClipNorm, capabilitiesOf);
     }
 
-    /// <summary>Returns a member's slot with the default task.</summary>
+    /// <summary>Creates a member's slot with the default training settings.</summary>
     public static PlannedSlot SlotOf(Roster roster, ClientId client) =>
         new(client, roster.IncarnationOf(client), roster.ExamplesOf(client));
 

@@ -245,7 +245,7 @@ public sealed class RunMachine
 
         _schedule.OnTakeOver(now, last, recent);
 
-        // The earlier aggregator may have crashed after its last commit but before ending the run.
+        // The previous aggregator may have crashed after its last commit but before ending the run.
         StopIfFinished(last);
     }
 
@@ -295,7 +295,7 @@ public sealed class RunMachine
 
     /// <summary>
     /// Reports that the run is waiting for members. The event is raised only once, so it states the number of members needed to
-    /// satisfy all constraints, not just the first unmet one.
+    /// satisfy all constraints, not just the first unmet constraint.
     /// </summary>
     internal void ReportWaiting(int available)
     {
@@ -501,8 +501,8 @@ public sealed class RunMachine
         bool isNew = outcome != JoinOutcome.StillHere;
         StepRound(now, new RoundInput.Greeted(client, incarnation, hello.Examples, hello.Working, IsBack: isNew || wasAway));
 
-        // A member is busy if the round is waiting for its update. A member that reports no task is free, even if it is a
-        // straggler that has lost its task.
+        // A member is busy if the round is waiting for its update. A member whose heartbeat names no task is free, even if it
+        // is a straggler that has lost its task.
         bool isAwaited = Round?.Awaits(client) == true || HasLateTask(client, hello.Working);
         if (isAwaited || isNew || hello.Working is null)
         {
@@ -647,7 +647,7 @@ public sealed class RunMachine
     {
         End = new RunEnd(reason, Committed.Value, Model, detail);
 
-        // After a step-down, a newer aggregator continues the run. Any other reason ends the run for all clients.
+        // After a step-down, a newer aggregator continues the run. In every other case, the run ends for all clients.
         if (reason != RunEndReason.SteppedDown)
         {
             foreach (LateUpdate late in _late.TakeWaiting())

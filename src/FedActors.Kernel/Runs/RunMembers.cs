@@ -6,8 +6,8 @@ namespace FedActors.Core.Runs;
 /// </summary>
 internal sealed class RunMembers(RoundOptions options, RoundRules rules)
 {
-    // The maximum number of members whose capabilities are stored. Capabilities of further members are unavailable for display
-    // and task sizing.
+    // The maximum number of members whose capabilities are stored. The capabilities of any additional members are unavailable
+    // for display and task sizing.
     private const int CapabilitiesMax = 1 << 16;
 
     // If a timer fires at least this late, the process is assumed to have been suspended.
@@ -21,7 +21,10 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
 
     public Roster Roster { get; } = new();
 
-    /// <summary>A counter of heartbeats and lost members. A region uses it to detect that its size may have changed.</summary>
+    /// <summary>
+    /// A counter that increases with each heartbeat and each lost member. A region uses the counter to detect that its size may
+    /// have changed.
+    /// </summary>
     public long Changes { get; private set; }
 
     /// <summary>Returns the member's reported capabilities, or null if the member has not reported valid capabilities.</summary>
@@ -34,7 +37,9 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
 
     /// <summary>Processes a heartbeat from a new or existing member.</summary>
     /// <param name="wasAway">Whether the member had lost its session.</param>
-    /// <returns>The effect on membership. An older incarnation is notified that it has been superseded.</returns>
+    /// <returns>
+    /// The heartbeat's effect on membership. If a site has two processes, the older one is notified that it is superseded.
+    /// </returns>
     public JoinOutcome Greet(Instant now, ClientId client, Incarnation incarnation, AggregatorMessage.Hello hello,
         out bool wasAway, List<RoundEffect> effects)
     {

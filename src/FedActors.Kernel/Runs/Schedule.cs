@@ -39,7 +39,9 @@ internal abstract class Schedule(RunMachine run)
     /// <summary>Handles an input that is specific to this schedule. Returns false for any other input.</summary>
     public virtual bool TryHandle(Instant now, RunInput input) => false;
 
-    /// <summary>Handles a member's message about a task that belongs to no round. Returns false for any other message.</summary>
+    /// <summary>
+    /// Handles a member's message about a task that is not part of any round. Returns false for any other message.
+    /// </summary>
     public virtual bool TryHandleMessage(RunInput.FromClient input) => false;
 
     /// <param name="working">The task that the member reports working on.</param>
@@ -63,8 +65,7 @@ internal abstract class Schedule(RunMachine run)
     }
 
     /// <summary>
-    /// Called after every input. At that point, a round that has ended has been handled, and the next round has not started
-    /// yet.
+    /// Called after every input. At that point, any round that ended has been handled, and the next round has not started yet.
     /// </summary>
     public virtual void OnStepEnded(Instant now)
     {
@@ -77,7 +78,7 @@ internal abstract class Schedule(RunMachine run)
     public virtual void OnFailed(Instant now, RoundMachine failed) => Run.RetryOrFail(failed.Plan.Round, failed.FailureReason);
 }
 
-/// <summary>Implemented by options that supply a custom schedule.</summary>
+/// <summary>Implemented by run options that supply a custom round schedule.</summary>
 internal interface IScheduleFactory
 {
     /// <returns>The custom schedule, or null to use the built-in synchronous or buffered schedule.</returns>

@@ -136,7 +136,7 @@ public readonly record struct Participation
     /// <summary>The number of rounds that closed while the site was still working.</summary>
     public int Late { get; init; }
 
-    /// <summary>The number of rounds in which the site was lost, left or declined.</summary>
+    /// <summary>The number of rounds in which the site was lost, left the run or declined its task.</summary>
     public int Vanished { get; init; }
 
     /// <summary>The number of the site's updates that failed validation.</summary>
@@ -144,7 +144,7 @@ public readonly record struct Participation
 
     public RoundNumber LastAsked { get; init; }
 
-    /// <summary>The latest round for which the site trained an update that was counted.</summary>
+    /// <summary>The latest round for which the site produced an update that was counted.</summary>
     public RoundNumber LastCounted { get; init; }
 
     /// <summary>The number of examples that the site's last update was trained on.</summary>

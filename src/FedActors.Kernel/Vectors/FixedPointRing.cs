@@ -5,8 +5,8 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Core.Vectors;
 
 /// <summary>
-/// The inner loops for fixed-point addition in the integer ring. All SIMD and scalar paths give identical results, and each
-/// path is tested.
+/// The inner loops for fixed-point addition modulo 2^64. All SIMD and scalar paths give identical results, and each path is
+/// tested.
 /// </summary>
 internal static class FixedPointRing
 {
@@ -120,7 +120,8 @@ internal static class FixedPointRing
 
     private static unsafe void PrefetchTwoLines(ref long cell)
     {
-        // A prefetch is only a hint, so it is harmless if the address is beyond the ring or the GC has moved the array.
+        // A prefetch is only a hint, so it is harmless if the address is past the end of the array or the GC has moved the
+        // array.
         byte* address = (byte*)Unsafe.AsPointer(ref cell);
         Sse.Prefetch0(address);
         Sse.Prefetch0(address + 64);

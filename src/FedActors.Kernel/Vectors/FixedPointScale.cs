@@ -1,9 +1,9 @@
 namespace FedActors.Core.Vectors;
 
 /// <summary>
-/// The fixed-point conversion of update values to ring integers: a value x with integer weight w contributes the int64 q =
-/// round(x * w * 2^s), rounded to nearest with ties to even. Sums of such integers are exact, so they do not depend on order,
-/// threads or vector width.
+/// The fixed-point conversion of update values to integers: a value x with integer weight w contributes the int64 q = round(x *
+/// w * 2^s), rounded to nearest with ties to even. Sums of such integers are exact, so they do not depend on order, threads or
+/// vector width.
 /// </summary>
 /// <remarks>
 /// The value x has 24 significant bits and the weight w has fewer than 30, so x * w is exact in float64. Scaling by 2^s is also
@@ -35,7 +35,7 @@ public readonly record struct FixedPointScale
         WeightTotalMax = weightTotalMax;
     }
 
-    /// <summary>The scale exponent s. One unit of the ring represents 2^-s.</summary>
+    /// <summary>The scale exponent s. One fixed-point unit represents 2^-s.</summary>
     public int Exponent { get; }
 
     /// <summary>
@@ -76,7 +76,7 @@ public readonly record struct FixedPointScale
     /// </param>
     /// <param name="weightMax">The maximum weight of one update: at least 1 and below <see cref="WeightEnd"/>.</param>
     /// <param name="weightTotalMax">The maximum sum of all weights; at least <paramref name="weightMax"/>.</param>
-    /// <exception cref="ArgumentOutOfRangeException">A bound is outside its range.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">An argument is outside its allowed range.</exception>
     public static FixedPointScale For(double valueMax, long weightMax, long weightTotalMax)
     {
         // The comparison is negated so that NaN is refused too.
@@ -107,7 +107,10 @@ public readonly record struct FixedPointScale
         return new FixedPointScale(Math.Min(exponentOfTerms, exponentOfSums), bound, weightMax, weightTotalMax);
     }
 
-    /// <summary>Returns the same bounds at a coarser scale, or this scale if it is already at least that coarse.</summary>
+    /// <summary>
+    /// Returns a copy of this scale with the given smaller exponent and the same bounds. Returns this scale if its exponent is
+    /// already that small or smaller.
+    /// </summary>
     public FixedPointScale CoarsenedTo(int exponent) => exponent >= Exponent
         ? this
         : new FixedPointScale(exponent, ValueMax, WeightMax, WeightTotalMax) { Numbers = Numbers, NumberMax = NumberMax };

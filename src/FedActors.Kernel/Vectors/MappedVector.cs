@@ -11,8 +11,7 @@ namespace FedActors.Core.Vectors;
 /// </remarks>
 internal sealed unsafe partial class MappedVector : MemoryManager<float>
 {
-    // A page fault also maps neighbouring pages. This is the maximum distance, in bytes, of such a page before the page that
-    // was read.
+    // A page fault also maps neighbouring pages. Those pages start at most this many bytes before the page that was read.
     private const nuint NeighbourBytes = 1 << 21;
     private const int DontNeed = 4;
 

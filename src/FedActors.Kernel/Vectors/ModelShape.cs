@@ -73,7 +73,7 @@ public sealed class ModelShape : IEquatable<ModelShape>
         return new ModelShape(laid.ToImmutable(), (int)offset);
     }
 
-    /// <summary>Lays out tensors from other shapes consecutively, keeping each tensor's buffer flag.</summary>
+    /// <summary>Lays out tensors from other shapes consecutively, preserving which tensors are marked as buffers.</summary>
     internal static ModelShape Pack(IReadOnlyList<TensorShape> tensors) =>
         Of([.. tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))])
             .WithBuffers(tensors.Where(tensor => tensor.IsBuffer).Select(tensor => tensor.Name).ToHashSet().Contains);
@@ -148,7 +148,8 @@ internal static class TensorPatterns
         names.Any(name => patterns.Any(pattern => Fits(pattern, name)));
 
     /// <summary>
-    /// Returns an error, without a final full stop, for the first pattern that matches no tensor; null if all patterns match.
+    /// Returns an error message, without a final full stop, for the first pattern that matches no tensor; null if all patterns
+    /// match.
     /// </summary>
     public static string? FlawOf(IReadOnlyList<string> patterns, ModelShape model) => FlawOf(patterns, [.. model.Tensors.Select(tensor => tensor.Name)]);
 

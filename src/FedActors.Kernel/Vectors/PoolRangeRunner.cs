@@ -147,7 +147,7 @@ internal sealed class InlineRangeRunner : IRangeRunner
             }
             catch (Exception exception)
             {
-                // The remaining parts still run, as they would on several threads.
+                // Keep running the remaining parts after a failure, as a multi-threaded runner would.
                 first ??= exception;
             }
         }

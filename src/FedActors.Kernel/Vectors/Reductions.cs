@@ -50,7 +50,9 @@ internal static class Reductions
         return Combine(lanes);
     }
 
-    /// <summary>The square of the Euclidean norm in float64, as <see cref="Dot"/> of the vector with itself.</summary>
+    /// <summary>
+    /// Returns the squared Euclidean norm in float64, computed as the <see cref="Dot"/> product of the vector with itself.
+    /// </summary>
     public static double NormSquared(ReadOnlySpan<float> x) => Dot(x, x);
 
     /// <summary>The squared Euclidean norm of an update that is read in chunks. The chunks are added in order.</summary>
