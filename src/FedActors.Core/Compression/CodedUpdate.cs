@@ -65,7 +65,7 @@ public sealed class CodedUpdate : IEncodedUpdate
     /// <exception cref="SafetensorsException">The update contains a non-finite value.</exception>
     public IUpdateSource Open() => CodedLayout.Read(_head, Length, Plan).Open(CopyTo);
 
-    /// <summary>Scales the encoded update without selecting or quantising its values again.</summary>
+    /// <summary>Scales the encoded update without repeating value selection or quantisation.</summary>
     internal void Scale(float factor)
     {
         if (Plan.Compression.HasLevels)

@@ -8,7 +8,8 @@ namespace FedActors.Core.Compression;
 /// </summary>
 /// <remarks>
 /// The DRIVE and EDEN algorithms apply the transform once. For a block with a few outliers, one application leaves the values
-/// far from normally distributed, which biases one-bit codes by up to 10%. The second application removes that bias.
+/// far from normally distributed, which biases one-bit codes by up to 10%. Applying the transform a second time removes that
+/// bias.
 /// </remarks>
 internal static class Hadamard
 {

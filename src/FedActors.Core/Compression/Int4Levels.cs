@@ -49,7 +49,7 @@ internal static class Nibbles
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<byte> Pack(Vector256<byte> codes)
     {
-        // Read as one 16-bit number, a pair of bytes has the first code in bits 0 to 3 and the second in bits 8 to 11.
+        // When two bytes are read as one 16-bit number, the first code is in bits 0 to 3 and the second is in bits 8 to 11.
         Vector256<ushort> pairs = codes.AsUInt16();
         Vector256<ushort> packed = (pairs | (pairs >>> 4)) & Vector256.Create((ushort)0xFF);
         return Vector128.Narrow(packed.GetLower(), packed.GetUpper());

@@ -46,7 +46,7 @@ internal static class TopSelection
             least |= digit << shift;
         }
 
-        // "wanted" is now the number of values equal to the threshold that must be selected.
+        // At this point, "wanted" is the number of values still to select from among those equal to the threshold.
         Take(x, least, wanted, offset, indices);
     }
 

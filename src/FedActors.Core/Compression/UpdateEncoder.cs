@@ -41,7 +41,7 @@ internal static class UpdateEncoder
         return coded;
     }
 
-    /// <summary>Returns the largest values of each vector, concatenated.</summary>
+    /// <summary>Selects the largest-magnitude values of each vector and returns them concatenated.</summary>
     private static float[] Select(CodePlan plan, ReadOnlySpan<float> update, Span<int> indices)
     {
         for (int vector = 0; vector < plan.Parts.Vectors; vector++)

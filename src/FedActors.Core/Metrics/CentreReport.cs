@@ -26,15 +26,15 @@ public sealed record CentreReport(int Round, double? Accuracy = null, double? Lo
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
     /// <summary>
-    /// The value of <see cref="Scores"/> for JSON serialisation, if the scores include a confusion matrix or describe a
-    /// regression.
+    /// The serialised form of <see cref="Scores"/> in JSON if the scores include a confusion matrix or describe a regression;
+    /// otherwise null.
     /// </summary>
     [JsonInclude, JsonPropertyName("scores"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal PackedScores? WholeScores { get => Scores?.Detail == ScoreDetail.Histograms ? null : Scores; init => Scores ??= value; }
 
     /// <summary>
-    /// The value of <see cref="Scores"/> for JSON serialisation, if the scores contain only histograms. Seed nodes of earlier
-    /// releases ignore this key, but would refuse such scores under the key "scores".
+    /// The serialised form of <see cref="Scores"/> in JSON if the scores contain only histograms. Seed nodes of earlier
+    /// releases ignore this JSON key, but would refuse such scores under the key "scores".
     /// </summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal PackedScores? Histograms { get => Scores?.Detail == ScoreDetail.Histograms ? Scores : null; init => Scores ??= value; }

@@ -47,7 +47,7 @@ internal sealed record CentreRow
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
-    /// <summary>A script's metrics for the last model on the site's examples, by name; null if there are none.</summary>
+    /// <summary>The metrics that the site's script reported for the last model, keyed by name; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
 

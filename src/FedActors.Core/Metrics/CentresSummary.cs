@@ -3,7 +3,7 @@ namespace FedActors.Core.Metrics;
 /// <summary>The sites' participation in a run, and the last model's performance at each site.</summary>
 internal sealed record CentresSummary
 {
-    /// <summary>Per-site rows are omitted if there are more sites than this.</summary>
+    /// <summary>The maximum number of sites for which per-site rows are included.</summary>
     public const int RowsMax = 10_000;
 
     public required int Centres { get; init; }
@@ -16,8 +16,8 @@ internal sealed record CentresSummary
     public required int CountedMost { get; init; }
 
     /// <summary>
-    /// The examples on which each site was evaluated: "test" for held-out examples, "train" for training examples, or null if
-    /// no site was evaluated.
+    /// The data on which the model was evaluated at each site: "test" for held-out examples, "train" for training examples, or
+    /// null if no site evaluated the model.
     /// </summary>
     public string? MeasuredOn { get; init; }
 
@@ -82,7 +82,7 @@ internal sealed record CentresSummary
     public LeakWarning? Leak { get; init; }
 
     /// <summary>
-    /// A note that the result differs from a fit on the pooled data, with advice on how to obtain that fit. Null unless the
+    /// A note explaining that the result differs from a fit on the pooled data, and how to obtain that fit. Null unless the
     /// model is a regression trained on tabular data in a cluster.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

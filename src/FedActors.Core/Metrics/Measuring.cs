@@ -1,13 +1,11 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>Computes a model's value for one of the built-in measures.</summary>
+/// <summary>Evaluates a model using one of the built-in metrics.</summary>
 internal static class Measuring
 {
-    /// <summary>Evaluates a model by the given measure.</summary>
+    /// <summary>Computes the given metric for a model.</summary>
     /// <param name="known">An existing evaluation of the model, or null.</param>
-    /// <returns>
-    /// The value of the measure, or null if it has no finite value, for example because the model has diverged.
-    /// </returns>
+    /// <returns>The value of the metric, or null if it is not finite, for example because the model has diverged.</returns>
     public static double? Of(this ModelMeasure measure, IEvaluator evaluator, ReadOnlyMemory<float> model, Evaluation? known = null)
     {
         double? value = measure switch

@@ -9,7 +9,7 @@ namespace FedActors.Core.Metrics;
 /// </param>
 public sealed record PackedScores(int Classes, int Outputs, string Sums)
 {
-    /// <summary>The maximum number of sums that are sent, enough for about a hundred classes.</summary>
+    /// <summary>The maximum number of sums in a packed set of scores; enough for about a hundred classes.</summary>
     public const int SumsMax = 50_100;
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -127,7 +127,8 @@ public enum ScoreDetail
 /// A model's aggregated predictions, summed over several sites without disclosing any individual site's counts.
 /// </summary>
 /// <param name="WorstFrom">
-/// A lower bound on the model's accuracy or R2 at the worst-performing site: the start of the interval that contains the value,
-/// out of <see cref="ScoreDigits.Steps"/> equal intervals. Null if no site discloses its interval.
+/// A lower bound on the model's accuracy or R2 at the worst-performing site. The range 0 to 1 is divided into
+/// <see cref="ScoreDigits.Steps"/> equal intervals, and this is the start of the interval that contains that site's value. Null
+/// if no site discloses its interval.
 /// </param>
 public sealed record SummedScores(ScoreCounts Counts, int Sites, double? WorstFrom);

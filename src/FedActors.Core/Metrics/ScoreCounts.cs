@@ -54,7 +54,7 @@ public sealed class ScoreCounts
     /// </summary>
     internal bool HasConfusion => Classes > 0 && InConfusion == Examples;
 
-    /// <summary>The flat vector of sums; vectors of the same model may be added element by element.</summary>
+    /// <summary>All sums as one flat vector. Vectors for the same model can be added element by element.</summary>
     public ReadOnlySpan<long> Sums => _sums;
 
     /// <summary>The number of histogram bins per class.</summary>
@@ -138,7 +138,7 @@ public sealed class ScoreCounts
     }
 
     /// <summary>Adds the sums of another set of counts for the same kind of model.</summary>
-    /// <exception cref="ArgumentException">The sums have a different length.</exception>
+    /// <exception cref="ArgumentException">The two vectors of sums differ in length.</exception>
     public void Add(ReadOnlySpan<long> sums)
     {
         ThrowUnless(sums.Length == _sums.Length, $"Found {sums.Length} sums; expected {_sums.Length}.");

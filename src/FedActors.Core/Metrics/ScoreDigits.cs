@@ -98,8 +98,8 @@ public static class ScoreDigits
 internal static class WideSum
 {
     /// <summary>
-    /// The number of digits in a sum. The digits cover magnitudes from 2^-192 to 2^288; squares of float32 values are rarely
-    /// smaller than 2^-192.
+    /// The number of digits in a sum. The digits cover magnitudes from 2^-192 to 2^288, which includes the squares of all but
+    /// the smallest float32 values.
     /// </summary>
     public const int Length = 15;
 

@@ -5,10 +5,10 @@ namespace FedActors.Core.Metrics;
 /// withheld count can be derived from the disclosed ones.
 /// </summary>
 /// <remarks>
-/// A count is small if it is from 1 to <c>cellMin - 1</c>. Histogram bins and confidence levels are merged until none is small.
-/// A confusion matrix with a small cell is withheld entirely, because its margins would reveal individual cells. Accuracy and
-/// loss are means over all test rows and are kept even if only a few rows are misclassified, unless they reveal the class of
-/// those rows.
+/// A count is small if it is between 1 and <c>cellMin - 1</c> inclusive. Histogram bins and confidence levels are merged until
+/// none is small. A confusion matrix with a small cell is withheld entirely, because its margins would reveal individual cells.
+/// Accuracy and loss are means over all test rows and are kept even if only a few rows are misclassified, unless they reveal
+/// the class of those rows.
 /// </remarks>
 internal static class ScoreDisclosure
 {
@@ -74,7 +74,8 @@ internal static class ScoreDisclosure
             return HasSmall(counts.Sums, cellMin) ? null : counts;
         }
 
-        // The size of a rare class could be derived from the number of rows and the sizes of the other classes.
+        // Withhold all scores if any class is rare, because its size could be derived from the row count and the other classes'
+        // sizes.
         if (classes.Any(truth => IsSmall(ScoreCounts.Sum(counts.ConfusionRow(truth)), cellMin)))
         {
             return null;
@@ -129,8 +130,8 @@ internal static class ScoreDisclosure
     }
 
     /// <summary>
-    /// Returns an upper bound on the number of rows that were below the given bin before bins were merged: all rows of earlier
-    /// merged groups, plus the rows of the next group that merging may have moved to a higher bin.
+    /// Returns an upper bound on the number of rows that were below the given bin before merging. The bound counts all rows of
+    /// earlier merged groups, plus any rows of the next group that may have been moved to a higher bin.
     /// </summary>
     private static long MostBefore(long[] histogram, int bin, bool isAtMedians)
     {

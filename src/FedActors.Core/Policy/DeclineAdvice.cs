@@ -1,7 +1,7 @@
 namespace FedActors.Core.Policy;
 
 /// <summary>
-/// Advice for a seed node's operator about nodes that decline tasks. A node sends only the name of the violated policy rule,
+/// Provides advice to a seed node's operator when nodes decline tasks. A node sends only the name of the violated policy rule,
 /// because the details are private to its site.
 /// </summary>
 internal static class DeclineAdvice

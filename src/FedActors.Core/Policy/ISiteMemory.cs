@@ -10,8 +10,8 @@ public interface ISiteMemory
     SeenRun? Find(string runId);
 
     /// <summary>
-    /// Records that this site starts a round, before anything is fetched or trained. A repeat of the last started round is not
-    /// counted again.
+    /// Records that this site is starting a round, before anything is fetched or trained. A repeat of the last started round is
+    /// not counted again.
     /// </summary>
     /// <param name="perDayMax">The maximum number of rounds per day, over all runs; null for no limit.</param>
     /// <param name="model">The round's starting model; null if it is not recorded.</param>
@@ -48,12 +48,10 @@ public interface ISiteMemory
     bool Reveal(string runId, RoundNumber round, Sha256Digest? model = null, double inverseSquare = 0);
 
     /// <summary>
-    /// Records that this site is about to answer masked queries about a study as a member of this cohort. Repeating a known
-    /// cohort does not count towards the limit on cohorts.
+    /// Records that this site is about to answer masked queries about a study as a member of the given cohort. A cohort that is
+    /// already recorded does not count again towards the cohort limit.
     /// </summary>
-    /// <returns>
-    /// False if the site has already answered in the maximum number of cohorts, or if this one could not be recorded.
-    /// </returns>
+    /// <returns>False if the site has reached its cohort limit for the study, or if the cohort could not be recorded.</returns>
     internal bool AdmitCohort(Sha256Digest subject, IEnumerable<ClientId> cohort) => false;
 
     /// <summary>

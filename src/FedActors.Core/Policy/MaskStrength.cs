@@ -18,7 +18,8 @@ public sealed record MaskStrength
     public int ThresholdMin { get; init; }
 
     /// <summary>
-    /// Returns the first parameter that is weaker than required, with the allowed value, or null if there is none.
+    /// Returns descriptions of the first parameter that is too weak and of the value that the site allows, or null if all
+    /// parameters are strong enough.
     /// </summary>
     public (string Found, string Allowed)? Judge(SecAggSetting setting) => Judge(MaskPlan.Of(setting));
 

@@ -18,8 +18,8 @@ public sealed record MetricsPolicy
     public double Bound { get; init; } = 100;
 
     /// <summary>
-    /// The standard deviation of the Gaussian noise on each loss and accuracy, as a fraction of its bound, 0 to 1000. Counts of
-    /// examples, steps and predictions get no noise: they are disclosed exactly or not at all.
+    /// The standard deviation of the Gaussian noise on each loss and accuracy, as a multiple of the metric's upper bound; from
+    /// 0 to 1000. Counts of examples, steps and predictions get no noise: they are disclosed exactly or not at all.
     /// </summary>
     public double Noise { get; init; }
 
@@ -40,7 +40,7 @@ public sealed record MetricsPolicy
     /// <summary>Returns the example count that the site may announce: the true count, or at most 1 if it is withheld.</summary>
     public long Release(long examples) => Allows(SiteMetrics.Examples) && examples >= CellMin ? examples : Math.Min(1, examples);
 
-    // Copies only the allowed fields into new update metadata, so that a field that is not explicitly handled never leaves the
+    // Builds new update metadata from the allowed fields only, so that a field that is not explicitly handled never leaves the
     // site.
 
     public UpdateNote Release(UpdateNote note, ISecretRandomness? secrets) => For(note.Examples).Released(note, secrets);
@@ -67,7 +67,8 @@ public sealed record MetricsPolicy
     };
 
     /// <summary>
-    /// The test loss and accuracy that a script reports need the same policy permissions as the built-in loss and accuracy.
+    /// Whether the policy allows a script's metric. Test loss and accuracy need the same permissions as their built-in
+    /// equivalents.
     /// </summary>
     internal bool Allows(NamedMetric metric) => Allows(metric switch
     {
@@ -77,7 +78,9 @@ public sealed record MetricsPolicy
         _ => SiteMetrics.NamedMetrics,
     });
 
-    /// <summary>Whether a metric is based on a count below the disclosure threshold, or is such a count itself.</summary>
+    /// <summary>
+    /// Whether a metric is based on fewer rows than the disclosure threshold, or is itself a count below that threshold.
+    /// </summary>
     internal bool IsSmall(NamedMetric metric) => CellMin > 1
         && (metric.Kind == MetricKind.Sum ? double.IsInteger(metric.Total) && metric.Total > 0 && metric.Total < CellMin
             : metric.Count < CellMin);

@@ -24,7 +24,8 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
     public Sha256Digest? BegunModel { get; init; }
 
     /// <summary>
-    /// Whether any task of the run has identified the preceding journal record. If so, all later tasks must do the same.
+    /// Whether any task of the run has identified the preceding journal record. If so, every later task must also identify its
+    /// preceding record.
     /// </summary>
     public bool IsLinked { get; init; }
 
@@ -51,8 +52,8 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
     public bool MayReveal(RoundNumber round) => round.CompareTo(Revealed) > 0 || (round == Revealed && Reveals < RevealsMax);
 
     /// <summary>
-    /// Returns a refusal if the task does not continue from the recorded state; otherwise null. Rounds that this site missed
-    /// are not checked.
+    /// Returns a refusal if the task is inconsistent with the site's record of the run; otherwise null. Rounds that this site
+    /// missed are not checked.
     /// </summary>
     public PolicyRefusal? Judge(ClientMessage.TrainTask task)
     {

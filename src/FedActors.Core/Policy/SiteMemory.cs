@@ -5,7 +5,7 @@ namespace FedActors.Core.Policy;
 /// <param name="save">Makes a changed state durable and returns whether it succeeded; null for no persistence.</param>
 internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, Func<SiteState, bool>? save = null) : ISiteMemory
 {
-    /// <summary>The maximum number of recorded runs. Beyond it, the oldest run is forgotten.</summary>
+    /// <summary>The maximum number of recorded runs. When the limit is exceeded, the oldest run is removed.</summary>
     public const int RunsMax = 256;
 
     /// <summary>The maximum number of unmasked sums whose starting model is recorded, over all runs.</summary>
@@ -17,8 +17,8 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     private readonly Lock _gate = new();
     private SiteState _state = state ?? SiteState.Empty;
 
-    // The last round started today, by run. It is tracked per run because the tasks of concurrent runs interleave, and a
-    // repeated task must not count as another round.
+    // The last round that each run started today. Rounds are tracked per run because the tasks of concurrent runs interleave,
+    // and a repeated task must not count as another round.
     private readonly Dictionary<string, RoundNumber> _begunToday = [];
 
     private readonly HashSet<string> _batched = [];
@@ -31,7 +31,7 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     public Func<SpentPrivacy, bool>? Affords { get; init; }
 
     /// <summary>
-    /// Saves a run's round numbers in batches until the returned object is disposed. This suits query rounds, which take
+    /// Batches the saving of a run's round numbers until the returned object is disposed. This suits query rounds, which take
     /// milliseconds and disclose nothing new if repeated. Changes to limits, cohorts and detected contradictions are still
     /// saved immediately.
     /// </summary>
@@ -143,8 +143,8 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
             }
 
             // Honest runs often share an initial model, such as all zeros, so the starting model of round 1 is not recorded.
-            // The exception is a model that is already in the list: a trained model is unique to one run, so using it as an
-            // initial model counts as a rollback.
+            // The exception is a model that an earlier unmasked sum started from: a trained model is unique to one run, so
+            // using it as an initial model counts as a rollback.
             IReadOnlyList<Sha256Digest> opened = model is { } start && (round.Value > 1 || _state.Opened.Contains(start)) ? [.. _state.Opened.Append(start).TakeLast(OpeningsMax)] : _state.Opened;
             return Change(_state with { Runs = [.. runs.TakeLast(RunsMax)], Spent = _state.Spent.With(inverseSquare), Opened = opened }, mustBeSaved: true);
         }
@@ -206,7 +206,7 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
         bool isSaved = _unsaved > 0 || (save?.Invoke(next) ?? true);
         if (isSaved || !mustBeSaved)
         {
-            // A state that could not be saved still applies for the lifetime of this process.
+            // Apply the new state even if it could not be saved; it then lasts until this process exits.
             _state = next;
         }
 
@@ -229,7 +229,7 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
 }
 
 /// <summary>The persistent record of a site's runs and privacy cost.</summary>
-/// <param name="Day">The day on which a round was last started.</param>
+/// <param name="Day">The most recent day on which the site started a round.</param>
 /// <param name="Runs">The site's runs, in the order in which it joined them; at most <see cref="SiteMemory.RunsMax"/>.</param>
 internal sealed record SiteState(
     DateOnly Day, int BegunToday, (string RunId, RoundNumber Round) LastBegun, IReadOnlyList<(string RunId, SeenRun Seen)> Runs, SpentPrivacy Spent = default)

@@ -9,7 +9,9 @@ namespace FedActors.Core.Policy;
 /// </summary>
 public sealed record SitePolicy
 {
-    /// <summary>Patterns of the allowed run names, with * for any characters and ? for one.</summary>
+    /// <summary>
+    /// Wildcard patterns for the allowed run names: * matches any sequence of characters and ? matches one character.
+    /// </summary>
     public IReadOnlyList<string> Runs { get; init; } = [];
 
     /// <summary>
@@ -27,21 +29,23 @@ public sealed record SitePolicy
     /// <summary>The weakest unit of differential privacy (example or client) that the site accepts.</summary>
     public PrivacyUnit PrivacyRequired { get; init; }
 
-    /// <summary>The maximum epsilon budget of a run; null allows any, including runs without differential privacy.</summary>
+    /// <summary>
+    /// The maximum epsilon budget of a run. Null sets no limit and also allows runs without differential privacy.
+    /// </summary>
     public double? EpsilonMax { get; init; }
 
     /// <summary>
-    /// The maximum epsilon that all runs together may spend on this site, at <see cref="TotalDelta"/>; null for no limit.
+    /// The maximum total epsilon that this site may spend across all runs, at <see cref="TotalDelta"/>; null for no limit.
     /// </summary>
     public double? TotalEpsilonMax { get; init; }
 
     /// <summary>The delta at which <see cref="TotalEpsilonMax"/> applies, in (0, 1).</summary>
     public double TotalDelta { get; init; } = 1e-5;
 
-    /// <summary>The maximum clip bound; null allows any, including no clipping.</summary>
+    /// <summary>The maximum clip bound. Null sets no limit and also allows runs without clipping.</summary>
     public double? ClipMax { get; init; }
 
-    /// <summary>The minimum noise multiplier; null allows any, including no noise.</summary>
+    /// <summary>The minimum noise multiplier. Null sets no limit and also allows runs without noise.</summary>
     public double? NoiseMin { get; init; }
 
     public bool EncryptionRequired { get; init; }
@@ -55,13 +59,13 @@ public sealed record SitePolicy
 
     public MetricsPolicy Metrics { get; init; } = new();
 
-    /// <summary>Patterns of the settings that a run may pass to the site's script.</summary>
+    /// <summary>Wildcard patterns for the settings that a run may pass to the site's script.</summary>
     internal IReadOnlyList<string> ScriptSettings { get; init; } = [];
 
-    /// <summary>Patterns of the arguments that a run may pass to the site's script.</summary>
+    /// <summary>Wildcard patterns for the arguments that a run may pass to the site's script.</summary>
     internal IReadOnlyList<string> ScriptArguments { get; init; } = [];
 
-    /// <summary>Patterns of the kinds of analysis that a run may compute.</summary>
+    /// <summary>Wildcard patterns for the kinds of analysis that a run may perform.</summary>
     internal IReadOnlyList<string> Analyses { get; init; } = [];
 
     /// <summary>Returns the first rule that the task violates, or null. It does not record the round as started.</summary>

@@ -18,7 +18,9 @@ internal sealed record SiteSecurity
     /// <summary>The site's record of its runs; required if there is a policy.</summary>
     public ISiteMemory? Memory { get; init; }
 
-    /// <summary>The number of parameters of the site's model, for its policy; null if unknown.</summary>
+    /// <summary>
+    /// The number of parameters in the site's model, which is checked against the site's policy; null if unknown.
+    /// </summary>
     public int? Dimension { get; init; }
 
     /// <summary>

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// The aggregation logic for a computation (a run of queries). Each journal record stores the next query in its next-model
-/// field, and the computation's state in its server-vectors field. The last record stores the result and no state.
+/// The aggregation logic for a computation (a run that consists of queries instead of training). Each journal record stores the
+/// next query in its next-model field, and the computation's state in its server-vectors field. The last record stores the
+/// result and no state.
 /// </summary>
 internal sealed class QueryAggregation(
     string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states)
@@ -114,7 +115,10 @@ internal sealed class QueryAggregation(
         /// <summary>The digest of the newest stored state, or null if there is none.</summary>
         public Sha256Digest? Checkpoint { get; init; }
 
-        /// <summary>Whether the state lags behind the query, because the state that produced the query was not stored.</summary>
+        /// <summary>
+        /// Whether the restored state is older than the committed query, because the state that produced that query was not
+        /// stored.
+        /// </summary>
         public bool IsBehindQuery { get; init; }
     }
 }

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>How a computation ended.</summary>
-/// <param name="Result">The output of <see cref="IQuerySource.Finish"/>; null if the run ended before that.</param>
+/// <param name="Result">The output of <see cref="IQuerySource.Finish"/>; null if the run ended without a result.</param>
 internal sealed record QueryOutcome(RunEnd End, byte[]? Result)
 {
     public static QueryOutcome Of(RunEnd end, IModelStore models) =>

@@ -35,8 +35,8 @@ internal sealed class RegionBridge : ITrainingService
     {
         lock (_lock)
         {
-            // The last counted round stated in the task overrides the locally recorded value, which may come from an attempt
-            // that has since failed.
+            // The task's last counted round takes precedence over the locally recorded one, which may come from an attempt that
+            // has since failed.
             _counted = task.Region!.LastCounted ?? _counted;
             RegionTask region = task.Region with { LastCounted = _counted, ExamplesMax = _size!.Examples };
             _question = new Question(key, region, replyTo);

@@ -13,7 +13,7 @@ internal sealed class RegionQueryAggregation(bool isMasked, RegionBridge parent,
 
     public ISumWork Sum => _sum;
 
-    /// <remarks>The length of the last sum. It is used only to choose the thread on which an answer is added.</remarks>
+    /// <remarks>The length of the most recent sum. It is used only to choose the thread that adds an answer to the sum.</remarks>
     public int Dimension => _sum.Dimension;
 
     public void Open(RoundRecord? last) => _given = last?.NextModel ?? default;

@@ -15,7 +15,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     private bool _isModelStored;
     private ClosedRound? _closed;
 
-    // The size last reported to the parent run, and the state that it was computed from.
+    // The region size last reported to the parent run, and the inputs from which that size was computed.
     private RegionSize? _size;
     private long _examples;
     private (long Changes, bool IsPaused) _announcedFor;
@@ -57,8 +57,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     }
 
     /// <summary>
-    /// Handles the stored model of a new task. That model becomes the result of the region's open round, unless the parent run
-    /// has continued without this region.
+    /// Called once a new task's model has been stored. That model becomes the result of the region's open round, unless the
+    /// parent run has continued without this region.
     /// </summary>
     private void OnModelStored(Instant now, RoundInput.ModelTaken taken)
     {
@@ -107,7 +107,7 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         RoundNumber round = Run.Committed.Next;
         if (Run.Committed == RoundNumber.Initial)
         {
-            // A region's initial model is the first model that it receives from the parent run.
+            // A region's initial model is the first model received from the parent run.
             Run.Model = HandedUpFor(round)?.Record.Model ?? task.Model;
         }
 
@@ -196,8 +196,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     };
 
     /// <summary>
-    /// Returns the given round if an earlier aggregator sent its sum to the parent run and the parent counted that sum;
-    /// otherwise null.
+    /// Returns the stored record of the given round if an earlier aggregator sent the round's sum and the parent run counted
+    /// it; otherwise null.
     /// </summary>
     private ClosedRound? HandedUpFor(RoundNumber round) =>
         _closed?.Record.Round == round && _task!.LastCounted == round ? _closed : null;

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Robust;
 
 /// <summary>
-/// Selects n - 2f updates by applying Krum repeatedly. Each coordinate is then the mean of the n - 4f selected values closest
-/// to their median.
+/// Selects n - 2f updates by applying Krum repeatedly. Each coordinate of the result is the mean of the n - 4f selected values
+/// that are closest to the median for that coordinate.
 /// </summary>
 /// <remarks>
 /// E. M. El Mhamdi, R. Guerraoui, S. Rouault, "The hidden vulnerability of distributed learning in Byzantium", ICML 2018,

@@ -8,9 +8,7 @@ public interface IRobustRule
 {
     string Name { get; }
 
-    /// <summary>
-    /// The minimum number of updates for which the rule's guarantee holds. A round's quorum must be at least this.
-    /// </summary>
+    /// <summary>The minimum number of updates for which the rule's guarantee holds. A round's quorum must not be lower.</summary>
     int UpdatesMin { get; }
 
     string UpdatesMinReason { get; }

@@ -3,7 +3,7 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Robust;
 
-/// <summary>Accumulates the inner products of all pairs of updates over the columns that are added. Not thread-safe.</summary>
+/// <summary>Accumulates the inner products of all pairs of updates, one block of columns at a time. Not thread-safe.</summary>
 /// <remarks>
 /// The product of two float32 values is exact in float64, so fused and separate multiply-add give identical results. Each tile
 /// of 4 x 2 rows keeps its sums in sixteen registers, and processes column ranges that fit into the L1 cache.

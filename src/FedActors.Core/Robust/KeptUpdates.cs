@@ -143,7 +143,8 @@ public sealed class KeptUpdates
     }
 
     /// <summary>
-    /// Sums over all columns. Each strip of columns has its own partial sum, and the partial sums are added in strip order.
+    /// Computes a sum over all columns. Each strip (a contiguous range of columns) has its own partial sum, and the partial
+    /// sums are added in strip order.
     /// </summary>
     private TSums Sum<TSums>(int cells, Func<TSums> open, Action<TSums, ColumnBlock> add, Action<TSums, TSums> merge)
         where TSums : class

@@ -72,7 +72,7 @@ public delegate void ColumnRule(SortedColumns sorted, Span<double> result);
 /// </remarks>
 internal sealed class SortingNetwork
 {
-    /// <summary>The number of columns must be a multiple of this.</summary>
+    /// <summary>The SIMD width in columns. A block's column count must be a multiple of this value.</summary>
     public const int Lanes = 16;
 
     private readonly (int Upper, int Lower)[] _exchanges;

@@ -28,7 +28,7 @@ internal sealed class StackFile : IDisposable
         File.Delete(path);
     }
 
-    /// <summary>The storage of one update, for one writer and any number of readers.</summary>
+    /// <summary>Returns the storage for one update. It supports one writer and any number of readers.</summary>
     public Row this[int row] => new(this, row);
 
     public void Dispose() => _stream.Dispose();

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Robust;
 
-/// <summary>The mean of each coordinate without its floor(beta n) smallest and floor(beta n) largest values.</summary>
+/// <summary>The mean of each coordinate after discarding its floor(beta n) smallest and floor(beta n) largest values.</summary>
 /// <remarks>
 /// D. Yin, Y. Chen, K. Ramchandran, P. Bartlett, "Byzantine-robust distributed learning: towards optimal statistical rates", ICML 2018,
 /// Algorithm 1, option II.

@@ -92,7 +92,8 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
     /// <summary>Combines all updates into one vector with the rule, then releases them.</summary>
     /// <param name="model">The current model, float32[d]. Needed by rules that start from the model's last change.</param>
     /// <param name="before">
-    /// The previous round's model. The last change is taken to be zero for elements beyond the model's parameters.
+    /// The previous round's model, from which the last change is computed. The change is zero for elements beyond the model's
+    /// parameters.
     /// </param>
     public void Combine(
         IRobustRule rule, ulong seed, RoundNumber round, IRangeRunner? runner = null, ReadOnlySpan<float> model = default, ReadOnlySpan<float> before = default)

@@ -2,7 +2,7 @@ namespace FedActors.Core.Safetensors;
 
 internal static class ModelFile
 {
-    // Up to this size, hashing in one call is faster than setting up an incremental hash.
+    // The size up to which hashing in one call is faster than setting up an incremental hash.
     private const int SmallMax = 1 << 12;
 
     /// <summary>

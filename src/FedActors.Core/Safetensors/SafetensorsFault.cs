@@ -37,7 +37,7 @@ public enum SafetensorsFault
 }
 
 /// <summary>An invalid safetensors file, with a fault code and a human-readable message.</summary>
-/// <param name="message">The description. It can be very long, because it quotes names and shapes from the file.</param>
+/// <param name="message">The error description. It can be very long, because it quotes names and shapes from the file.</param>
 /// <param name="surplus">
 /// The number of bytes beyond the size that the header describes; negative if bytes are missing, and 0 for other faults.
 /// </param>

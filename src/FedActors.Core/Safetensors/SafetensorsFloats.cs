@@ -11,7 +11,7 @@ internal static class SafetensorsFloats
 {
     private const int ChunkValues = 1 << 11, Lanes = 8;
 
-    /// <summary>Writes values as elements of F32, F16 or BF16.</summary>
+    /// <summary>Converts values to F32, F16 or BF16 and writes them to the destination.</summary>
     public static void Write(ReadOnlySpan<float> values, SafetensorsDtype dtype, Span<byte> destination)
     {
         switch (dtype)
@@ -25,7 +25,7 @@ internal static class SafetensorsFloats
         }
     }
 
-    /// <summary>Reads elements of F32, F16, BF16 or F64.</summary>
+    /// <summary>Converts F32, F16, BF16 or F64 elements to float32.</summary>
     public static void Read(ReadOnlySpan<byte> source, SafetensorsDtype dtype, Span<float> values)
     {
         switch (dtype)
@@ -84,7 +84,7 @@ internal static class SafetensorsFloats
         }
     }
 
-    /// <summary>Rounds to the upper 16 bits. NaN stays NaN.</summary>
+    /// <summary>Rounds float32 values to BF16 (their upper 16 bits). NaN stays NaN.</summary>
     private static Vector256<uint> Upper(Vector256<uint> bits)
     {
         Vector256<uint> rounded = bits + Vector256.Create(0x7FFFu) + ((bits >>> 16) & Vector256<uint>.One);

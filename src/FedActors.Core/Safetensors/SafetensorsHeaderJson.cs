@@ -1,6 +1,9 @@
 namespace FedActors.Core.Safetensors;
 
-/// <summary>Reads the header's JSON, strictly: an object of tensors, each with exactly dtype, shape and data_offsets.</summary>
+/// <summary>
+/// A strict parser for the header's JSON, which must be an object of tensors, each with exactly the keys dtype, shape and
+/// data_offsets.
+/// </summary>
 internal static class SafetensorsHeaderJson
 {
     public const string MetadataKey = "__metadata__";
@@ -28,7 +31,7 @@ internal static class SafetensorsHeaderJson
         }
         catch (InvalidOperationException)
         {
-            // The JSON reader throws this if an escape sequence is an unpaired surrogate.
+            // The JSON reader throws this exception if an escape sequence encodes an unpaired surrogate.
             RequireForm(false, $"a string is not valid Unicode.");
         }
     }

@@ -24,7 +24,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
         $"Only {Position} of {fileLength} bytes have arrived.");
 
     /// <summary>Consumes the next bytes.</summary>
-    /// <exception cref="MalformedInputException">The bytes are not the expected model's file.</exception>
+    /// <exception cref="MalformedInputException">The bytes are not a valid file for the expected model.</exception>
     public void Add(ReadOnlySpan<byte> bytes)
     {
         try
@@ -37,7 +37,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
         }
     }
 
-    /// <summary>Reproduces the bytes received so far, so that an interrupted download can be saved.</summary>
+    /// <summary>Copies previously received bytes to the destination, so that an interrupted download can be saved.</summary>
     /// <returns>
     /// The number of bytes written, which may be fewer than are available; 0 once the offset reaches <see cref="Position"/>.
     /// </returns>

@@ -33,7 +33,7 @@ internal sealed class SafetensorsLayout : UpdateLayout
     }
 
     /// <summary>
-    /// Reads a file's header, which must list exactly the model's tensors, each as F32 or in the run's update type.
+    /// Reads a file's header, which must list exactly the model's tensors. Each must be F32 or use the run's value encoding.
     /// </summary>
     /// <param name="head">The first <see cref="UpdateLayout.HeadLength"/> bytes of the file.</param>
     /// <param name="values">The run's value encoding. For quantised encodings, only F32 is accepted here.</param>

@@ -27,7 +27,7 @@ internal static class SafetensorsModelShape
         }
     }
 
-    /// <summary>Refuses a file whose tensors are not exactly those of the model.</summary>
+    /// <summary>Throws unless the file contains exactly the model's tensors.</summary>
     public static void Require(SafetensorsHeader header, ModelShape expected)
     {
         Dictionary<string, TensorShape> wanted = expected.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);

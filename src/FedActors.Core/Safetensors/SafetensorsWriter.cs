@@ -45,8 +45,8 @@ internal static class SafetensorsWriter
     }
 
     /// <summary>
-    /// Reads a file without parsing its header, provided that this writer produced the file for the given shape and without
-    /// metadata. Returns null for any other file.
+    /// Reads a model without parsing the file's header. Returns null unless this writer produced the file for the given shape
+    /// and without metadata.
     /// </summary>
     internal static ModelVector? ReadBack(ReadOnlySpan<byte> file, ModelShape shape)
     {
@@ -97,7 +97,7 @@ internal static class SafetensorsWriter
     internal static SafetensorsTensor Describe(TensorShape tensor, SafetensorsDtype dtype) =>
         new(tensor.Name, dtype, [.. tensor.Dimensions.Select(size => (ulong)size)], (ulong)tensor.Length * (ulong)dtype.Bits() / 8);
 
-    /// <summary>The header and tensor order for models of one shape.</summary>
+    /// <summary>The file header and tensor order shared by all models of a given shape.</summary>
     internal sealed class Layout
     {
         public Layout(ModelShape shape, IReadOnlyDictionary<string, string>? metadata)

@@ -1,6 +1,9 @@
 namespace FedActors.Core.Safetensors;
 
-/// <summary>A tensor whose values are read only when it is written. Floating-point values are converted to float32.</summary>
+/// <summary>
+/// A tensor that is loaded lazily: its values are read only while it is being written out. Floating-point values are converted
+/// to float32.
+/// </summary>
 /// <param name="Write">Writes the tensor's bytes to a sink in chunks.</param>
 internal sealed record StoredTensor(SafetensorsTensor Form, Action<LargeVectors.Sink> Write)
 {

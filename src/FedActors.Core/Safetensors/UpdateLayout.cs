@@ -13,7 +13,7 @@ internal abstract class UpdateLayout
 
     public int Dimension { get; protected init; }
 
-    /// <summary>Whether the bytes after the header are the float32 values in memory order.</summary>
+    /// <summary>Whether the data after the header consists of float32 values in the same order as the in-memory vector.</summary>
     public bool IsFlat { get; protected init; }
 
     /// <summary>Returns the length of the header, including its eight-byte length prefix.</summary>

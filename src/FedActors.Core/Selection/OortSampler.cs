@@ -24,8 +24,8 @@ internal sealed class OortSampler(OortOptions options) : ICohortSampler
         List<int> known = [], unknown = [], spent = [];
         foreach (int client in available)
         {
-            // A site that was selected but never had an update counted is treated as explored, because it is known to be slow
-            // or unreliable.
+            // A site that has been selected before counts as explored even if none of its updates was counted, because it is
+            // then known to be slow or unreliable.
             Participation centre = draw.Known.Of(client);
             (centre.Asked == 0 ? unknown : options.CountedMax > 0 && centre.Counted > options.CountedMax ? spent : known).Add(client);
         }

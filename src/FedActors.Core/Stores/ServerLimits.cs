@@ -7,12 +7,14 @@ namespace FedActors.Core.Stores;
 internal sealed record ServerLimits
 {
     /// <summary>
-    /// The maximum size in bytes of a model or update that is sent inline in a message. Encoded as base64, this takes a third
-    /// of the maximum message size.
+    /// The maximum size in bytes of a model or update that is sent inline in a message. In base64, a payload of this size takes
+    /// up a third of the maximum message size.
     /// </summary>
     public const int EnclosedBytesTop = 1 << 14;
 
-    /// <summary>Answers to queries up to this size wait in memory, even if they exceed <see cref="MemoryUpdateBytesMax"/>.</summary>
+    /// <summary>
+    /// Query answers up to this size are buffered in memory, even if they exceed <see cref="MemoryUpdateBytesMax"/>.
+    /// </summary>
     public const int MemoryAnswerBytesMax = 1 << 20;
 
     private const long MiB = 1 << 20;

@@ -45,7 +45,8 @@ internal abstract class AdaptiveStrategy : Strategy
 /// Server-side Adagrad: v = v + delta^2, so learning rates can only decrease. See <see cref="AdaptiveStrategy"/>.
 /// </summary>
 /// <param name="settings">
-/// The strategy's settings: <c>beta1</c> (0 in the paper) and <c>tau</c> (smaller values are more adaptive).
+/// The strategy's settings: <c>beta1</c> (0 in the paper) and <c>tau</c> (smaller values make the learning rates more
+/// adaptive).
 /// </param>
 internal sealed class FedAdagrad(IStrategySettings settings) : AdaptiveStrategy(settings, serverRate: 0.1, beta1: 0)
 {

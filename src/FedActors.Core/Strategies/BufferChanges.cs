@@ -50,8 +50,8 @@ internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
     }
 
     /// <summary>
-    /// Writes the recorded buffer changes into the update. A buffer that the strategy has zeroed is skipped, because its values
-    /// must not leave the site.
+    /// Writes the recorded buffer changes into the update. Buffers that the strategy has zeroed are skipped, because their
+    /// values must not leave the site.
     /// </summary>
     public void Restore(Span<float> update)
     {

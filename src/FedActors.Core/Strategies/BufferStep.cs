@@ -8,7 +8,7 @@ internal static class BufferStep
 {
     /// <summary>Writes the next buffer values within a range of the model, overwriting the strategy's values.</summary>
     /// <param name="offset">The offset of the range in the model.</param>
-    /// <param name="scale">The factor that turns <paramref name="aggregate"/> into a mean.</param>
+    /// <param name="scale">The factor by which <paramref name="aggregate"/> is multiplied to obtain the mean.</param>
     public static void Apply(
         ModelShape shape, int offset, ReadOnlySpan<float> current, ReadOnlySpan<double> aggregate, double scale, Span<float> next)
     {

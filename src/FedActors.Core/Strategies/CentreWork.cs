@@ -39,7 +39,7 @@ public sealed class CentreWork
     /// <summary>The site's number of training examples.</summary>
     public long Examples => _trainer.Examples;
 
-    /// <summary>The tensors of the received vector, with the model's tensors first.</summary>
+    /// <summary>The tensor layout of the received vector. The model's tensors come first.</summary>
     public ModelShape Shape => _received.Shape;
 
     /// <summary>The state that this site keeps between rounds.</summary>
@@ -65,7 +65,8 @@ public sealed class CentreWork
     public void Tell(int number, double value) => _update[(Length * (1 + _vectors)) + number] = (float)value;
 
     /// <summary>
-    /// Returns the last round's aggregate of the given shared number, which is the same for all sites; 0 in the first round.
+    /// Returns the previous round's aggregate of one of the strategy's shared scalars; 0 in the first round. All sites receive
+    /// the same value.
     /// </summary>
     public double Told(int number) => _received.Values[(Length * (1 + _vectors)) + number];
 
@@ -90,7 +91,9 @@ public sealed class CentreWork
         return outcome;
     }
 
-    /// <summary>Writes the given model minus the received model into <see cref="Change"/>, without training.</summary>
+    /// <summary>
+    /// Sets <see cref="Change"/> to the difference between the given model and the received model, without training.
+    /// </summary>
     /// <param name="model">The model, float32[d]; null for the received model, which gives a zero change.</param>
     public TrainingOutcome Take(float[]? model)
     {
@@ -116,7 +119,7 @@ public sealed class CentreWork
     /// <param name="objective">Additional terms of the local objective; null for none.</param>
     /// <param name="local">The training settings; null uses the task's settings.</param>
     /// <param name="draw">
-    /// Selects the shuffle of the examples. Different values give different batches, and plain training uses 0.
+    /// Selects the order in which the examples are shuffled. Different values give different batches; standard training uses 0.
     /// </param>
     public TrainingOutcome Train(ReadOnlySpan<float> start, Span<float> change, LocalObjective? objective = null, LocalTraining? local = null, int draw = 0)
     {

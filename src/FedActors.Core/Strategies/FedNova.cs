@@ -3,8 +3,8 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// Each update is divided by the amount of local training behind it, and the mean update is multiplied by the mean amount of
-/// training. Sites that take more steps therefore do not pull the model towards their local optimum.
+/// Each update is divided by the amount of local training that produced it, and the mean update is multiplied by the mean
+/// amount of training. Sites that take more steps therefore do not pull the model towards their local optimum.
 /// </summary>
 /// <remarks>
 /// J. Wang, Q. Liu, H. Liang, G. Joshi, H. V. Poor, "Tackling the objective inconsistency problem in heterogeneous federated

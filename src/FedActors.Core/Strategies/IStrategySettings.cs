@@ -1,8 +1,8 @@
 namespace FedActors.Core.Strategies;
 
 /// <summary>
-/// The source from which a strategy's constructor reads its settings: a configuration or a task. An out-of-range setting causes
-/// an error that gives its name, its value and the allowed range.
+/// Supplies a strategy's constructor with settings from a configuration or a task. An out-of-range setting causes an error that
+/// states the setting's name, its value and the allowed range.
 /// </summary>
 public interface IStrategySettings
 {
@@ -15,13 +15,15 @@ public interface IStrategySettings
     /// <summary>Reads a Boolean.</summary>
     bool Flag(string name, bool fallback);
 
-    /// <summary>Reads a number within inclusive bounds, and supplies its description for the documentation.</summary>
+    /// <summary>Reads a number within inclusive bounds, and registers the setting's description for the documentation.</summary>
     double Number(string name, double fallback, double min, double max, string sentence) => Number(name, fallback, min, max);
 
-    /// <summary>Reads an integer within inclusive bounds, and supplies its description for the documentation.</summary>
+    /// <summary>
+    /// Reads an integer within inclusive bounds, and registers the setting's description for the documentation.
+    /// </summary>
     int Whole(string name, int fallback, int min, int max, string sentence) => Whole(name, fallback, min, max);
 
-    /// <summary>Reads a Boolean, and supplies its description for the documentation.</summary>
+    /// <summary>Reads a Boolean, and registers the setting's description for the documentation.</summary>
     bool Flag(string name, bool fallback, string sentence) => Flag(name, fallback);
 
     /// <summary>

@@ -9,8 +9,7 @@ public interface ITrainer
     long Examples { get; }
 
     /// <summary>
-    /// Returns the highest learning rate that is stable for this data. If a task specifies a higher rate, this rate is used
-    /// instead.
+    /// Returns the highest learning rate that is stable for the site's data. A task's learning rate is capped at this value.
     /// </summary>
     /// <param name="local">The task's training settings.</param>
     double LearningRateMax(LocalTraining local) => double.PositiveInfinity;

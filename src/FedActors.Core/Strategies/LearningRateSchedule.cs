@@ -36,7 +36,7 @@ public enum ScheduleKind
 {
     Constant,
 
-    /// <summary>The rate drops by the factor at fixed intervals.</summary>
+    /// <summary>The rate is multiplied by the decay factor at fixed intervals.</summary>
     Step,
 
     /// <summary>The rate decays by the same fraction in every round.</summary>

@@ -68,7 +68,7 @@ internal abstract class PartlyLocalStrategy : AveragingStrategy
 /// <summary>Infers the order of a model's layers from its tensors.</summary>
 internal static class LayerOrder
 {
-    // By convention, convolutional layers precede dense layers. No order is inferred from other layer names.
+    // By convention, convolutional layers precede dense layers. Layers with other names cannot be ordered.
     private static readonly string[] Kinds = ["conv", "fc"];
 
     /// <summary>Returns the layers from first to last, or null if the order cannot be inferred.</summary>

@@ -22,7 +22,7 @@ internal sealed class QFedAvg(IStrategySettings settings) : Strategy
     private const double LossMin = 1e-10;
 
     // The lower bound on the denominator of the server step; smaller values round to zero in the fixed-point sum. If all losses
-    // fall far below those of the last round, the model stays unchanged until the divisor that the sites share has adapted.
+    // fall far below those of the last round, the model stays unchanged until the sites' common scaling factor has adapted.
     private const double StepBoundMin = 1e-9;
 
     private readonly double _serverRate = settings.ServerRate(1);
@@ -49,8 +49,8 @@ internal sealed class QFedAvg(IStrategySettings settings) : Strategy
     }
 
     /// <summary>
-    /// Returns the logarithm of the divisor that all sites use. The first round's divisor is based on the loss of a model that
-    /// gives all classes equal probability.
+    /// Returns the logarithm of the common factor by which all sites divide their terms. In the first round, the factor is
+    /// based on the loss of a model that gives all classes equal probability.
     /// </summary>
     private double LogUnit(CentreWork work) => work.Told(0) == 0 && work.Told(1) == 0
         ? _q * Math.Log(Math.Log(Math.Max(2, LayerOrder.OutputsOf(SharedLayout.ModelOf(work.Shape)))))

@@ -7,7 +7,7 @@ internal static class RoundClose
 {
     private const int Stretch = 4096;
 
-    /// <summary>Writes the next model and the strategy's shared vectors and numbers.</summary>
+    /// <summary>Writes the next model, followed by the strategy's shared vectors and scalars.</summary>
     /// <param name="strategy">The strategy whose server step is applied.</param>
     /// <param name="sum">
     /// The exact integer sum of the accepted updates. It must contain at least one update or privacy noise.
@@ -20,7 +20,7 @@ internal static class RoundClose
     /// <param name="denominator">
     /// A fixed divisor for the sum, as differentially private averaging requires; null lets the strategy choose.
     /// </param>
-    /// <param name="round">The round's context for the step; null for the defaults.</param>
+    /// <param name="round">The round information that is passed to the server step; null for the defaults.</param>
     /// <param name="own">
     /// The strategy's server-only vectors, float32[d] each, which are updated in place; empty if it has none.
     /// </param>
@@ -28,7 +28,9 @@ internal static class RoundClose
     /// Whether the sum contains whole models instead of differences. If so, the step moves the current model towards the mean
     /// of those models, by a fraction equal to their total weight divided by the denominator.
     /// </param>
-    /// <param name="shape">Identifies the buffer tensors; null if there are none.</param>
+    /// <param name="shape">
+    /// The tensor layout, which identifies the buffers (non-trainable tensors); null if there are no buffers.
+    /// </param>
     /// <returns>
     /// The Euclidean norm of the change to the model. Its terms are summed in index order, so the result does not depend on the
     /// thread count.

@@ -32,7 +32,7 @@ internal static class SharedLayout
         return model.Dimension <= most ? null : $"the model has {model.Dimension} values, and the limit for this strategy is {most}";
     }
 
-    /// <summary>Returns the model followed by the strategy's shared data, initialised to zero.</summary>
+    /// <summary>Returns a vector that contains the model, followed by zeros for the strategy's shared data.</summary>
     public static ModelVector Extended(ModelVector model, Strategy strategy)
     {
         ModelShape shape = Of(model.Shape, strategy);
@@ -60,12 +60,12 @@ internal static class SharedLayout
         return new UpdateParts((whole.Dimension - numbers) / model, model, numbers);
     }
 
-    /// <summary>Returns the shape of the server vectors, or null if the strategy has none.</summary>
+    /// <summary>Returns the shape of the strategy's server-only vectors, or null if it has none.</summary>
     public static ModelShape? ServerOf(int modelLength, Strategy strategy) => strategy.ServerVectors.Count == 0
         ? null
         : ModelShape.Of([.. strategy.ServerVectors.Select(vector => ($"{Prefix}{vector.Name}", new[] { modelLength }))]);
 
-    /// <summary>Returns the server vectors before the first round, or null if the strategy has none.</summary>
+    /// <summary>Returns the initial values of the strategy's server-only vectors, or null if it has none.</summary>
     public static ModelVector? InitialServer(int modelLength, Strategy strategy)
     {
         if (ServerOf(modelLength, strategy) is not { } shape)
@@ -114,7 +114,8 @@ public readonly ref struct ServerSlice
     internal (int Offset, int Length) Place { get; init; }
 
     /// <summary>
-    /// Returns the same range of one of <see cref="Strategy.ServerVectors"/>, float32[n], to be updated in place.
+    /// Returns the part of one of <see cref="Strategy.ServerVectors"/> that corresponds to this slice, float32[n], to be
+    /// updated in place.
     /// </summary>
     /// <param name="index">The zero-based index of the server vector.</param>
     public Span<float> OwnVector(int index) => Own.Slice((index * Place.Length) + Place.Offset, Current.Length);

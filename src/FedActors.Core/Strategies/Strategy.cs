@@ -27,8 +27,8 @@ public abstract class Strategy : IUpdateWeighting
     public virtual IReadOnlyList<string> SharedNumbers => [];
 
     /// <summary>
-    /// The maximum magnitude of the shared numbers, independent of the bound on parameters. An update that exceeds it is
-    /// refused.
+    /// The maximum magnitude of the strategy's shared scalars, independent of the bound on parameters. An update that exceeds
+    /// this limit is refused.
     /// </summary>
     public virtual double SharedNumberMax => 1 << 20;
 
@@ -42,8 +42,8 @@ public abstract class Strategy : IUpdateWeighting
     public virtual bool TrainsPlainly => !_hasOwnTraining && SharedVectors.Count + SharedNumbers.Count == 0;
 
     /// <summary>
-    /// Whether sites keep state between rounds with these settings. If not, a simulation allocates no per-site state, which
-    /// matters with a million sites.
+    /// Whether sites must keep state between rounds under the given settings. If not, a simulation allocates no per-site state,
+    /// which matters when simulating a million sites.
     /// </summary>
     public bool NeedsMemory(LocalTraining local) => !TrainsPlainly || local.Compression.ErrorFeedback;
 
@@ -83,7 +83,7 @@ public abstract class Strategy : IUpdateWeighting
     public virtual double DivisorOf(long totalWeight) => totalWeight;
 
     /// <summary>Runs at the server: applies the server step to a range of one vector, element by element.</summary>
-    /// <param name="slice">The range, with all inputs of the step.</param>
+    /// <param name="slice">The range of the vector to update, together with the step's inputs.</param>
     public abstract void Step(in ServerSlice slice);
 }
 
@@ -110,7 +110,7 @@ public sealed class StrategyNameAttribute(string name) : Attribute
     public string Name => name;
 }
 
-/// <summary>The context of a round that a server step may use.</summary>
+/// <summary>Information about the current round that is available to a server step.</summary>
 /// <param name="Count">The number of updates in the aggregate.</param>
 /// <param name="Population">N: the total number of sites; never less than <paramref name="Count"/>.</param>
 /// <param name="RateFactor">The learning-rate schedule's factor for this round; 1 without a schedule.</param>

@@ -41,7 +41,7 @@ public sealed record AggregatorPorts : RoundPorts
     public bool ClosesInPlace { get; init; }
 
     /// <summary>
-    /// Chooses the queries of a computation; null for a training run. The computation's state is stored in
+    /// The source of a computation's queries; null for a training run. The computation's state is stored in
     /// <see cref="ServerVectors"/>.
     /// </summary>
     internal IQuerySource? Queries { get; init; }
@@ -49,13 +49,15 @@ public sealed record AggregatorPorts : RoundPorts
     /// <summary>The connection to the parent run if this aggregator leads a region; otherwise null.</summary>
     internal RegionBridge? Above { get; init; }
 
-    /// <summary>The store for the rounds that a region sends to its parent run. Required with <see cref="Above"/>.</summary>
+    /// <summary>
+    /// Stores the records of rounds whose sums a region sends to its parent run. Required if <see cref="Above"/> is set.
+    /// </summary>
     public IClosedRounds? Closed { get; init; }
 
     /// <summary>Evaluates each new model; null if the aggregator has no test examples.</summary>
     public IEvaluator? Evaluator { get; init; }
 
-    /// <summary>The threads for adding updates; null for a single thread.</summary>
+    /// <summary>The worker threads used to sum updates; null for a single thread.</summary>
     public IRangeRunner? Ranges { get; init; }
 
     /// <summary>

@@ -14,13 +14,13 @@ internal static class BestModels
     /// <param name="found">The model that the round evaluated; null if there is none.</param>
     public static BestModel? After(BestModel? before, MetricGoal? goal, BestModel? found)
     {
-        // The previous best value is comparable only if it has the same metric and direction.
+        // The previous best value is comparable only if the metric and its direction have not changed.
         BestModel? held = before?.Goal == goal ? before : null;
         return found is null || (held is not null && !found.Goal.IsBetter(found.Value, held.Value)) ? held : found;
     }
 
     /// <summary>
-    /// Returns the model that was evaluated when a round closed, whether or not it is the best; null if none was.
+    /// Returns the model that was evaluated when a round closed, whether or not it is the best; null if no model was evaluated.
     /// </summary>
     /// <param name="result">The round's result, which includes an evaluation if the aggregator has test examples.</param>
     /// <param name="scores">

@@ -126,7 +126,7 @@ internal static class LocalRound
 /// <summary>The trainer, test data and state that a <see cref="LocalRound"/> uses at one site.</summary>
 internal sealed record LocalCentre(ITrainer Trainer) : ISiteWork
 {
-    /// <summary>The site's own bound on update norms. If the task has one too, the tighter bound applies.</summary>
+    /// <summary>The site's own bound on update norms. If the task also specifies a bound, the tighter one applies.</summary>
     public double? ClipNorm { get; init; }
 
     /// <summary>Evaluates models on the site's held-out examples; null if it has none.</summary>

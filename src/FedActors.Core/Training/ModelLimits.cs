@@ -1,8 +1,6 @@
 namespace FedActors.Core.Training;
 
-/// <summary>
-/// The model size limits of run options that support fewer parameters than <see cref="ModelShape.DimensionMax"/>.
-/// </summary>
+/// <summary>Model size limits for features that support fewer parameters than <see cref="ModelShape.DimensionMax"/>.</summary>
 internal static class ModelLimits
 {
     /// <summary>A region needs two float32 slots for each element of its sum.</summary>

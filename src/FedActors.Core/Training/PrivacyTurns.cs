@@ -1,9 +1,9 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Ensures that runs with the same privacy population execute one at a time. A run reads the population's privacy ledger only
-/// at startup, so concurrent runs would miss each other's privacy cost. A run blocks the others until it ends, even while it is
-/// paused.
+/// Ensures that runs that share a population's privacy budget execute one at a time. A run reads the population's privacy
+/// ledger only at startup, so concurrent runs would not account for each other's spending. A run blocks the others until it
+/// ends, even while it is paused.
 /// </summary>
 internal static class PrivacyTurns
 {

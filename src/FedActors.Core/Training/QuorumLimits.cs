@@ -20,7 +20,7 @@ internal static class QuorumLimits
             return sites;
         }
 
-        /// <summary>Returns the reason why the run cannot accept this change, or null if it can.</summary>
+        /// <summary>Returns the reason why this quorum change cannot be applied to the run, or null if it can.</summary>
         public string? Validate(RunOptions run) => change.UploadsMin switch
         {
             _ when change.MembersMin < 1 || change.UploadsMin < 1 => "a run needs at least 1 site",

@@ -1,8 +1,6 @@
 namespace FedActors.Core.Training;
 
-/// <summary>
-/// Adds a closed round's named metrics to the round's record. If some metrics are missing, the reason is recorded too.
-/// </summary>
+/// <summary>Adds the named metrics to a closed round's record. If any metrics are missing, the reason is also recorded.</summary>
 internal static class RoundNamedMetrics
 {
     private const int ProblemLengthMax = 1000;

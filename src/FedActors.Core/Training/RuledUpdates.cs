@@ -9,7 +9,8 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
     public bool IsIntact => true;
 
     /// <summary>
-    /// The digest of the model that preceded the last committed model. A robust rule uses it to derive the last round's change.
+    /// The digest of the model that preceded the last committed model. A robust rule uses that earlier model to derive the last
+    /// round's change.
     /// </summary>
     public Sha256Digest? Before { get; set; }
 

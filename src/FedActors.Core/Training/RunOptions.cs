@@ -38,7 +38,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// </summary>
     public MetricDirection? BestDirection { get; init; }
 
-    /// <summary>The run stops once the best model reaches this value; null for no target.</summary>
+    /// <summary>The run stops once the best model's metric reaches this value; null for no target.</summary>
     public double? Target { get; init; }
 
     /// <summary>
@@ -53,7 +53,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     public int Patience { get; init; }
 
     /// <summary>
-    /// How the difference between consecutive models is quantised. Nodes that have the previous model download this difference
+    /// How the difference between consecutive models is quantised. Nodes that have the previous model download the difference
     /// instead of the whole model.
     /// </summary>
     public UpdateCompression Download { get; init; } = UpdateCompression.None;
@@ -111,8 +111,8 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     public int MaskedMax => Versions?.BufferSize ?? SlotsMax;
 
     /// <summary>
-    /// The weight of an update that is not discounted for staleness, in an asynchronous run. It is smaller with secure
-    /// aggregation, whose sum has fewer bits.
+    /// In an asynchronous run, the weight of an update with no staleness discount. The weight is smaller with secure
+    /// aggregation, because the masked sum has fewer bits.
     /// </summary>
     internal override long FullWeight => Encryption?.WeightMax ?? VersionOptions.FullWeight;
 

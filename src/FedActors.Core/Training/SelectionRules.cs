@@ -4,7 +4,8 @@ namespace FedActors.Core.Selection;
 public static class SelectionRules
 {
     /// <summary>
-    /// Returns the setting to change and an error message if the run cannot use this selection method; otherwise null.
+    /// If the run cannot use this selection method, returns the name of the setting to change and an error message; otherwise
+    /// returns null.
     /// </summary>
     public static (string Setting, string Flaw)? ValidateFor(this SelectionOptions selection, RunOptions run)
     {

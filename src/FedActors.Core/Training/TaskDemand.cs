@@ -22,10 +22,10 @@ public sealed record TaskDemand(string Trainer, long Parameters)
             ? $"training requires at least {MemoryBytesMin} bytes of memory; the node has {node.MemoryBytes}"
         : null;
 
-    /// <summary>Returns the node's download time for the model, in seconds; 0 if its link has not been measured.</summary>
+    /// <summary>Returns the node's download time for the model, in seconds; 0 if its bandwidth has not been measured.</summary>
     public double DownloadSeconds(Capabilities? node) => node?.DownloadBytesPerSecond is { } speed ? ModelBytes / speed : 0;
 
-    /// <summary>Returns the node's upload time for an update, in seconds; 0 if its link has not been measured.</summary>
+    /// <summary>Returns the node's upload time for an update, in seconds; 0 if its bandwidth has not been measured.</summary>
     public double UploadSeconds(Capabilities? node, UpdateCompression compression) =>
         node?.UploadBytesPerSecond is { } speed ? Parameters * compression.BitsPerValue / 8 / speed : 0;
 }

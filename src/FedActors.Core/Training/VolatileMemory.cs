@@ -18,8 +18,8 @@ internal sealed class VolatileMemory : ICentreMemory
         lock (_kept)
         {
             List<Entry> entries = _kept.TryGetValue(name, out List<Entry>? there) ? there : _kept[name] = [];
-            // Keep only the last confirmed entry before this round. Older entries, and later ones from an earlier attempt, are
-            // never needed again.
+            // Keep only the last confirmed entry that precedes this round. Older entries are never needed again, nor are later
+            // entries left by a previous attempt.
             Entry? last = entries.LastOrDefault(entry => entry.Holds && entry.Round.Value < round.Value);
             entries.Clear();
             entries.AddRange(last is null ? [] : [last]);

@@ -1,8 +1,8 @@
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// The discretised distribution of the total privacy loss in one direction (adding or removing a unit). The grid starts at the
-/// lowest loss that affects the result.
+/// The discretised distribution of the total privacy loss in one direction (adding or removing a protected record or site). The
+/// grid starts at the lowest loss that affects the result.
 /// </summary>
 internal sealed class ComposedLoss
 {

@@ -3,12 +3,13 @@ using System.Numerics;
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// Composes the privacy losses of all releases: one FFT per kind of release, a power of each spectrum, and one inverse FFT.
+/// Composes the privacy losses of all releases: computes one FFT per kind of release, raises each spectrum to its release
+/// count, and applies one inverse FFT to the product.
 /// </summary>
 /// <remarks>
 /// A. Koskela, J. Jälkö, A. Honkela, "Computing tight differential privacy guarantees using FFT", AISTATS 2020, with
-/// exponential tilting to limit rounding errors. The distributions for adding and for removing a unit are both real, so they
-/// are packed into the real and imaginary parts of one transform.
+/// exponential tilting to limit rounding errors. The distributions for adding and for removing a record or site are both
+/// real-valued, so they are packed into the real and imaginary parts of one transform.
 /// </remarks>
 internal sealed class LossComposition
 {

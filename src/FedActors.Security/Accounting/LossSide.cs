@@ -2,8 +2,10 @@ using System.Numerics;
 
 namespace FedActors.Security.Accounting;
 
-/// <summary>The part of <see cref="LossSpectra"/> for one direction of the privacy loss: adding a unit or removing it.</summary>
-/// <param name="window">Supplies the tilt. The bounds of the window are recomputed for each number of releases.</param>
+/// <summary>
+/// The part of <see cref="LossSpectra"/> for one direction of the privacy loss: adding or removing a protected record or site.
+/// </summary>
+/// <param name="window">Supplies the exponential tilt. The bounds of the window are recomputed for each release count.</param>
 /// <param name="length">The length of the circular convolution; a power of two.</param>
 internal sealed class LossSide(TiltedWindow window, double interval, int length)
 {
@@ -30,7 +32,8 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
     }
 
     /// <summary>
-    /// Keeps the frequencies that are not negligible at the minimum release counts. Returns false if there are too many.
+    /// Keeps the frequencies that are still significant at the minimum release counts. Returns false if too many frequencies
+    /// remain.
     /// </summary>
     public bool Keep(List<(double[] Real, double[] Imaginary)> spectra, long[] least, double lost, int most)
     {
@@ -166,7 +169,8 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
     }
 
     /// <summary>
-    /// Extracts this direction's value. The two directions are packed into the real and imaginary parts of one transform.
+    /// Extracts the spectrum value for this direction (add or remove). The two directions are packed into the real and
+    /// imaginary parts of one transform.
     /// </summary>
     private Complex Value((double[] Real, double[] Imaginary) spectrum, int index)
     {

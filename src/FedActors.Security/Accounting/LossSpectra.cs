@@ -26,8 +26,8 @@ internal sealed class LossSpectra
     private readonly double _delta, _interval;
     private readonly LossSide? _remove, _add;
 
-    /// <summary>Prepares spectra that are valid for release counts between half the given count and the given count.</summary>
-    /// <param name="most">The kinds of release, with power-of-two counts and truncated tails.</param>
+    /// <summary>Prepares spectra that are valid for release counts from half the given count up to the full count.</summary>
+    /// <param name="most">The kinds of release, each with its count rounded up to a power of two and its tails truncated.</param>
     /// <param name="windows">The loss window of each direction for the given delta.</param>
     /// <param name="length">The FFT length; a power of two.</param>
     public LossSpectra(
@@ -55,7 +55,7 @@ internal sealed class LossSpectra
         }
     }
 
-    /// <summary>Returns the releases with each count rounded up to a power of two, which is the cache key.</summary>
+    /// <summary>Returns the releases with each count rounded up to a power of two. The result serves as the cache key.</summary>
     public static IReadOnlyList<SampledReleases> Most(IReadOnlyList<SampledReleases> releases) =>
         [.. releases.Select(release => release with { Count = (long)BitOperations.RoundUpToPowerOf2((ulong)release.Count) })];
 
@@ -64,7 +64,8 @@ internal sealed class LossSpectra
 
     /// <summary>Returns the smallest epsilon for the releases, or null if too many frequencies are significant.</summary>
     /// <param name="releases">
-    /// Releases of the kinds that this instance was built for, with tails truncated for their actual counts.
+    /// The releases, which must be of the kinds that this instance was built for. Their tails must be truncated for their
+    /// actual counts.
     /// </param>
     public double? Epsilon(IReadOnlyList<SampledReleases> releases) =>
         _remove is null || _add is null ? null : Math.Max(_remove.Epsilon(releases, _delta), _add.Epsilon(releases, _delta));

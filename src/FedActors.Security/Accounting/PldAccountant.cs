@@ -27,7 +27,7 @@ internal sealed class PldAccountant : IPrivacyAccountant
     // The maximum grid spacing. With a coarser grid, the bound is looser than the Renyi DP bound.
     private const double IntervalMax = 0.05;
 
-    // Truncating the tails may add at most this fraction of delta.
+    // The maximum increase in delta from truncating the tails, as a fraction of delta.
     private const double CutOff = 1e-7;
 
     // The minimum release count for cached spectra. With fewer releases, too many frequencies are significant.
@@ -131,7 +131,7 @@ internal sealed class PldAccountant : IPrivacyAccountant
             interval *= 2;
         }
 
-        // The width is NaN if a moment is NaN. The window is then unknown.
+        // A NaN moment makes the window's width NaN, in which case no grid can be chosen.
         return interval <= IntervalMax && widest >= 0 ? interval : null;
     }
 

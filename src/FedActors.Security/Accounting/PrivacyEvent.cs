@@ -15,8 +15,8 @@ public abstract record PrivacyEvent
     }
 
     /// <summary>
-    /// Sums over Poisson samples with Gaussian noise: each unit takes part in each release independently with probability
-    /// <see cref="SamplingRate"/>. Rate 1 is the plain Gaussian mechanism.
+    /// Sums over Poisson samples with Gaussian noise: each protected record or site takes part in each release independently
+    /// with probability <see cref="SamplingRate"/>. Rate 1 is the plain Gaussian mechanism.
     /// </summary>
     public sealed record SampledGaussian(double NoiseMultiplier, double SamplingRate, long Count) : PrivacyEvent
     {
@@ -26,9 +26,9 @@ public abstract record PrivacyEvent
     }
 
     /// <summary>
-    /// Prefix sums by tree aggregation (DP-FTRL), which need no sampling: <see cref="Restarts"/> + 1 trees of <see cref="Steps"/>
-    /// leaves each. In each tree a unit is in at most <see cref="Participations"/> steps, with at least <see cref="Separation"/>
-    /// other steps between two of them.
+    /// Prefix sums by tree aggregation (DP-FTRL), which need no sampling: <see cref="Restarts"/> + 1 trees of
+    /// <see cref="Steps"/> leaves each. In each tree, a protected record or site takes part in at most
+    /// <see cref="Participations"/> steps, with at least <see cref="Separation"/> other steps between any two of them.
     /// </summary>
     public sealed record Tree(double NoiseMultiplier, long Steps, int Restarts, int Participations = 1, long Separation = 0)
         : PrivacyEvent
@@ -68,7 +68,7 @@ internal static class Check
 /// <summary>Computes the total privacy loss of a list of releases on the same data. Every result is an upper bound.</summary>
 public interface IPrivacyAccountant
 {
-    /// <summary>The name in settings and reports: <c>rdp</c> or <c>pld</c>.</summary>
+    /// <summary>The accountant's name in settings and reports: <c>rdp</c> or <c>pld</c>.</summary>
     string Name { get; }
 
     /// <summary>

@@ -1,7 +1,8 @@
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// A pessimistic discretisation of the privacy loss distribution of one release, both for adding and for removing a unit.
+/// A pessimistic discretisation of the privacy loss distribution of one release, both for adding and for removing a protected
+/// record or site.
 /// </summary>
 /// <remarks>
 /// V. Doroshenko, B. Ghazi, P. Kamath, R. Kumar, P. Manurangsi, "Connect the dots: tighter discrete approximations of privacy
@@ -26,7 +27,8 @@ internal sealed class SampledGaussianLoss
     public int First { get; }
 
     /// <summary>
-    /// The probability masses at grid indices First, First + 1, ... if the data set contains the unit (a Gaussian mixture).
+    /// The probability masses at grid indices First, First + 1, ... if the protected record or site is present, so that the
+    /// output is a Gaussian mixture.
     /// </summary>
     public double[] RemoveMass { get; }
 
@@ -36,17 +38,19 @@ internal sealed class SampledGaussianLoss
     /// </summary>
     public double[] AddMass { get; }
 
-    /// <summary>The probability mass that is treated as infinite loss in the remove direction.</summary>
+    /// <summary>The probability mass that is treated as infinite loss when a protected record or site is removed.</summary>
     public double RemoveInfinite { get; private set; }
 
-    /// <summary>The probability mass that is treated as infinite loss in the add direction.</summary>
+    /// <summary>The probability mass that is treated as infinite loss when a protected record or site is added.</summary>
     public double AddInfinite { get; private set; }
 
     /// <summary>Returns the range of losses after the tails are truncated.</summary>
     public static (double Low, double High) Span(SampledReleases release) =>
         (Loss(release, release.Noise * release.From), Loss(release, release.Noise * release.To));
 
-    /// <summary>Returns the grid indices that enclose the range of losses. They are at least one apart.</summary>
+    /// <summary>
+    /// Returns the first and last grid indices that enclose the range of losses. The two indices differ by at least one.
+    /// </summary>
     public static (int First, int Last) Cells(SampledReleases release, double interval)
     {
         (double low, double high) = Span(release);
@@ -70,8 +74,8 @@ internal sealed class SampledGaussianLoss
             double with = Edge.Between(left.With, left.WithTail, right.With, right.WithTail);
             double mixture = ((1 - q) * without) + (q * with);
 
-            // Move this much of the cell's mass to its upper end, which preserves the probability under the neighbouring data
-            // set: (P - exp(loss) Q) / (1 - exp(-interval)).
+            // The mass to move to the cell's upper end so that the probability under the neighbouring data set is preserved: (P
+            // - exp(loss) Q) / (1 - exp(-interval)).
             double up = IsFar(lower, without)
                 ? mixture
                 : Math.Clamp(((q * with) - ((Stable.ExpMinusOne(lower) + q) * without)) / widths, 0, mixture);
@@ -119,8 +123,8 @@ internal sealed class SampledGaussianLoss
     }
 
     /// <summary>
-    /// A cell boundary. It stores its distance, in standard deviations, from the output's mean without the unit and with the
-    /// unit, and the normal tail probability beyond each distance.
+    /// A boundary between grid cells. It stores the distance, in standard deviations, from the output's mean without and with
+    /// the protected record or site, and the normal tail probability beyond each distance.
     /// </summary>
     private readonly record struct Edge(double Without, double WithoutTail, double With, double WithTail)
     {
@@ -142,14 +146,14 @@ internal sealed class SampledGaussianLoss
 internal enum LossDirection
 {
     /// <summary>
-    /// The actual data set contains the unit. The loss is the log likelihood ratio, with outputs drawn from the sampled
-    /// mixture.
+    /// The protected record or site is present in the actual data set. The loss is the log likelihood ratio, with outputs drawn
+    /// from the sampled mixture.
     /// </summary>
     Remove = 0,
 
     /// <summary>
-    /// The actual data set lacks the unit. The loss is the negative log likelihood ratio, with outputs drawn from the noise
-    /// alone.
+    /// The protected record or site is absent from the actual data set. The loss is the negative log likelihood ratio, with
+    /// outputs drawn from the noise alone.
     /// </summary>
     Add,
 }

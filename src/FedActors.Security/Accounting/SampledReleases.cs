@@ -12,7 +12,9 @@ internal readonly record struct SampledReleases(double Noise, double Rate, long 
     /// <summary>The approximate standard deviation of one release's privacy loss, used to choose the grid spacing.</summary>
     public double LossStddev => Rate == 1 ? 1 / Noise : Rate * Math.Sqrt(Stable.ExpMinusOne(Math.Min(40, 1 / (Noise * Noise))));
 
-    /// <summary>Returns a copy in which each tail is truncated by a probability of at most <paramref name="tail"/>.</summary>
+    /// <summary>
+    /// Returns a copy with truncated tails. At most <paramref name="tail"/> of the probability mass is removed from each tail.
+    /// </summary>
     public SampledReleases Within(double tail) => this with
     {
         From = -NormalTail.Quantile(tail),

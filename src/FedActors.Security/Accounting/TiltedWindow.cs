@@ -28,8 +28,8 @@ internal sealed record TiltedWindow(LossDirection Direction, double Tilt, double
     {
         double moment = Moment(releases, direction, tilt), high = double.PositiveInfinity, low = double.NegativeInfinity;
 
-        // Evaluate the Chernoff bound for both tails at many shifts of the tilt. Every shift gives a valid bound, so keep the
-        // tightest.
+        // Evaluate the Chernoff bound for both tails at many offsets from the tilt. Every offset gives a valid bound, so keep
+        // the tightest.
         double shift = 1.0 / 128;
         double most = TiltPerNoiseMax * releases.Min(release => release.Noise);
         for (int i = 0; i < Shifts && shift <= most; i++, shift *= 1.5)

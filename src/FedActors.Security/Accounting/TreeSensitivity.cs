@@ -1,8 +1,8 @@
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// Computes the squared sensitivity of tree aggregation: the maximum, over one unit's participation patterns, of the sum of its
-/// squared participation counts in all complete tree nodes.
+/// Computes the squared sensitivity of tree aggregation: the sum of a client's or example's squared participation counts over
+/// all complete tree nodes, maximised over all participation patterns.
 /// </summary>
 /// <remarks>
 /// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021, appendix. A unit that
@@ -51,8 +51,8 @@ internal static class TreeSensitivity
     }
 
     /// <summary>
-    /// The dynamic programme. Entry [a, b, k] is the maximum sum for a complete tree with exactly k participations, the first
-    /// at least a leaves from the left end and the last at least b from the right end.
+    /// Finds the exact maximum by dynamic programming. Entry [a, b, k] is the maximum sum for a complete tree with exactly k
+    /// participations, the first at least a leaves from the left end and the last at least b leaves from the right end.
     /// </summary>
     private sealed class Search(int gap, int participations)
     {
@@ -66,7 +66,7 @@ internal static class TreeSensitivity
                 trees[level] = level == 0 ? Leaf() : Joined(trees[level - 1], 1L << (level - 1));
             }
 
-            // The leaves form one complete tree per set bit of their count, with the largest tree on the left.
+            // The leaves form one complete tree for each set bit in the leaf count, with the largest tree on the left.
             double[,]? forest = null;
             for (int level = levels - 1; level >= 0; level--)
             {

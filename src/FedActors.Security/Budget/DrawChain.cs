@@ -39,7 +39,7 @@ internal sealed class DrawChain
     }
 
     /// <summary>
-    /// Whether the ledger contains the entry that the record references. A record cannot be committed without it.
+    /// Whether the ledger contains the entry that the record references. A record cannot be committed without its ledger entry.
     /// </summary>
     public bool Covers(RoundRecord record) => record.Privacy is not { } charge
         || (_populations.TryGetValue(charge.Population, out List<PrivacyDraw>? draws)

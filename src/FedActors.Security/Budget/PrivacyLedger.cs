@@ -36,7 +36,7 @@ internal sealed class PrivacyLedger
 
     public PrivacyStanding Budget { get; private set; } = new(0, 0, 0);
 
-    /// <summary>Creates the next entry, for noise that is about to be drawn.</summary>
+    /// <summary>Creates the ledger entry for noise that is about to be drawn.</summary>
     public PrivacyDraw Next(RoundNumber round, int attempt, Epoch epoch) => new(
         _options.Population, Budget.Version + 1, _runId, round, attempt, epoch, _options.NoiseMultiplier,
         _options.AccountedRate(_cohort));
@@ -48,7 +48,7 @@ internal sealed class PrivacyLedger
             && draw.SamplingRate == _options.AccountedRate(_cohort);
         Count(draw);
 
-        // If this entry is the expected one, reuse the epsilon that was computed for it when the previous entry was added.
+        // If this entry matches the forecast made when the previous entry was added, reuse the forecast epsilon.
         Budget = Budget with { Epsilon = isForeseen ? Budget.EpsilonNext : EpsilonOf(_spent) };
         Budget = Budget with { EpsilonNext = EpsilonOf(WithNext()) };
     }

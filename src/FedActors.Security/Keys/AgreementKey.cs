@@ -10,7 +10,7 @@ internal sealed class AgreementKey : IDisposable
     /// <summary>The length of a shared secret in bytes.</summary>
     public const int AgreementLength = 32;
 
-    // A random scalar is out of range once in 2^32 draws, so 16 consecutive failures indicate a broken generator.
+    // A random scalar is out of range about once in 2^32 draws, so 16 consecutive failures indicate a broken generator.
     private const int DrawsMax = 16;
 
     private static readonly byte[] GroupOrder =
@@ -124,11 +124,11 @@ internal sealed class AgreementKey : IDisposable
 /// <summary>The purpose of a derived key. Keys for different purposes are cryptographically independent.</summary>
 internal enum KeyPurpose : byte
 {
-    /// <summary>Encrypting the shares that one client sends to another.</summary>
+    /// <summary>The key encrypts the shares that one client sends to another.</summary>
     Share = 1,
     PairMask = 2,
     SelfMask = 3,
 
-    /// <summary>Deriving the tags with which a Paillier key holder verifies whose ciphertexts are in a sum.</summary>
+    /// <summary>The key derives the tags that let a Paillier key holder verify which clients' ciphertexts are in a sum.</summary>
     SumTag = 4,
 }

@@ -5,8 +5,8 @@ namespace FedActors.Security.Keys;
 /// <summary>Four P-256 points, one per SIMD lane, in projective coordinates: x = X / Z and y = Y / Z.</summary>
 /// <remarks>
 /// J. Renes, C. Costello, L. Batina, "Complete addition formulas for prime order elliptic curves", EUROCRYPT 2016, algorithms 4
-/// and 6. The formulas hold for every pair of points, so no branches are needed. Unlike in the paper, a difference that would
-/// itself be subtracted is computed in both orders.
+/// and 6. The formulas hold for every pair of points, so no branches are needed. Unlike in the paper, if a difference a - b
+/// would itself be subtracted, b - a is also computed and is added instead.
 /// </remarks>
 [SkipLocalsInit]
 internal struct CurveLanes

@@ -4,8 +4,8 @@ namespace FedActors.Security.Keys;
 
 /// <summary>
 /// A thread-safe cache of the shared secrets of simulated sites. Key agreement is the most expensive step of a simulated masked
-/// round, and both ends compute the same value, so the first end caches it for the second. Use it only for keys derived from
-/// the run's random seed.
+/// round, and both sites of a pair compute the same secret, so the first site caches it for the second. Use this cache only for
+/// keys derived from the run's random seed.
 /// </summary>
 /// <param name="keysPerCentre">
 /// The number of key pairs that each site reuses in rotation across simulations, so that each agreement is computed only once;
@@ -33,7 +33,7 @@ internal sealed class KnownAgreements(int keysPerCentre = 0)
         return _keys.GetOrAdd((centre.Site, centre.CountKey() % keysPerCentre), KeyOf).Copy();
     }
 
-    /// <summary>Returns the shared secret that the other end cached, or null if there is none.</summary>
+    /// <summary>Returns the shared secret that the other site of the pair cached, or null if there is none.</summary>
     internal byte[]? Take(AgreementPoint one, AgreementPoint other)
     {
         if (keysPerCentre > 0)

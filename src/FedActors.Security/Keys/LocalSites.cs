@@ -14,7 +14,7 @@ internal sealed class LocalSites : IDisposable
     private readonly ConcurrentDictionary<ClientId, byte[]> _keys = new();
 
     /// <summary>
-    /// Returns the placeholder for a site's certificate. Its signatures cannot be verified after the process exits.
+    /// Returns a placeholder certificate for a site. The site's signatures cannot be verified after the process exits.
     /// </summary>
     public static byte[] CertificateOf(ClientId client)
     {

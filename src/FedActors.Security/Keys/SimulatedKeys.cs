@@ -13,6 +13,6 @@ internal sealed class SimulatedKeys(ulong seed, int incarnation, int site, Known
 
     public int Site { get; } = site;
 
-    /// <summary>Counts a new key pair and returns the number of pairs generated before it.</summary>
+    /// <summary>Increments the key pair counter and returns its previous value.</summary>
     public int CountKey() => _keys++;
 }

@@ -26,7 +26,8 @@ internal abstract class CohortServer
     public abstract bool CanUnmask { get; }
 
     /// <summary>
-    /// Whether stage 3 or 4 can end now, because the signers hold enough shares or enough shares have been revealed.
+    /// Whether the signing or revealing stage can end now, because the signers hold enough shares or enough shares have been
+    /// revealed.
     /// </summary>
     public bool HasEnough => Stage == SecAggStage.Signing
         ? _isOpenable || (_isOpenable = Answers >= Setting.SignersMin(Participants.Count) && CanBeOpenedBySigners())
@@ -170,8 +171,8 @@ internal abstract class CohortServer
         int signers = Setting.SignersMin(Participants.Count);
         bool isOpenable = HasEnough;
 
-        // Abort if the signers' shares cannot unmask the sum. Requesting them would waste one of the two times per round that a
-        // client reveals shares.
+        // Abort if the signers hold too few shares to unmask the sum. A client reveals its shares at most twice per round, and
+        // requesting them now would waste one of those chances.
         Close(SecAggStage.Signing, signatures.Length, signers, "survivors signed", () => SecAggRule.TooFew.Require(
             isOpenable,
             $"{signatures.Length} survivors signed in round {Setting.Round} attempt {Setting.Attempt}, but they do not hold "

@@ -88,8 +88,8 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
 
     private static GraphParameters Complete(int cohort, double dropoutRate, double corruptionRate)
     {
-        // The complete graph needs no probabilistic bound. Its threshold is a majority of the neighbours, or the number of
-        // survivors if fewer than a majority survive.
+        // The complete graph needs no probabilistic bound. Its threshold is a majority of the neighbours, reduced to the number
+        // of surviving neighbours if that is smaller.
         int corrupt = Corrupt(cohort, corruptionRate), living = LivingOthers(cohort, dropoutRate);
         int least = Math.Max(2, corrupt + 1), majority = ((cohort - 1) / 2) + 1;
         if (least > living)

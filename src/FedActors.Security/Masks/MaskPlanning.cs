@@ -13,8 +13,8 @@ public static class MaskPlanning
     /// <param name="clip">The bound on an update's norm, and hence on each of its elements.</param>
     /// <param name="privacy">The differential privacy parameters of the sum; null for no noise.</param>
     /// <param name="finest">
-    /// The scale exponent that the round would have without secure aggregation. Paillier sums use the same exponent; masked
-    /// sums use a smaller ring.
+    /// The scale exponent that the round would have without secure aggregation. Paillier sums use this exponent unchanged;
+    /// masked sums use a smaller ring.
     /// </param>
     /// <param name="centres">
     /// The total number of site updates in the sum if the cohort contains regions; null for one update per slot.
@@ -74,7 +74,7 @@ public static class MaskPlanning
         _ => GraphParameters.For(cohort, options.DropoutRate, options.CorruptionRate),
     };
 
-    /// <summary>Returns the reason why no parameters meet the security guarantees for this cohort, or null if some do.</summary>
+    /// <summary>Returns the reason why the security guarantees cannot be met for this cohort, or null if they can.</summary>
     /// <param name="privacy">The differential privacy parameters of the sum; null for no noise.</param>
     public static string? ValidateFor(this SecAggOptions options, int cohort, int quorum, double clip, RoundPrivacy? privacy)
     {

@@ -35,7 +35,7 @@ internal sealed class MaskStream : IDisposable
     }
 
     /// <summary>Adds or subtracts the mask for a range that starts at the given chunk, modulo 2^32 or 2^64.</summary>
-    /// <param name="ring">Any number of whole elements, little-endian.</param>
+    /// <param name="ring">A whole number of little-endian ring elements.</param>
     public void Apply(Span<byte> ring, long firstChunk, int ringBits, bool isSubtracted)
     {
         for (long chunk = firstChunk; ring.Length > 0; chunk++)
@@ -60,7 +60,9 @@ internal sealed class MaskStream : IDisposable
         }
     }
 
-    /// <summary>Writes values plus or minus one chunk of the mask, modulo 2^64. The spans may be the same.</summary>
+    /// <summary>
+    /// Adds one chunk of the mask to the values, or subtracts it, modulo 2^64. The source and destination may be the same span.
+    /// </summary>
     public void Apply(ReadOnlySpan<long> values, long chunk, bool isSubtracted, Span<long> destination)
     {
         ReadOnlySpan<long> mask = MemoryMarshal.Cast<byte, long>(Chunk(chunk, values.Length * sizeof(long)));

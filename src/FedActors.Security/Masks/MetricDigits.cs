@@ -8,11 +8,12 @@ namespace FedActors.Security.Masks;
 /// </summary>
 internal static class MetricDigits
 {
-    /// <summary>The number of slots for the metrics of one evaluation and one training.</summary>
+    /// <summary>The maximum number of metric slots in a vector, covering both evaluation and training metrics.</summary>
     public const int SlotsMax = SecAggSetting.MetricSlotsMax;
 
     /// <summary>
-    /// The minimum number of sites in a published total. A total over fewer sites would disclose too much about each site.
+    /// The minimum number of sites that must contribute to a metric's total before it is published. A total over fewer sites
+    /// would disclose too much about each site.
     /// </summary>
     public const int SitesMin = SecAggSetting.CohortMin;
 
@@ -45,7 +46,9 @@ internal static class MetricDigits
     }
 
     /// <summary>Decodes the metrics from the sum of the sites' digits.</summary>
-    /// <param name="names">The metric names reported by each site in the sum, and by no other site.</param>
+    /// <param name="names">
+    /// The metric names reported by the sites in the sum. Names from other sites must not be included.
+    /// </param>
     /// <param name="problem">The reason why a metric was omitted; null if none was.</param>
     public static IReadOnlyList<NamedMetric>? Read(long[] sums, IEnumerable<IReadOnlyList<NamedMetric>?> names, out string? problem)
     {

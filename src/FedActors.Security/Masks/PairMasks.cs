@@ -17,7 +17,7 @@ internal sealed class PairMasks : IDisposable
     private MaskScratch? _scratch;
     private bool _isDisposed;
 
-    // The last masked answer. Round numbers only increase and each round masks one answer, so a mask is never reused.
+    // The last masked answer. Round numbers only increase and only one answer is masked per round, so a mask is never reused.
     private (RoundNumber Round, float[] Body)? _last;
 
     /// <summary>Generates a key for the task's attempt.</summary>
@@ -54,7 +54,9 @@ internal sealed class PairMasks : IDisposable
         [.. "fedactors/cohort-masks/1/context"u8, .. CohortContext.Bytes(round.Value), .. CohortContext.Bytes(attempt),
             .. CohortContext.Bytes(sites), .. Encoding.UTF8.GetBytes(runId)]);
 
-    /// <summary>Accepts the first list of keys and ignores later ones, because a key is valid for only one cohort.</summary>
+    /// <summary>
+    /// Stores the cohort's list of public keys. Later lists are ignored, because this site's key is valid for only one cohort.
+    /// </summary>
     public void Take(SecAggAsk.Share list)
     {
         if (List is null)

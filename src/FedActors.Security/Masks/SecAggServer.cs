@@ -118,7 +118,7 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
     private bool IsSurvivor(int slot) => Array.BinarySearch(Survivors, slot) >= 0;
 
     /// <summary>
-    /// Returns the clients whose secrets are required: the survivors, and the drop-outs whose pairwise masks with survivors
+    /// Returns the clients whose secrets must be reconstructed: the survivors, and the dropped-out clients whose pairwise masks
     /// remain in the sum.
     /// </summary>
     private IEnumerable<Participant> Needed() => Participants.Values.Where(one => one.Shares is not null

@@ -41,8 +41,8 @@ internal sealed class SecAggSum : IOpenedSum
     public long TotalWeight { get; }
 
     /// <summary>
-    /// The noisy clip count: +1/2 for each update within the clip bound and -1/2 for each other update. Null if updates were
-    /// not counted.
+    /// The noisy, centred count of unclipped updates: +1/2 for each update within the clip bound and -1/2 for each other
+    /// update. Null if adaptive clipping is not used.
     /// </summary>
     public double? WithinClip { get; }
 

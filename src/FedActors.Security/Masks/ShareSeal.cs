@@ -1,7 +1,7 @@
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// Encrypts and decrypts a <see cref="SealedShare"/> with AES-256-GCM. Each key is used once, so the nonce can be zero.
+/// Encrypts and decrypts a <see cref="SealedShare"/> with AES-256-GCM. Each key is used only once, so a zero nonce is safe.
 /// </summary>
 internal static class ShareSeal
 {

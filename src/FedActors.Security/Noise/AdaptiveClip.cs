@@ -22,8 +22,8 @@ internal static class AdaptiveClip
     }
 
     /// <summary>
-    /// Returns the noise multiplier for the sum at which the sum and the count together cost the same as
-    /// <paramref name="noiseMultiplier"/> alone.
+    /// Returns the noise multiplier to use for the sum, such that the sum and the count together have the privacy cost of one
+    /// release at <paramref name="noiseMultiplier"/>.
     /// </summary>
     /// <param name="countStddev">
     /// sigma_b, the standard deviation of the noise on the count. It must exceed z / 2, or the count alone uses the whole

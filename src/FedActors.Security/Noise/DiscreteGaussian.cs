@@ -21,8 +21,8 @@ internal sealed class DiscreteGaussian
 
     private const double TwoTo32 = 4294967296;
 
-    // floor(exp(-1) * 2^32). Unless the first 32 random bits equal this value, they suffice to compare a uniform sample with
-    // exp(-1).
+    // floor(exp(-1) * 2^32). The first 32 bits of a uniform sample decide its comparison with exp(-1), unless they equal this
+    // value.
     private const uint InverseOfE = 1580030168;
 
     // The safety margin in units of 2^-32. The double approximation of each probability is accurate to 2^-44, so one unit

@@ -7,8 +7,8 @@ namespace FedActors.Security.Noise;
 internal static class NoiseShare
 {
     /// <summary>
-    /// The fixed-point scale of the clip count. An update within the clip bound adds half this value, and any other update
-    /// subtracts half.
+    /// The fixed-point scale for counting unclipped updates. An update within the clip bound adds half this value to the count,
+    /// and any other update subtracts half.
     /// </summary>
     public const int CountUnits = 1 << 10;
 
@@ -19,14 +19,15 @@ internal static class NoiseShare
             privacy.Noise, privacy.SumMultiplier, SumNoise.Sensitivity(privacy.ClipNorm, exponent, dimension), dimension, honest);
 
     /// <summary>
-    /// Returns the standard deviation of a client's noise on the clip count, or null if the clip bound is fixed.
+    /// Returns the standard deviation of a client's noise on the count of unclipped updates, or null if the clip bound is
+    /// fixed.
     /// </summary>
     public static long? OfCount(RoundPrivacy privacy, int honest) =>
         privacy.CountNoise is not { } stddev ? null : Share(privacy.Noise, 2 * stddev, CountUnits / 2, dimension: 1, honest);
 
     /// <summary>
-    /// Returns the combined noise multiplier of the sum and the clip count if the minimum number of honest survivors add the
-    /// task's noise.
+    /// Returns the combined noise multiplier of the sum and the count of unclipped updates, assuming that only the minimum
+    /// number of honest survivors add the task's noise.
     /// </summary>
     public static double Multiplier(MaskedTask task, double clipNorm)
     {

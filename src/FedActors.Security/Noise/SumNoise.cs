@@ -10,8 +10,8 @@ namespace FedActors.Security.Noise;
 /// </remarks>
 internal static class SumNoise
 {
-    // The noise has a standard deviation of about 2^22 units, which makes rounding negligible and is within the exact sampler's
-    // range.
+    // The scale is chosen so that the noise's standard deviation is about 2^22 ring units, which makes rounding negligible and
+    // is within the exact sampler's range.
     private const int NoiseBits = 22;
 
     /// <summary>

@@ -23,7 +23,8 @@ internal sealed class FixedPower
         ulong[] row = modulus.Enter(number);
         for (int bit = 0; bit < Rows; bit++)
         {
-            // The row is the base raised to 2^(columns * bit). Double the table by multiplying every existing entry by the row.
+            // "row" is the base raised to 2^(columns * bit). Double the table's size by multiplying every existing entry by
+            // that value.
             for (int i = 0; i < 1 << bit; i++)
             {
                 modulus.Multiply(Product(i), row, Product((1 << bit) + i));

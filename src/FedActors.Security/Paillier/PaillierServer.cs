@@ -16,7 +16,7 @@ internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifi
 
     private protected override void Meet(int[] slots)
     {
-        // Paillier aggregation needs no neighbour graph.
+        // Nothing to do: Paillier aggregation needs no neighbour graph.
     }
 
     private protected override IReadOnlyList<int> ReceiversOf(int slot) => [];

@@ -91,7 +91,7 @@ internal static class SumField
 
     public const int Bits = PaillierPacking.NumberBits;
 
-    /// <summary>Sums must stay within this magnitude so that their signs can be recovered.</summary>
+    /// <summary>The maximum magnitude of a sum. The sign of a larger sum could not be recovered.</summary>
     public const double SizeEnd = PaillierPacking.SizeEnd;
 
     public static ulong Add(ulong a, ulong b) => Fold(a + b);
@@ -165,7 +165,7 @@ internal static class SumField
         return bytes;
     }
 
-    /// <summary>Reduces a number of at most 2 p.</summary>
+    /// <summary>Reduces a number of at most 2p modulo p.</summary>
     private static ulong Fold(ulong number)
     {
         number = (number & Prime) + (number >> Bits);

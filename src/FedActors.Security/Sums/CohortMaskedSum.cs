@@ -63,7 +63,7 @@ internal sealed class CohortMaskedSum : ISumProtocol
                 }
                 else if (LacksKey(slot) && round.OutcomeOf(slot) == SlotOutcome.Training)
                 {
-                    // The key was lost in transit. Resending the task makes the site send it again.
+                    // The site's public key was lost in transit. Resending the task makes the site send the key again.
                     round.Ask(slot);
                 }
             }

@@ -9,7 +9,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
 {
     private MaskedPart? _part;
 
-    // The reply that the work pool is computing.
+    // The protocol reply that is currently being computed on the work pool.
     private StageOrder? _pending;
     private PaillierKey? _sumKey;
 
@@ -100,7 +100,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
     {
         if (_part is not null && (committed is not { } round || _part.Key.Round.Value <= round.Value))
         {
-            // A thread may still be masking with these secrets. Its result is ignored, so wiping them does no harm.
+            // A thread may still be masking with these secrets. That thread's result is ignored, so it is safe to erase them.
             _part.Dispose();
             (_part, _pending) = (null, null);
         }
@@ -128,7 +128,8 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
     }
 
     /// <summary>
-    /// Replies to a stage, repeating the earlier reply if there is one. Slow replies are computed on the work pool.
+    /// Sends this client's reply for a protocol stage, resending the earlier reply if there is one. Expensive replies are
+    /// computed on the work pool.
     /// </summary>
     private void Answer(ClientMachine client, MaskedPart part, SecAggAsk? ask)
     {
@@ -184,8 +185,8 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         ? $"secure aggregation: noise with a standard deviation of {deviation} units is outside the supported range" : null;
 
     /// <summary>
-    /// Returns the Paillier key. It is generated on first use and cached, because generation takes longer than a round of a
-    /// small model.
+    /// Returns the Paillier key. It is generated on first use and cached, because key generation takes longer than a training
+    /// round for a small model.
     /// </summary>
     private PaillierKey SumKey(int bits) =>
         _sumKey?.Public.Bits == bits ? _sumKey : _sumKey = PaillierKey.Generate(bits, secrets);

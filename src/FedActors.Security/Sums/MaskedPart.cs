@@ -46,7 +46,7 @@ internal sealed class MaskedPart : IDisposable
     public void Remember(SecAggReply reply) => _sent[reply.Stage] = reply;
 
     /// <summary>Computes the reply for a stage.</summary>
-    /// <param name="ask">The aggregator's request; null for stage 0, which the task itself starts.</param>
+    /// <param name="ask">The aggregator's request; null for stage 0, which is triggered by the task itself.</param>
     /// <param name="refusal">The reason why this client refuses to reply; null if it replies or has nothing to send.</param>
     public SecAggReply? Answer(SecAggAsk? ask, out string? refusal)
     {

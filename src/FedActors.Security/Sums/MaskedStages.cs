@@ -58,7 +58,7 @@ internal sealed class MaskedStages
     /// <summary>Marks a reply as validated.</summary>
     public void EndTaking(int slot) => _taking.Remove(slot);
 
-    /// <summary>Stops waiting for a slot, unless it reconnects.</summary>
+    /// <summary>Stops waiting for a slot's reply. Waiting resumes if its client reconnects.</summary>
     public void Forget(int slot)
     {
         if (_expected.Remove(slot))
@@ -67,10 +67,13 @@ internal sealed class MaskedStages
         }
     }
 
-    /// <summary>Resumes waiting for a slot that was lost in this stage. Returns false if no reply is needed from it.</summary>
+    /// <summary>
+    /// Resumes waiting for a slot whose client disconnected during this stage. Returns false if no reply is needed from that
+    /// client.
+    /// </summary>
     public bool ComeBack(int slot) => !IsBusy && _away.Remove(slot) && _expected.Add(slot);
 
-    /// <summary>Stops waiting for all slots, including those that reconnect later.</summary>
+    /// <summary>Stops waiting for replies from all slots, even if their clients reconnect later.</summary>
     public void ForgetAll()
     {
         _expected.Clear();

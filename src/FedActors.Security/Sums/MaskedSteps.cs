@@ -5,7 +5,7 @@ namespace FedActors.Security.Sums;
 /// signatures and revealed shares after them. A client that misses a stage has dropped out. If too few clients are left, the
 /// attempt fails and nothing is revealed.
 /// </summary>
-/// <param name="budget">Null if the sites add no noise.</param>
+/// <param name="budget">Charges the privacy budget; null if the sites add no noise.</param>
 internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, BudgetSteps? budget) : ISumSteps
 {
     private readonly MaskedStages _stages = new();
@@ -14,7 +14,7 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
 
     public bool HidesUpdates => true;
 
-    /// <summary>A client's secrets are lost with its process.</summary>
+    /// <summary>A restarted client cannot rejoin the attempt, because it has lost its secrets.</summary>
     public bool AllowsRejoin => false;
 
     public string? Pending => _stages.Stage == SecAggStage.Masking ? null

@@ -2,7 +2,9 @@ namespace FedActors.Security.Sums;
 
 /// <summary>The aggregator's computations for one masked or encrypted attempt. They run one at a time on the work pool.</summary>
 /// <param name="book">An empty registry, to which sites are added with their certificates.</param>
-/// <param name="centres">The number of site updates summed in each slot's body; null if every body is a single update.</param>
+/// <param name="centres">
+/// The number of site updates in each slot's masked vector; null if each vector holds a single update.
+/// </param>
 internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<int>? centres = null)
 {
     private readonly CohortServer _server = task.Setting.IsMasked

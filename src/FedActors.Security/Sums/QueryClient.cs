@@ -1,8 +1,8 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// The site side of summing query answers. With masking, the site sends a key if the task specifies no keys, waits for the list
-/// of all keys, and then masks each answer with <see cref="PairMasks"/>.
+/// The site-side protocol for summing query answers. With masking, if the task identifies no agreed keys, the site first sends
+/// its public key and waits for the list of all sites' keys. It then masks each answer with <see cref="PairMasks"/>.
 /// </summary>
 /// <param name="isMasked">Whether the site approved masked answers. The aggregator cannot change this.</param>
 /// <param name="admit">

@@ -21,8 +21,8 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
             + "not unmask another (add other sites, or start a new run with another random seed); ";
 
     /// <summary>
-    /// Returns the reason why the budget allows no further round, or null if it does. This avoids training a model that could
-    /// not be released.
+    /// Returns the reason why the privacy budget does not allow another round, or null if it does. Checking in advance avoids
+    /// training a model that could not be released.
     /// </summary>
     public static string? BudgetSpent(ClientPrivacy privacy, PrivacyStanding budget) => budget.EpsilonNext <= privacy.EpsilonMax ? null
         : $"the privacy budget of population \"{privacy.Population}\" is spent: epsilon {budget.Epsilon:0.####} at delta "

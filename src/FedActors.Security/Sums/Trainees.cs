@@ -31,7 +31,7 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
     public bool AnyDeclined => _declined.Count > 0;
 
     /// <summary>
-    /// The number of times that sites have been selected for the current model version, not counting the formation of cohorts.
+    /// The number of site selections made for the current model version, excluding the formation of masked cohorts.
     /// </summary>
     public int Draws => 1 + _asked;
 
@@ -83,7 +83,7 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
             Terms: new RunTerms(options.RunId, versions.BufferSize, options.UploadsMin, Privacy: null, options.Receipts), IsKept: true) { After = _link }));
     }
 
-    /// <summary>Resends unacknowledged tasks, based on the latest model version.</summary>
+    /// <summary>Resends each unacknowledged task, updated to the latest model version.</summary>
     public void AskUnheard(List<RoundEffect> effects)
     {
         foreach (Trainee trainee in _trainees.Values.Where(trainee => !trainee.IsAtWork).ToArray())
@@ -95,8 +95,8 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
     }
 
     /// <summary>
-    /// Handles a site's message about a task whose update the site keeps until it is requested. Returns false for any other
-    /// message.
+    /// Handles a site's message about a task for which the site holds its update until the aggregator requests it. Returns
+    /// false for any other message.
     /// </summary>
     public bool Hear(ClientId client, Incarnation incarnation, AggregatorMessage message, List<RoundEffect> effects)
     {
@@ -133,7 +133,8 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
     {
         if (Find(client) is { } known && (known.Incarnation != incarnation || (working is null && known is { IsAtWork: true, Place: null })))
         {
-            // The site lost its task, or its refusal was lost. Remove the site so that it gets a new task.
+            // The site has lost its task, or its message declining the task never arrived. Remove the site so that it gets a
+            // new task.
             Remove(client);
         }
 
@@ -161,8 +162,8 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
     }
 
     /// <summary>
-    /// Adopts a task that was assigned by a previous aggregator or before the site was considered lost. Returns false if its
-    /// update would not count.
+    /// Adopts a task that a previous aggregator assigned, or that was assigned before the site was considered lost. Returns
+    /// false if the task's update would not be counted.
     /// </summary>
     private bool Adopt(ClientId client, Incarnation incarnation, TaskKey key)
     {
@@ -235,7 +236,9 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
             Deferred = new DeferredUpdate(trainee.Key.Round, _models[trainee.Key.Round], versions.WeightOf(StalenessOf(trainee.Key), options.FullWeight)),
         })];
 
-    /// <summary>Allows sites that declined to be asked again for the same version.</summary>
+    /// <summary>
+    /// Clears the set of sites that declined, so that they can be asked again to train from the same model version.
+    /// </summary>
     public void ForgetDeclined() => _declined.Clear();
 
     /// <summary>

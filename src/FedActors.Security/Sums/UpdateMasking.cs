@@ -9,8 +9,8 @@ internal sealed record UpdateMasking(
     : MaskingOrder(Update, Weight)
 {
     /// <returns>
-    /// The masked or encrypted update, with its bytes stored in a float array, or null if refused. Its metadata omits the
-    /// measured values, which would otherwise leave the site unmasked.
+    /// The masked or encrypted update, with its bytes stored in a float array, or null if the client refuses to send it. The
+    /// update's metadata omits metric values, which would otherwise leave the site unmasked.
     /// </returns>
     public override LocalUpdate.Ready? Run(out string? refusal)
     {
