@@ -18,7 +18,7 @@ internal abstract class FederationStore : IDisposable
     private protected FederationStore(string name) =>
         (Name, _memory, _retention) = (name, new StoreMemory(name), new ModelRetention(this));
 
-    /// <summary>The store's name in messages. It never includes a password.</summary>
+    /// <summary>The store's name as shown in messages. It never includes a password.</summary>
     public string Name { get; }
 
     public abstract ILeaseStore Lease { get; }
@@ -89,7 +89,7 @@ internal abstract class FederationStore : IDisposable
     }
 
     /// <summary>
-    /// Stores the complete initial model of a run that trains only part of it. The model is kept as long as the run is
+    /// Stores the complete initial model of a run that trains only part of the model. It is kept as long as the run is
     /// registered.
     /// </summary>
     internal Sha256Digest KeepWhole(TensorFile model, SeedIncarnation holder, Epoch epoch)

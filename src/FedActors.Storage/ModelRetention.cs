@@ -3,7 +3,7 @@ namespace FedActors.Storage;
 /// <summary>Decides which models a store retains while several runs add and delete models. Thread-safe.</summary>
 internal sealed class ModelRetention(FederationStore store)
 {
-    // Only the committed strategy state and the state that follows it are kept, because a state is read only by the next round.
+    // Only the committed strategy state and its successor are kept, because each state is read only by the next round.
     private const int ServerVectorsKept = 2;
 
     private readonly Lock _gate = new();
@@ -116,12 +116,12 @@ internal sealed class ModelRetention(FederationStore store)
     private RoundRecord[] LastRecords(string runId, int count) => store.LastEntry(runId) is not { } last ? []
         : [.. store.ReadEntries(runId, Math.Max(1, last.Round.Value - count + 1), count).Select(entry => entry.Open(store.Name))];
 
-    /// <summary>Returns the digests of the strategy state after the last few of the given rounds, oldest first.</summary>
+    /// <summary>Returns the digests of the strategy states produced by the last few of the given rounds, oldest first.</summary>
     private static IEnumerable<Sha256Digest> ServerVectorsOf(IEnumerable<RoundRecord> last) =>
         last.TakeLast(ServerVectorsKept).Select(record => record.ServerVectors).OfType<Sha256Digest>();
 
     /// <summary>
-    /// Returns the models that a run must keep: the initial model, the best model, and those of its last few rounds.
+    /// Returns the models that a run must keep: the initial model, the best model, and the models of its last few rounds.
     /// </summary>
     private Sha256Digest[] ModelsOf(string runId, RoundRecord[] last) => last.Length == 0 ? [] :
     [

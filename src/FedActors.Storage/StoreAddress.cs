@@ -49,7 +49,9 @@ internal abstract record StoreAddress
     }
 
     /// <summary>Parses an address.</summary>
-    /// <param name="source">The origin of the text for error messages: a file and setting, or a command-line option.</param>
+    /// <param name="source">
+    /// The origin of the text, as shown in error messages: a file and setting, or a command-line option.
+    /// </param>
     /// <exception cref="MalformedInputException">The text is not a valid store address.</exception>
     public static StoreAddress Parse(string text, string source = "store")
     {

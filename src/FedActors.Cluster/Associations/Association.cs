@@ -28,7 +28,9 @@ internal sealed class Association(ulong id, MemberName peer, AssociationTable po
 
     public MemberName Peer => peer;
 
-    /// <summary>Sets the listener for incoming messages and immediately delivers those that arrived earlier.</summary>
+    /// <summary>
+    /// Sets the listener for incoming messages and immediately delivers any messages that arrived before it was set.
+    /// </summary>
     public void Attend(IHandleEventListener listener)
     {
         lock (_lock)
@@ -118,7 +120,7 @@ internal sealed class Association(ulong id, MemberName peer, AssociationTable po
         }
     }
 
-    /// <summary>Sends due acknowledgements and retransmissions. Returns true if another tick is needed.</summary>
+    /// <summary>Sends any acknowledgements and retransmissions that are due. Returns true if another tick is needed.</summary>
     public bool Tick(out bool isLost)
     {
         lock (_lock)

@@ -6,7 +6,7 @@ namespace FedActors.Cluster.Associations;
 /// </summary>
 internal sealed class AssociationTable : IDisposable
 {
-    // The number of ended associations to remember, so that a delayed first frame does not reopen one.
+    // The number of ended associations to remember, so that a delayed first frame does not reopen an ended association.
     private const int EndedMax = 1024;
 
     private readonly ConcurrentDictionary<ulong, Association> _associations = new();
@@ -76,7 +76,7 @@ internal sealed class AssociationTable : IDisposable
         }
     }
 
-    /// <summary>Makes the route the current one and retransmits messages that may have been lost on the previous route.</summary>
+    /// <summary>Makes the given route current and retransmits messages that may have been lost on the previous route.</summary>
     internal void Connect(IFrameRoute route)
     {
         lock (_opening)

@@ -4,7 +4,7 @@ namespace FedActors.Cluster.Associations;
 /// One of an association's two ordered streams. Sent payloads are buffered until acknowledged, and received payloads are
 /// accepted once and in order. The owner must hold a lock.
 /// </summary>
-/// <param name="bytesMax">The maximum number of buffered bytes. Beyond it, writers must wait.</param>
+/// <param name="bytesMax">The maximum number of buffered bytes. Writers must wait once this limit is reached.</param>
 internal sealed class OrderedStream(int bytesMax)
 {
     private readonly Queue<(long Number, ReadOnlyMemory<byte> Payload)> _kept = new();

@@ -7,13 +7,13 @@ namespace FedActors.Cluster.Members;
 /// <param name="Name">1 to 63 characters of a-z, 0-9 and hyphen.</param>
 internal readonly record struct MemberName(PeerRole Role, string Name)
 {
-    /// <summary>The name of every member's actor system. Akka.Cluster requires all members to use the same name.</summary>
+    /// <summary>The name of every member's actor system. Akka.Cluster requires it to be identical on all members.</summary>
     public const string System = "fedactors";
 
     /// <summary>The transport's name in Akka.Remote. Addresses begin with <c>akka.fed://</c>.</summary>
     public const string Scheme = "fed";
 
-    /// <summary>A placeholder: the transport has no ports, but Akka requires one.</summary>
+    /// <summary>A placeholder port number. The transport does not use ports, but Akka requires one in every address.</summary>
     public const int Port = 1;
 
     /// <summary>The cluster role of seed nodes.</summary>
@@ -51,7 +51,7 @@ internal readonly record struct MemberName(PeerRole Role, string Name)
         : host.StartsWith(CentrePrefix, StringComparison.Ordinal) ? Of(PeerRole.Node, host[CentrePrefix.Length..])
         : null;
 
-    /// <summary>The role and the name, for example "seed alpha".</summary>
+    /// <summary>Formats the role and name, for example "seed alpha".</summary>
     public override string ToString() => $"{(IsSeed ? "seed" : "node")} {Name}";
 
     private static MemberName? Of(PeerRole role, string name) => SiteNames.IsName(name) ? new MemberName(role, name) : null;

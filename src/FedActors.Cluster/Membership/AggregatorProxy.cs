@@ -58,7 +58,7 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>Whether any work needs the timer. An idle member runs no timer.</summary>
+    /// <summary>Whether any pending work requires the timer. An idle member does not run the timer.</summary>
     private bool NeedsTicks => _state.IsOpen || _list.IsOpen || _subscribers.Any || _feed?.IsActive == true;
 
     /// <inheritdoc/>

@@ -14,7 +14,9 @@ internal static class AkkaInternals
 
     private const string Actions = "Akka.Cluster.InternalClusterAction";
 
-    /// <summary>The internals that this project binds to, including the message types that the relay allows by name.</summary>
+    /// <summary>
+    /// The Akka.NET internals that this project binds to, including the message types that the relay allows by name.
+    /// </summary>
     public static IEnumerable<AkkaBinding> OfCluster =>
     [
         new("Akka.Actor.Internal.ActorSystemImpl, Akka", "Start"),
@@ -63,7 +65,7 @@ internal static class AkkaInternals
     }
 }
 
-/// <summary>A type of Akka.NET, or one of its instance methods or constructors.</summary>
+/// <summary>Identifies an Akka.NET type, or one of its instance methods or constructors.</summary>
 /// <param name="TypeName">The assembly-qualified type name.</param>
 internal sealed record AkkaBinding(string TypeName, string? Member = null, params Type[] Parameters)
 {

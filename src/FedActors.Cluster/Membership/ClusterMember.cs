@@ -77,8 +77,9 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     internal void OnGreeting(Greeting greeting) => _ = JoinAsync(greeting, Admitted);
 
     /// <summary>
-    /// Returns the greeting handler for a connection that is about to be dialled. A greeting can wait unread while this member
-    /// joins over another connection, so it is evidence of an eviction only for an actor system that is a member already.
+    /// Returns the greeting handler for a connection that is about to be opened. A greeting frame can remain unread while this
+    /// member joins over another connection, so it indicates an eviction only if the actor system was already a member when
+    /// this method was called.
     /// </summary>
     internal Action<Greeting> GreetingHandler()
     {
@@ -130,13 +131,15 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     }
 
     /// <summary>
-    /// Akka fills a new member's cluster state one event at a time. The leader comes after all members, so the list of members
-    /// is complete once there is a leader.
+    /// Akka fills a new member's cluster state one event at a time. The leader event follows all member events, so the list of
+    /// members is complete once there is a leader.
     /// </summary>
     private static bool IsMember(ActorSystem system) => Akka.Cluster.Cluster.Get(system) is
         { SelfMember.Status: not (MemberStatus.Removed or MemberStatus.Down), State.Leader: not null };
 
-    /// <param name="admitted">The actor system that was a member before the greeting was written, or null if none was.</param>
+    /// <param name="admitted">
+    /// The actor system that was a cluster member before the greeting frame was sent, or null if there was none.
+    /// </param>
     private Task JoinAsync(Greeting greeting, ActorSystem? admitted) => InTurnAsync(async () =>
     {
         _contact = greeting.Seed.Address;

@@ -19,7 +19,7 @@ internal sealed record MemberOptions
     /// </summary>
     public bool HasClient { get; init; }
 
-    /// <summary>The source from which a seed node serves run lists and subscriptions; null on a site's node.</summary>
+    /// <summary>The run history that a seed node uses to serve run lists and subscriptions; null on a site's node.</summary>
     public IRunHistory? History { get; init; }
 }
 

@@ -86,7 +86,10 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
             }
         }
 
-        /// <summary>Returns the time since a condition was last true for a member.</summary>
+        /// <summary>
+        /// Returns the time since a condition was last true for a member, or since the first call for that member if it has
+        /// never been true.
+        /// </summary>
         private static TimeSpan Since(Dictionary<UniqueAddress, long> last, Member member, bool isNow)
         {
             long now = Environment.TickCount64;

@@ -14,8 +14,8 @@ internal sealed class PromptGossip : ReceiveActor, IWithTimers
     // the fewer members are notified at once.
     private const int RowsAtOnceMax = 1000;
 
-    // During a burst of joins, gossip would be out of date when it arrives, so it is delayed until a short quiet period or a
-    // maximum delay has passed.
+    // During a burst of joins, gossip would be out of date on arrival, so it is delayed until the joins pause briefly or the
+    // maximum delay expires.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100), CalmMax = TimeSpan.FromSeconds(1), Patience = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<Address, (int Change, long At)> _told = [];

@@ -14,7 +14,7 @@ internal sealed class SeedMembership : IAsyncDisposable
     private MemberName? _leader;
     private bool _hasCentres;
 
-    /// <summary>Creates the membership of a seed node that is neither leader nor standby yet.</summary>
+    /// <summary>Creates the cluster membership for a seed node that is not yet a leader or a standby.</summary>
     /// <param name="awayMax">How long a member may be unreachable before it is evicted.</param>
     /// <param name="options">
     /// Extra settings and actors for the actor system. If they include a host program's actors, the cluster forms without
@@ -42,7 +42,7 @@ internal sealed class SeedMembership : IAsyncDisposable
         }
     }
 
-    /// <summary>All members as this seed node sees them; empty if no site's node joins the cluster.</summary>
+    /// <summary>All members as this seed node sees them; empty until a cluster has formed.</summary>
     public IReadOnlyList<MemberView> Members => _member.Members;
 
     /// <summary>The peers connected to any seed node, including those that have not joined yet.</summary>

@@ -1,7 +1,7 @@
 namespace FedActors.Cluster.Messages;
 
 /// <summary>A subscription's request to the leader. It is resent until a <see cref="FeedReply"/> arrives.</summary>
-/// <param name="Id">Identifies the request among those of its sender.</param>
+/// <param name="Id">The request's id, unique among the requests from the same sender.</param>
 /// <param name="Run">The run to follow; null for all runs.</param>
 /// <param name="Feed">
 /// The id of the event feed that the subscription has been reading. If the leader's feed has a different id, the leader replies

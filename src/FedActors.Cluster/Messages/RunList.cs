@@ -7,7 +7,7 @@ public sealed record ListRuns;
 /// <param name="Runs">The runs, oldest first. If there are more than 500, the oldest finished runs are omitted.</param>
 public sealed record RunList(IReadOnlyList<ListedRun> Runs);
 
-/// <summary>One run of a <see cref="RunList"/>.</summary>
+/// <summary>An entry in a <see cref="RunList"/>.</summary>
 /// <param name="Run">The run's name.</param>
 /// <param name="Phase">One of queued, waiting, collecting, closing, paused, ended or failed.</param>
 /// <param name="Committed">The last committed round; 0 before the first.</param>

@@ -1,6 +1,6 @@
 namespace FedActors.Cluster.Messages;
 
-/// <summary>An event of a run, for the actors that have sent <see cref="SubscribeToRuns"/>.</summary>
+/// <summary>A run event that is delivered to the actors that have sent <see cref="SubscribeToRuns"/>.</summary>
 /// <param name="Run">The run's name.</param>
 [JsonDerivedType(typeof(RoundStarted), "started")]
 [JsonDerivedType(typeof(SiteStraggled), "straggled")]
@@ -28,7 +28,10 @@ public sealed record SiteStraggled(string Run, int Round, string? Site) : RunNot
 /// </param>
 public sealed record SiteDroppedOut(string Run, int Round, string? Site) : RunNotification(Run);
 
-/// <summary>An attempt at a round has failed, for example without a quorum. The aggregator tries again or ends the run.</summary>
+/// <summary>
+/// An attempt at a round has failed, for example because the quorum was not reached. The aggregator retries the round or ends
+/// the run.
+/// </summary>
 /// <param name="Round">The round, counted from 1.</param>
 public sealed record RoundFailed(string Run, int Round) : RunNotification(Run);
 

@@ -50,7 +50,7 @@ internal sealed class ConnectedMembers(TimeProvider time)
 
     /// <summary>
     /// Returns how long a member has been disconnected; zero if it is connected. For a member that never connected, the time is
-    /// measured from the first call.
+    /// measured from the first call for that member.
     /// </summary>
     public TimeSpan AwayFor(MemberName member)
     {

@@ -89,7 +89,7 @@ internal sealed class Relay : IFrameRoute
 
     void IFrameRoute.Send(in Frame frame) => Pass(frame, frame.ToBytes(), isOwn: true);
 
-    /// <summary>Removes a closed connection. The member remains connected if it has another one.</summary>
+    /// <summary>Removes a closed connection. The member remains connected if it has another connection.</summary>
     internal void Detach(RelayConnection line)
     {
         lock (_changing)
@@ -169,8 +169,8 @@ internal sealed class Relay : IFrameRoute
     }
 
     /// <summary>
-    /// Forwards a frame. A frame that another seed node already forwarded is never sent to a third, which prevents routing
-    /// loops.
+    /// Forwards a frame. A frame that another seed node already forwarded is never sent to a third seed node, which prevents
+    /// routing loops.
     /// </summary>
     private void Pass(in Frame frame, ReadOnlyMemory<byte> bytes, bool isOwn)
     {

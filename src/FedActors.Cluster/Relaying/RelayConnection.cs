@@ -64,7 +64,7 @@ internal sealed class RelayConnection : IChannelEnd
         Peer.IsSeed || frame.Kind != FrameKind.Data || !AkkaMessage.TryRead(frame.Payload.Span, out AkkaMessage message)
             || !(message.IsOfCluster || message.IsInstruction) || _news.Take(1) == TimeSpan.Zero;
 
-    /// <summary>Notifies the member of a refusal. These notices are rate-limited.</summary>
+    /// <summary>Notifies the member that one of its frames was refused. These notices are rate-limited.</summary>
     public void Tell(MemberName from, string reason)
     {
         if (_notices.Take(1) == TimeSpan.Zero)

@@ -27,7 +27,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
     public bool IsLeading => history.Term is not null;
 
     /// <summary>
-    /// Whether any subscription has been received. Round events are published only after the first subscription.
+    /// Whether any subscription request has been received. Round events are published only after the first such request.
     /// </summary>
     public bool IsActive => _ring.Length > 0;
 
@@ -98,7 +98,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         }
     }
 
-    /// <summary>Redacts an event for a member: a node never learns another site's name.</summary>
+    /// <summary>Redacts an event before it is sent to a member, so that a node never learns another site's name.</summary>
     internal static RunNotification For(MemberName? member, RunNotification happened) => (member, happened) switch
     {
         ({ IsSeed: false } node, SiteStraggled late) when late.Site != node.Name => late with { Site = null },
@@ -183,7 +183,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         {
             _reads[member]--;
 
-            // Reply only if still the leader, because only the leader knows the runs' phases.
+            // Reply only if this seed node is still the leader, because only the leader knows the runs' phases.
             if (task.Exception is null && IsLeading && feed == Feed)
             {
                 then(task.Result);

@@ -53,7 +53,7 @@ internal sealed class Subscribers(IActorContext context, Func<ICanTell?> leader)
         }
     }
 
-    /// <summary>Resends the open requests, because the leader may have changed or a message may have been lost.</summary>
+    /// <summary>Resends the unanswered requests, because the leader may have changed or a message may have been lost.</summary>
     public void Tick()
     {
         bool isSlow =

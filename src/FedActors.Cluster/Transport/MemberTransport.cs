@@ -16,7 +16,9 @@ internal sealed class MemberTransport : Akka.Remote.Transport.Transport
     private readonly AssociationTable _port;
 
     /// <summary>Creates the transport for an actor system that has an <see cref="AssociationSetup"/>.</summary>
-    /// <exception cref="ConfigurationException">The actor system has no such setup.</exception>
+    /// <exception cref="ConfigurationException">
+    /// The actor system was created without the setup object that supplies the association table.
+    /// </exception>
     public MemberTransport(ActorSystem system, Config config)
     {
         (System, Config) = (system, config);

@@ -66,7 +66,7 @@ internal static class ContentGuard
         return ProtoField.TryRead(message, fields) && IsOf(fields[1].Of(message), from);
     }
 
-    /// <summary>Whether the address in protobuf field 1 belongs to the member.</summary>
+    /// <summary>Whether the address in protobuf field 1 belongs to the given member.</summary>
     private static bool IsOf(ReadOnlySpan<byte> process, MemberName from)
     {
         Span<ProtoField> fields = stackalloc ProtoField[2];

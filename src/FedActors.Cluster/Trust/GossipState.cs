@@ -44,7 +44,7 @@ internal sealed class GossipState
         return !fields.IsBroken && state.TryReadClock(clock, authors) ? state : null;
     }
 
-    /// <summary>Whether an actor system is a member, or is joining, and is not leaving.</summary>
+    /// <summary>Whether an actor system has joined or is joining the cluster, and is not leaving it.</summary>
     /// <param name="process">The actor system's unique address in Akka's wire format.</param>
     public bool IsStaying(ReadOnlySpan<byte> process) => _staying.Contains(IndexOf(process));
 
@@ -54,7 +54,7 @@ internal sealed class GossipState
     public bool Covers(GossipState other) => other._clock.All(entry => _clock.GetValueOrDefault(entry.Key) >= entry.Value);
 
     /// <summary>
-    /// Whether this state's vector clock is ahead of the other state's for any member that the other clock lists.
+    /// Whether this state's vector clock is ahead of the other state's clock for any member listed in the other clock.
     /// </summary>
     public bool HasNewsFor(GossipState other) => other._clock.Any(entry => _clock.GetValueOrDefault(entry.Key) > entry.Value);
 

@@ -97,8 +97,8 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
 internal readonly record struct ProtoField(bool IsPresent, int Start, int Length, ulong Value)
 {
     /// <summary>
-    /// Locates fields 1 to n of a message, indexed by field number. Returns false if the message is malformed or repeats one of
-    /// these fields, because parsers handle duplicates differently and an attacker could exploit that.
+    /// Locates the fields of a message and indexes them by field number. Returns false if the message is malformed or repeats
+    /// an indexed field, because parsers handle duplicates differently and an attacker could exploit that.
     /// </summary>
     /// <param name="fields">Receives the fields. Its length must be the highest field number plus one.</param>
     public static bool TryRead(ReadOnlySpan<byte> message, Span<ProtoField> fields)

@@ -1,6 +1,6 @@
 namespace FedActors.Cluster.Trust;
 
-/// <summary>Restricts which actors of another member can receive messages.</summary>
+/// <summary>Restricts which actors can receive messages from other members.</summary>
 internal static class SelectionGuard
 {
     /// <summary>

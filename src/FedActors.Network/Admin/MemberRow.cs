@@ -1,6 +1,6 @@
 namespace FedActors.Network.Admin;
 
-/// <summary>A site that has joined at least once.</summary>
+/// <summary>The status of a site that has joined at least once.</summary>
 /// <param name="State">
 /// One of: away; connected (not in any run); idle; working; "busy: " followed by a run name, for an older node that can join
 /// only one run; or "not selected: " followed by the missing capability.

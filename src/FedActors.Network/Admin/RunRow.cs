@@ -1,6 +1,6 @@
 namespace FedActors.Network.Admin;
 
-/// <summary>A run in the store.</summary>
+/// <summary>A summary of a stored run.</summary>
 /// <param name="Wish">The desired state: run, pause or stop.</param>
 /// <param name="Committed">The last committed round; 0 before the first.</param>
 /// <param name="Configuration">The digest of the run's initial configuration.</param>
@@ -11,7 +11,7 @@ internal sealed record RunRow(string RunId, string Wish, int Committed, DateTime
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsConcurrent { get; init; }
 
-    /// <summary>One of queued, failed, or the run's <see cref="RunStatus.Phase"/>. Only the leader reports it.</summary>
+    /// <summary>The run's state: queued, failed, or its <see cref="RunStatus.Phase"/>. Only the leader reports it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? State { get; init; }
 
@@ -87,7 +87,7 @@ internal sealed record RoundRow(
 /// <param name="Value">The value of the <c>run.best-by</c> measure; null if <paramref name="BestBy"/> is null.</param>
 /// <param name="LastRound">The last committed round; null if <paramref name="BestBy"/> is null.</param>
 /// <param name="IsMedian">
-/// Whether the value is the median of the sites' own values, which can differ from the value over all examples; null if
+/// Whether the value is the median of the per-site values, which can differ from the value computed over all examples; null if
 /// <paramref name="BestBy"/> is null.
 /// </param>
 internal sealed record ModelPlace(
@@ -108,7 +108,8 @@ internal sealed record ModelPlace(
     public bool? IsPooled { get; init; }
 
     /// <summary>
-    /// The last round that counted an update from the calling site, or 0 for none; null if this was not requested.
+    /// The last round in which an update from the calling site was counted, or 0 if there is none; null if the caller did not
+    /// request it.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? LastCounted { get; init; }

@@ -17,8 +17,8 @@ internal sealed record SeedStatus(
     int Sessions, int? Members, StoreStatus Store, RunStatus? Run, IReadOnlyList<string> Alarms, IReadOnlyList<string>? StandingBy = null, IReadOnlyList<ClusterRow>? Cluster = null, string? RegionOf = null)
 {
     /// <summary>
-    /// The status in <see cref="Run"/>, followed by those of the active and the most recently ended concurrent runs. Only the
-    /// leader reports this list. Null if the seed node runs an earlier release.
+    /// The status in <see cref="Run"/>, followed by the statuses of the active and most recently ended concurrent runs. Only
+    /// the leader reports this list. Null if the seed node runs an earlier release.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RunStatus>? Runs { get; init; }
@@ -30,7 +30,7 @@ internal sealed record SeedStatus(
 
 /// <summary>The status of a seed node's store.</summary>
 /// <param name="Kind">Either sqlite or postgresql.</param>
-/// <param name="Trouble">The error of the last call, if it failed.</param>
+/// <param name="Trouble">The error from the last call to the store, if that call failed.</param>
 internal sealed record StoreStatus(string Kind, bool IsReachable, string? Trouble, DateTimeOffset? Since);
 
 /// <summary>The status of a run.</summary>
@@ -47,7 +47,8 @@ internal sealed record StoreStatus(string Kind, bool IsReachable, string? Troubl
 /// </param>
 /// <param name="Epsilon">The epsilon spent so far on the run's privacy population; null without differential privacy.</param>
 /// <param name="Detail">
-/// A sentence on what the run is waiting for, why its last attempt failed, or how it ended; null if there is nothing to report.
+/// A sentence that explains what the run is waiting for, why its last attempt failed, or how it ended; null if there is nothing
+/// to report.
 /// </param>
 /// <param name="MeasuredOn">
 /// The data on which loss and accuracy were measured: test (the seed node's test set) or train (the nodes' training data); null
@@ -89,7 +90,7 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Members { get; init; }
 
-    /// <summary>The suggested operator action for <see cref="Detail"/>; null if there is none.</summary>
+    /// <summary>The action that the operator should take in response to <see cref="Detail"/>; null if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Next { get; init; }
 
@@ -117,8 +118,8 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     public ModelMetrics? Metrics { get; init; }
 
     /// <summary>
-    /// The scripts' test metrics over all sites, and the last round's training metrics. As with <see cref="Metrics"/>, the
-    /// caller fills in this property.
+    /// The test metrics reported by the sites' scripts, combined over all sites, and the last round's training metrics. As with
+    /// <see cref="Metrics"/>, the caller fills in this property.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }

@@ -1,7 +1,7 @@
 namespace FedActors.Network.Channels;
 
 /// <summary>
-/// The queue of outgoing frames for a connection's cluster channel. They have lower priority than the session's own frames.
+/// The queue of outgoing frames for a connection's cluster channel. These frames have lower priority than session frames.
 /// Urgent frames are sent first and have a separate size limit, so a flood of messages cannot block the frames that keep the
 /// channel alive. Thread-safe.
 /// </summary>
@@ -27,8 +27,11 @@ internal sealed class ChannelQueue(int bytesMax)
         }
     }
 
-    /// <summary>Sets the consumer's callback. It is called immediately if frames are queued, and whenever one is added.</summary>
-    /// <param name="wake">Must not block, and may be called from several threads.</param>
+    /// <summary>
+    /// Sets the consumer's callback, which is called immediately if frames are already queued, and again whenever a frame is
+    /// added.
+    /// </summary>
+    /// <param name="wake">The callback. It must not block, and may be called from several threads.</param>
     public void Attend(Action wake)
     {
         Volatile.Write(ref _wake, wake);
@@ -131,7 +134,7 @@ internal sealed class ChannelPump : IThreadPoolWorkItem
 /// <summary>Writes a queue's frames to a dedicated connection.</summary>
 internal static class ChannelWriter
 {
-    /// <summary>Writes frames until asked to end, then drains the queue. Also ends if the connection breaks.</summary>
+    /// <summary>Writes frames until a stop is requested, then drains the queue. Returns early if the connection breaks.</summary>
     /// <param name="cancellation">Aborts the write in progress.</param>
     public static async Task RunAsync(ChannelQueue queue, Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> send, CancellationToken ending, CancellationToken cancellation)
     {

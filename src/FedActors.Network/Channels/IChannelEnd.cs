@@ -12,7 +12,8 @@ internal interface IChannelEnd
     void ReceiveTooLong(long bytes);
 
     /// <summary>
-    /// Signals that nothing more will be written. It is called once, and frames in flight may still arrive afterwards.
+    /// Signals that no more frames will be written to the connection. It is called once, and frames in flight may still arrive
+    /// afterwards.
     /// </summary>
     void End();
 }
@@ -21,14 +22,14 @@ internal interface IChannelEnd
 internal interface IClusterMembership
 {
     /// <summary>
-    /// Returns the function that attaches the next connection. Call it before dialling, because the seed node's first frame may
-    /// describe the membership at any time after that.
+    /// Returns the function that attaches the next connection. Call this method before connecting, because the seed node's
+    /// first frame may reflect the membership state at any time after the connection attempt begins.
     /// </summary>
     Func<ChannelQueue, IChannelEnd> PrepareAttach();
 
     /// <summary>Leaves the cluster gracefully. Call it while a connection is still open.</summary>
     /// <param name="timeMax">
-    /// The timeout, which is extended by a few seconds while a seed node is connected. After it, the seed nodes detect the
+    /// The timeout, which is extended by a few seconds while a seed node is connected. If it expires, the seed nodes detect the
     /// departure themselves.
     /// </param>
     void Leave(TimeSpan timeMax);

@@ -15,7 +15,7 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
     // The partial download. One fetch at a time takes ownership of it, and hands it back if the fetch is interrupted.
     private Begun? _begun;
 
-    /// <summary>Starts a download unless the same one is already in progress.</summary>
+    /// <summary>Starts downloading the attachment unless it is already being downloaded.</summary>
     /// <param name="failed">Called with the exception if the download fails.</param>
     public void Begin(Uri seed, ClientMessage.Secure message, AttachmentNote note, Action<ClientMessage.Secure> deliver, Action<Exception> failed, CancellationToken stopping)
     {

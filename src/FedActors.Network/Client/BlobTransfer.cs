@@ -9,7 +9,7 @@ internal interface IBlobSink
     /// <summary>The number of bytes received so far.</summary>
     long Position { get; }
 
-    /// <summary>Restarts at the first byte and discards any earlier content.</summary>
+    /// <summary>Restarts the download at the first byte and discards any earlier content.</summary>
     void Begin(long length);
 
     void Add(ReadOnlySpan<byte> bytes);

@@ -21,7 +21,7 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
     /// <summary>Called with the reason when the connection is temporarily refused.</summary>
     public Action<Refusal>? Refused { get; init; }
 
-    /// <summary>Connects to the leader among these seed nodes, replacing any earlier connection.</summary>
+    /// <summary>Connects to whichever of the given seed nodes is the leader, replacing any earlier connection.</summary>
     /// <param name="prepare">Called before each connection attempt; see <see cref="IClusterMembership.PrepareAttach"/>.</param>
     /// <param name="after">The delay before connecting, during which <see cref="Rest"/> can cancel the attempt.</param>
     public void Seek(IReadOnlyList<string> seeds, Func<Func<ChannelQueue, IChannelEnd>> prepare, TimeSpan after = default)

@@ -11,7 +11,8 @@ internal sealed class EnclosedBodies
     private TaskKey? _missed;
 
     /// <summary>
-    /// Parses the model enclosed in a task. Returns null if it is not the task's model, which must then be downloaded.
+    /// Parses the model sent inline with a task. Returns null if the inline payload is not the task's model; the model must
+    /// then be downloaded.
     /// </summary>
     public static ModelVector? Read(ClientMessage.TrainTask task, EnclosedBody enclosed, ModelShape? shape)
     {

@@ -7,7 +7,7 @@ namespace FedActors.Network.Client;
 internal interface IModelFit
 {
     /// <summary>
-    /// Called if the run's model shape differs from the node's. Returns true if the node will set up its trainer again for the
+    /// Called if the run's model shape differs from the node's. Returns true if the node will reinitialise its trainer with the
     /// run's shape.
     /// </summary>
     bool Follows(ModelShape run);

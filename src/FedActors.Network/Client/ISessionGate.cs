@@ -1,7 +1,8 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// Decides whether a node stays in a new session. The decision is made when the node has sent only its first frame.
+/// Decides whether a node continues with a new session. The decision is made before the node sends anything other than its
+/// first frame.
 /// </summary>
 internal interface ISessionGate
 {

@@ -1,6 +1,6 @@
 namespace FedActors.Network.Client;
 
-/// <summary>Runs one background task at a time. Starting a new one cancels the previous one. Thread-safe.</summary>
+/// <summary>Runs one background task at a time. Starting a new task cancels the previous one. Thread-safe.</summary>
 internal sealed class LatestTask : IAsyncDisposable
 {
     private readonly Lock _lock = new();

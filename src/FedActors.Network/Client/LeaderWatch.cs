@@ -4,8 +4,8 @@ namespace FedActors.Network.Client;
 
 /// <summary>
 /// A standby's monitor of the leader: an idle WebSocket that breaks as soon as the leader's process dies. The leader counts as
-/// dead only if an established connection breaks and its port then refuses connections. An unresponsive leader is left to the
-/// lease timeout. Thread-safe.
+/// dead only if an established connection breaks and its port then refuses connections. An unresponsive leader is detected by
+/// the lease timeout instead. Thread-safe.
 /// </summary>
 /// <param name="transport">The transport that opens the connections; not disposed by this class.</param>
 /// <param name="gone">Called with the epoch when the leader is dead, at most once per call of <see cref="Follow"/>.</param>
@@ -70,7 +70,8 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
             }
             catch (Exception error) when (error is OperationCanceledException || DialFailure.IsExpected(error))
             {
-                // Monitoring was cancelled. An interrupted socket operation can report that with various exceptions.
+                // Monitoring was cancelled. An interrupted socket operation can report cancellation with various exception
+                // types.
                 return;
             }
 

@@ -1,7 +1,8 @@
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// An event reported to a link's owner for logging, display and exit decisions. The protocol does not depend on it.
+/// An event that a link reports to its owner, which uses it for logging, for display and to decide whether to exit. The
+/// protocol does not depend on these events.
 /// </summary>
 internal abstract record LinkEvent
 {
@@ -11,7 +12,7 @@ internal abstract record LinkEvent
 
     public sealed record Connected(Uri Seed, WelcomeTerms Terms) : LinkEvent;
 
-    /// <summary>The session has ended, and the link reconnects.</summary>
+    /// <summary>The session has ended, and the link will reconnect.</summary>
     /// <param name="Refusal">The refusal with which the seed node ended the session; null if it sent none.</param>
     public sealed record Lost(Uri Seed, string Reason, Refusal? Refusal = null) : LinkEvent;
 
@@ -22,7 +23,7 @@ internal abstract record LinkEvent
     public sealed record AttachmentMissed(Uri Seed, string Reason) : LinkEvent;
 
     /// <summary>
-    /// A seed node refused the connection, and the link follows the redirect or retries. A final refusal is reported only as
+    /// A seed node refused the connection, and the link will follow the redirect or retry. A final refusal is reported only as
     /// <see cref="GaveUp"/>.
     /// </summary>
     public sealed record Refused(Uri Seed, Refusal Refusal) : LinkEvent;

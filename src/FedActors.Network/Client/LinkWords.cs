@@ -10,7 +10,8 @@ internal sealed class LinkWords(TimeProvider time)
 
     private const string TryingAgain = "Retrying at least every two seconds.";
 
-    // The maximum number of remembered failures. Beyond it, some are logged again early.
+    // The maximum number of remembered failures. If there are more, some are logged again before the repeat interval has
+    // passed.
     private const int ToldMax = 256;
 
     // The time at which each failure was last logged. It prevents alternating refusals from several seed nodes from flooding
@@ -93,7 +94,7 @@ internal sealed class LinkWords(TimeProvider time)
     private static string Address(Uri seed) => seed.GetLeftPart(UriPartial.Authority);
 }
 
-/// <summary>A log line about a link.</summary>
+/// <summary>A log line that describes a link event.</summary>
 /// <param name="Event">The stable event name.</param>
 internal sealed record LinkLine(LinkLine.Matters Weight, string Event, string Text, params (string Name, object? Value)[] Fields)
 {

@@ -38,7 +38,7 @@ internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape, stri
     /// <summary>The file's total length; 0 before the download starts.</summary>
     public long Length { get; private set; }
 
-    /// <summary>Restarts at the first byte and discards any earlier content.</summary>
+    /// <summary>Restarts the download at the first byte and discards any earlier content.</summary>
     public void Begin(long length)
     {
         Forget();

@@ -9,7 +9,7 @@ internal sealed class ModelDownloads(string? directory)
 {
     private const int BufferBytes = 1 << 20;
 
-    // Smaller partial downloads are not saved, because downloading them again is faster.
+    // Partial downloads below this size are not saved, because downloading them again is faster.
     private const long KeptBytesMin = 1 << 20;
 
     private readonly Lock _lock = new();

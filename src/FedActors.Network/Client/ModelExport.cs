@@ -66,7 +66,7 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
         }
         catch (ProblemException error) when (error.Problem.Status == (int)HttpStatusCode.RequestedRangeNotSatisfiable && sink.Position > 0)
         {
-            // The partial file is already complete or is too long. The digest check detects which case applies.
+            // The partial file is either complete or too long. The digest check distinguishes the two cases.
             return;
         }
     }

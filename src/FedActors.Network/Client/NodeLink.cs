@@ -41,7 +41,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         (_options, _transport, _shape, _hasServed) = (options, transport, options.Shape, options.HasServed);
         _observe = happened =>
         {
-            // Lock, because attachment downloads raise events from other threads.
+            // Take the lock, because attachment downloads raise events from other threads.
             lock (_attachments!)
             {
                 if (!options.IsConcurrent)
@@ -89,7 +89,9 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     /// <summary>Returns the given model if it is still cached from the last task; otherwise null.</summary>
     public ModelVector? Held(Sha256Digest model) => _options.Cache.Find(model);
 
-    /// <summary>Downloads a model outside any task, from any seed node. Throws if none provides it.</summary>
+    /// <summary>
+    /// Downloads a model from any seed node, independently of a task. Throws if no seed node provides the model.
+    /// </summary>
     public async Task<ModelVector> ModelAsync(Sha256Digest model, CancellationToken cancellation) => Held(model)
         ?? (await FetchAsync(default, model, cancellation) is ClientInput.Fetched fetched ? fetched.Model : throw new TransferException(
             $"model {model.Short} is no longer in the store"));
@@ -177,7 +179,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         }
         catch (Exception error) when (_stopping.IsCancellationRequested && (error is OperationCanceledException || DialFailure.IsExpected(error)))
         {
-            // The link was disposed. An interrupted socket operation can report that with various exceptions.
+            // The link was disposed. An interrupted socket operation can report disposal with various exception types.
             _session = null;
         }
     }
@@ -285,7 +287,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     {
         if (frame.Message is ClientMessage.TrainTask { Query: var query } && _options.Shape is null && (query is not null || _answersQueries))
         {
-            // Each query has its own length, so derive the expected shape from the query.
+            // The length of the answer varies by query, so derive the expected shape from the query.
             (_shape, _answersQueries) = (query is null ? null : ModelShape.Flat(query.QueryLength), query is not null);
         }
 
@@ -432,7 +434,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         : update.Coded is { } coded ? coded
         : ImageOf(shape, update.Travels).Of(update.Values);
 
-    /// <summary>Returns the cached safetensors header, which is the same for all updates of a run.</summary>
+    /// <summary>Returns the cached safetensors header, which is shared by all updates of a run.</summary>
     private SafetensorsImage ImageOf(ModelShape shape, ValueCode values)
     {
         if (_image is not { } last || !ReferenceEquals(last.Shape, shape) || last.Values != values)

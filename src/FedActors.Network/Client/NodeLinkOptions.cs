@@ -40,7 +40,7 @@ internal sealed record NodeLinkOptions
     /// </summary>
     public bool HasServed { get; init; }
 
-    /// <summary>The digest of the tensors that the node does not train; null if it trains all.</summary>
+    /// <summary>The digest of the tensors that the node does not train; null if it trains all tensors.</summary>
     public Sha256Digest? Rest { get; init; }
 
     /// <summary>
@@ -50,7 +50,8 @@ internal sealed record NodeLinkOptions
     public IModelFit? Fit { get; init; }
 
     /// <summary>
-    /// This node's model architecture details, in the format of <see cref="WelcomeTerms.Design"/>; null to accept any.
+    /// This node's model architecture details, in the format of <see cref="WelcomeTerms.Design"/>; null to accept any
+    /// architecture.
     /// </summary>
     public string? Design { get; init; }
 
@@ -63,7 +64,7 @@ internal sealed record NodeLinkOptions
     /// <summary>How long to wait for a pong before the seed node is considered unreachable.</summary>
     public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a seed node may take to answer the first frame.</summary>
+    /// <summary>How long a seed node may take to answer the node's first frame.</summary>
     public TimeSpan WelcomeTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     public TransferOptions Transfers { get; init; } = new();
@@ -93,7 +94,7 @@ internal sealed class ModelCache
         }
     }
 
-    /// <summary>Removes and returns the cached model, which frees its memory for the next one.</summary>
+    /// <summary>Removes and returns the cached model, so that its memory can be freed for the next model.</summary>
     internal (Sha256Digest Digest, ModelVector Model)? Take()
     {
         lock (_lock)

@@ -138,7 +138,7 @@ internal sealed class NodeSession : IDisposable
         }
         catch (Exception error) when (DialFailure.IsExpected(error))
         {
-            // The seed node may not have received the reason, but this node has logged it.
+            // The seed node may not have received the reason for the rejection, but this node has logged it.
             _sent.TrySetResult();
         }
     }

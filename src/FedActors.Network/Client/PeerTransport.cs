@@ -54,10 +54,10 @@ internal sealed class PeerTransport : IDisposable
 
     internal TimeSpan ConnectTimeout => _connectTimeout;
 
-    /// <summary>The invoker for WebSockets, each of which has its own connection.</summary>
+    /// <summary>The HTTP invoker for WebSockets. Each WebSocket has a dedicated connection.</summary>
     internal HttpMessageInvoker Control => Current().Control;
 
-    /// <summary>The invoker for all other requests, with pooled connections.</summary>
+    /// <summary>The HTTP invoker for requests other than WebSockets. It uses pooled connections.</summary>
     internal HttpMessageInvoker Bulk => Current().Bulk;
 
     internal string Explain(Exception error, Uri seed) =>

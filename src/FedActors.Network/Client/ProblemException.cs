@@ -1,6 +1,6 @@
 namespace FedActors.Network.Client;
 
-/// <summary>A seed node refused a request.</summary>
+/// <summary>Thrown if a seed node refuses a request.</summary>
 internal sealed class ProblemException(Problem problem) : Exception($"{problem.Reason}: {problem.Detail}")
 {
     public Problem Problem { get; } = problem;

@@ -5,15 +5,15 @@ using System.Text.Json.Serialization.Metadata;
 namespace FedActors.Network.Client;
 
 /// <summary>
-/// The HTTP client for operator requests and for a node's requests outside its session. Any seed node can answer, so they are
-/// tried in turn. Thread-safe.
+/// The HTTP client for operator requests and for a node's requests outside its session. Any seed node can answer, so the seed
+/// nodes are tried in turn. Thread-safe.
 /// </summary>
 internal sealed class SeedClient
 {
     // The response size limit, which is large enough for a thousand rounds or ten thousand members.
     private const int AnswerBytesMax = 1 << 24;
 
-    // UploadTimeout is added for each mebibyte of the request body.
+    // The timeout for a request is AnswerTimeout, plus UploadTimeout for each mebibyte of the request body.
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10), UploadTimeout = TimeSpan.FromSeconds(10);
 
     private readonly PeerTransport _transport;
@@ -97,8 +97,7 @@ internal sealed class SeedClient
     /// </summary>
     /// <param name="table">The table description as JSON; null to send nothing.</param>
     /// <param name="after">
-    /// The version in the last response, in which case the seed node waits briefly for a newer version; -1 to return
-    /// immediately.
+    /// The version from the last response, to wait briefly for a newer version; -1 to return immediately.
     /// </param>
     public Task<T> BriefAsync<T>(byte[]? table, int after, JsonTypeInfo<T> answer, CancellationToken cancellation = default) =>
         AskLeaderAsync(
@@ -106,11 +105,11 @@ internal sealed class SeedClient
             table, answer, cancellation);
 
     /// <summary>Returns the active concurrent runs.</summary>
-    /// <param name="after">As for <see cref="BriefAsync"/>.</param>
+    /// <param name="after">The last version received; see <see cref="BriefAsync"/>.</param>
     public Task<ConcurrentRunList> ConcurrentRunsAsync(int after, CancellationToken cancellation = default) =>
         AskLeaderAsync(After(WirePaths.ConcurrentRuns, after), null, AdminJson.Default.ConcurrentRunList, cancellation);
 
-    /// <summary>Queues a run, which starts after the current one has ended.</summary>
+    /// <summary>Queues a run, which starts after the current run has ended.</summary>
     public Task<RunRow> StartAsync(string settings, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Post, AdminPaths.Runs, JsonSerializer.SerializeToUtf8Bytes(new RunOrder(settings), AdminJson.Default.RunOrder), AdminJson.Default.RunRow, cancellation);
 
@@ -254,6 +253,6 @@ internal sealed class SeedClient
 /// <param name="Policy">The content security policy of an HTML page; null for other content.</param>
 internal sealed record SeedAnswer(int Status, string? ContentType, string? Policy, byte[] Body);
 
-/// <summary>No seed node responded. The message gives the reason for each.</summary>
+/// <summary>Thrown if no seed node responded. The message gives the reason for each seed node.</summary>
 internal sealed class NoSeedException(IReadOnlyList<string> reasons)
     : Exception($"no seed node answered: {string.Join(" ", reasons.Distinct(StringComparer.Ordinal))}");

@@ -8,10 +8,10 @@ namespace FedActors.Network.Client;
 /// </summary>
 internal sealed class SeedProxy : IWebProxy
 {
-    /// <summary>The setting value that takes the proxy from the environment.</summary>
+    /// <summary>The value of the proxy setting that selects the proxy from environment variables.</summary>
     public const string Environment = "environment";
 
-    /// <summary>The setting value that disables the proxy, regardless of the environment.</summary>
+    /// <summary>The value of the proxy setting that disables the proxy, regardless of environment variables.</summary>
     public const string None = "none";
     private const int PortDefault = 1080;
 
@@ -27,7 +27,7 @@ internal sealed class SeedProxy : IWebProxy
 
     public ICredentials? Credentials { get; set; }
 
-    /// <summary>Returns the proxy for a setting, or null for direct connections.</summary>
+    /// <summary>Returns the proxy that the setting specifies, or null for direct connections.</summary>
     /// <param name="setting">
     /// <see cref="Environment"/>, <see cref="None"/>, or the address of a proxy to use for all seed nodes, including local
     /// ones.

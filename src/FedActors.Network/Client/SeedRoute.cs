@@ -31,8 +31,8 @@ internal sealed class SeedRoute(Func<double> jitter)
     // every handshake.
     private static readonly TimeSpan LastingSession = TimeSpan.FromSeconds(0.5);
 
-    // How long a hung seed node is avoided. This is longer than the lease duration, so another seed node will have taken over
-    // by then.
+    // How long to avoid connecting to a hung seed node. This is longer than the lease duration, so another seed node will have
+    // taken over by then.
     private static readonly TimeSpan HangingMax = TimeSpan.FromSeconds(5);
 
     private readonly List<Uri> _seeds = [];
@@ -183,14 +183,16 @@ internal sealed class SeedRoute(Func<double> jitter)
     }
 
     /// <summary>
-    /// Records the end of a session. The next attempt starts with the following seed node, because this one is probably down.
+    /// Records the end of a session. The next attempt starts with the next seed node in the list, because the session's seed
+    /// node is probably down.
     /// </summary>
     /// <param name="isFarewell">
-    /// Whether the seed node announced its shutdown. Another one is taking over, so the next attempt is immediate.
+    /// Whether the seed node announced its shutdown. If so, another seed node is taking over, and the next attempt is made
+    /// immediately.
     /// </param>
     /// <param name="isSilent">
-    /// Whether the seed node has stopped responding. It is then avoided, because the other seed nodes keep redirecting to it
-    /// until its lease expires.
+    /// Whether the seed node has stopped responding. If so, it is skipped for a while, because the other seed nodes keep
+    /// redirecting to it until its lease expires.
     /// </param>
     public void Lost(Uri seed, TimeSpan lasted, bool isFarewell = false, bool isSilent = false)
     {
@@ -216,8 +218,8 @@ internal sealed class SeedRoute(Func<double> jitter)
             : null;
 
     /// <summary>
-    /// Whether the refusal is based on the shared store, so that all seed nodes would give it, instead of on one seed node's
-    /// files or clock.
+    /// Whether the refusal is based on the shared store rather than on one seed node's files or clock. Every seed node would
+    /// give such a refusal.
     /// </summary>
     private static bool IsOfTheRun(string reason) =>
         reason is Reasons.Superseded or Reasons.RunEnded or Reasons.UnknownRun or Reasons.SiteNumberTaken;

@@ -34,7 +34,7 @@ internal sealed class SessionOffers(WelcomeTerms terms)
         return message with { Message = offer with { Note = offer.Note with { Seal = seal with { Certificate = _node.Say(seal.Certificate) } } } };
     }
 
-    /// <summary>Called if an offer was not sent, so that the next offer includes the certificate again.</summary>
+    /// <summary>Called if an update offer was not sent, so that the next offer includes the certificate again.</summary>
     public void Forget() => _node.Forget();
 
     /// <summary>Reconstructs the full receipt from its short form.</summary>

@@ -53,7 +53,7 @@ internal sealed class TransferClock : IDisposable
     public void Dispose() => _source.Dispose();
 }
 
-/// <summary>A transfer has failed permanently. The message is logged and also sent to the peer.</summary>
+/// <summary>Thrown if a transfer fails permanently. The message is logged and also sent to the peer.</summary>
 internal sealed class TransferException(string message) : Exception(message)
 {
     /// <summary>Whether every seed node reported that it does not have the requested blob.</summary>

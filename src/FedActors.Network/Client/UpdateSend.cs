@@ -7,8 +7,8 @@ namespace FedActors.Network.Client;
 /// <summary>Uploads one update to the leader in chunks, resuming after interruptions.</summary>
 internal sealed class UpdateSend
 {
-    // Bodies of at least this size are sent with Expect: 100-continue. The round trip costs less than sending a body that is
-    // refused.
+    // Bodies of at least this size are sent with Expect: 100-continue. The extra round trip costs less than sending a body that
+    // is then refused.
     private const long AskFirstBytes = 1 << 20;
 
     private readonly PeerTransport _transport;

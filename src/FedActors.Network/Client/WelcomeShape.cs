@@ -10,7 +10,7 @@ internal static class WelcomeShape
     /// The terms from the seed node's welcome message. They list no tensors if the list does not fit in one message.
     /// </param>
     /// <param name="own">The shape that the node trains; null if it accepts any.</param>
-    /// <param name="rest">The digest of the tensors that the node does not train; null if it trains all.</param>
+    /// <param name="rest">The digest of the tensors that the node does not train; null if it trains all tensors.</param>
     /// <param name="fit">If not null, this object checks the untrained tensors, and their digest is not compared.</param>
     /// <param name="shape">The run's shape; null if neither side specifies one.</param>
     public static string? Validate(WelcomeTerms terms, ModelShape? own, Sha256Digest? rest, out ModelShape? shape, IModelFit? fit = null)
@@ -40,8 +40,8 @@ internal static class WelcomeShape
                 + "model.";
         }
 
-        // A strategy can add its own shared tensors. The node trains only the model's tensors, but its update includes the
-        // strategy's too.
+        // A strategy can add shared tensors. The node trains only the model's tensors, but its update also includes the
+        // strategy's tensors.
         shape = run;
         return own is null || own.Equals(SharedLayout.ModelOf(run)) ? own is null || fit is not null || rest == terms.Rest ? null
                 : $"run '{terms.RunId}' trains only some tensors, and the other tensors differ: their digest is "

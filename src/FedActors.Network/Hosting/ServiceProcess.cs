@@ -5,13 +5,14 @@ using Microsoft.Extensions.Hosting;
 namespace FedActors.Network.Hosting;
 
 /// <summary>
-/// Runs a seed node or node in a .NET host, which supports systemd notifications (<c>Type=notify</c>) and Windows services.
+/// Runs a seed node or a site's node in a .NET host, which supports systemd notifications (<c>Type=notify</c>) and Windows
+/// services.
 /// </summary>
 internal static class ServiceProcess
 {
     /// <summary>Runs until the work ends, or the service manager stops it.</summary>
     /// <param name="work">The work to run. Its exceptions are rethrown here.</param>
-    /// <param name="askToStop">Asks the work to stop, with the reason.</param>
+    /// <param name="askToStop">Requests that the work stop. Its argument is the reason.</param>
     public static T Run<T>(Func<T> work, Action<string> askToStop)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());

@@ -69,7 +69,7 @@ internal sealed record IssuedRoot
 
     public required DateTimeOffset NotBefore { get; init; }
 
-    /// <summary>The expiry time. No certificate that the root has signed is valid beyond it.</summary>
+    /// <summary>The root's expiry time. No certificate that the root has signed is valid after this time.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
     /// <summary>When the root was removed from the bundle; null while it is trusted.</summary>

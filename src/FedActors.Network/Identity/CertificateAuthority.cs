@@ -64,11 +64,11 @@ internal sealed class CertificateAuthority
     public AuthorityIndex Read() => AuthorityIndex.Read(Directory);
 
     /// <summary>Issues a certificate.</summary>
-    /// <exception cref="ArgumentException">The order is invalid.</exception>
+    /// <exception cref="ArgumentException">The certificate request is invalid.</exception>
     /// <exception cref="MalformedInputException">The authority or the signing request is damaged, or the passphrase is wrong.</exception>
     public IssuedKit Issue(IssueOrder order) => Issue([order])[0];
 
-    /// <summary>Issues several certificates atomically. If one order is refused, none is issued.</summary>
+    /// <summary>Issues several certificates atomically. If any request is refused, no certificate is issued.</summary>
     /// <inheritdoc cref="Issue(IssueOrder)"/>
     public IReadOnlyList<IssuedKit> Issue(IReadOnlyList<IssueOrder> orders) =>
         Sign(orders, (index, order) => (IssueRules.Accept(index, order, Now), order.SigningRequest is { } request ? (SigningRequest.Read(request), null) : NewKey()));
@@ -85,7 +85,10 @@ internal sealed class CertificateAuthority
             : (PublicKey.CreateFromSubjectPublicKeyInfo(Convert.FromBase64String(earlier.PublicKey), out _), null));
     })[0];
 
-    /// <summary>Revokes all certificates with a name, or the one with a serial number, and writes new revocation lists.</summary>
+    /// <summary>
+    /// Revokes all certificates with the given name, or the certificate with the given serial number, and writes new revocation
+    /// lists.
+    /// </summary>
     /// <returns>The revoked certificates.</returns>
     /// <exception cref="ArgumentException">No certificate has that name or serial number, or it is already revoked.</exception>
     public IReadOnlyList<IssuedCertificate> Revoke(string nameOrSerial, string reason)
@@ -244,7 +247,8 @@ internal sealed class CertificateAuthority
     }
 
     /// <summary>
-    /// Generates a key and returns its public key and its private key as PEM. Not used for sites that generate their own key.
+    /// Generates a key pair and returns the public key and the PEM-encoded private key. Not used for sites that generate their
+    /// own key.
     /// </summary>
     private static (PublicKey Public, string? Whole) NewKey()
     {

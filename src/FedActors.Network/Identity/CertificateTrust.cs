@@ -18,7 +18,7 @@ internal sealed class CertificateTrust : ISiteTrust
 
     public byte[] Certificate => _kit.Certificate.RawData;
 
-    /// <summary>Creates the identity for a kit.</summary>
+    /// <summary>Creates a node's secure aggregation identity from its kit.</summary>
     /// <param name="flaw">The reason why the kit cannot be used; null if it can.</param>
     /// <returns>Null if the kit cannot produce the signatures that secure aggregation requires.</returns>
     public static CertificateTrust? Of(SiteKit kit, TimeProvider time, out string? flaw)
@@ -36,7 +36,8 @@ internal sealed class CertificateTrust : ISiteTrust
 
     public byte[] Sign(ReadOnlySpan<byte> text)
     {
-        // The key is cached because loading it takes half as long as signing, and locked because it is not thread-safe.
+        // The key is cached because loading it takes half as long as signing. It is used under a lock because it is not
+        // thread-safe.
         lock (_signing)
         {
             X509Certificate2 certificate = _kit.Certificate;

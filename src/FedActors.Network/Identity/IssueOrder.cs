@@ -1,6 +1,6 @@
 namespace FedActors.Network.Identity;
 
-/// <summary>An operator's request for a certificate. It is validated when the certificate is issued.</summary>
+/// <summary>An operator's request for a certificate. The request is validated when the certificate is issued.</summary>
 internal sealed record IssueOrder
 {
     /// <summary>The default lifetime of a certificate. It is short to limit the damage from a lost kit.</summary>
@@ -18,7 +18,9 @@ internal sealed record IssueOrder
 
     public TimeSpan Lifetime { get; init; } = DefaultLifetime;
 
-    /// <summary>A PEM signing request from the site, which keeps its private key; null to generate a key here.</summary>
+    /// <summary>
+    /// A PEM signing request from the site, which keeps its private key; null to have the certificate authority generate a key.
+    /// </summary>
     public string? SigningRequest { get; init; }
 }
 
@@ -33,7 +35,8 @@ internal sealed record RenewOrder
     public string? SigningRequest { get; init; }
 
     /// <summary>
-    /// Whether to generate a new key here. Otherwise the key is unchanged and the renewed kit contains no secret.
+    /// Whether the certificate authority generates a new key. Otherwise the key is unchanged and the renewed kit contains no
+    /// secret.
     /// </summary>
     public bool WantsNewKey { get; init; }
 }

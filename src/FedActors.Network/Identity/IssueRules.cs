@@ -14,10 +14,12 @@ internal static class IssueRules
     public static readonly TimeSpan ClockSlack = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// Validates an order for a member that has no valid certificate (none yet, revoked or expired), and returns the new
-    /// certificate's terms.
+    /// Validates a certificate request for a member that has no valid certificate (none issued yet, revoked or expired), and
+    /// returns the new certificate's terms.
     /// </summary>
-    /// <exception cref="ArgumentException">The order is invalid. The message gives the reason and what to do instead.</exception>
+    /// <exception cref="ArgumentException">
+    /// The request is invalid. The message gives the reason and what to do instead.
+    /// </exception>
     public static MemberTerms Accept(AuthorityIndex index, IssueOrder order, DateTimeOffset now)
     {
         SiteNames.Require("--name", order.Name);

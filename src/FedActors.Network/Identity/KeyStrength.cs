@@ -4,7 +4,7 @@ namespace FedActors.Network.Identity;
 
 internal static class KeyStrength
 {
-    /// <summary>The requirement for keys, as used in error messages.</summary>
+    /// <summary>The key strength requirement, as worded in error messages.</summary>
     public const string Rule = "the key must be an elliptic curve key on P-256 or P-384, or an RSA key of 3072 to 16384 bits";
     public const string EllipticCurve = "1.2.840.10045.2.1";
     private const string Rsa = "1.2.840.113549.1.1.1";

@@ -14,7 +14,7 @@ internal static class KitDirectory
     /// Checks that a new kit can be written to the directory. The directory must be new, empty, or the one in which the site
     /// created its signing request.
     /// </summary>
-    /// <exception cref="ArgumentException">The directory contains other files.</exception>
+    /// <exception cref="ArgumentException">The directory contains unrelated files.</exception>
     public static void RequireFree(string directory)
     {
         if (File.Exists(directory))
@@ -35,8 +35,10 @@ internal static class KitDirectory
     /// already there must match the request.
     /// </summary>
     /// <param name="signingRequest">The PEM signing request; null if the key will be generated with the kit.</param>
-    /// <exception cref="ArgumentException">The directory contains other files.</exception>
-    /// <exception cref="MalformedInputException">The directory contains a different key, or the request is damaged.</exception>
+    /// <exception cref="ArgumentException">The directory contains unrelated files.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The directory contains a key that does not match the signing request, or the request is damaged.
+    /// </exception>
     public static void RequireRoom(string directory, string? signingRequest)
     {
         RequireFree(directory);

@@ -5,7 +5,7 @@ namespace FedActors.Network.Identity;
 /// <summary>The URI in a certificate that identifies its holder: <c>urn:fedactors:FEDERATION:ROLE:NAME[:NUMBER]</c>.</summary>
 internal static partial class PeerUrn
 {
-    /// <summary>The rule for names of federations, sites and seed nodes, as used in error messages.</summary>
+    /// <summary>The naming rule for federations, sites and seed nodes, as worded in error messages.</summary>
     public const string NameRule = "1 to 63 characters from a-z, 0-9 and the hyphen, not starting or ending with a hyphen";
 
     /// <summary>The maximum name length. A name must also be a valid common name and DNS label.</summary>
@@ -21,7 +21,7 @@ internal static partial class PeerUrn
     /// <summary>The role as it is written in certificates and on command lines.</summary>
     public static string Word(PeerRole role) => role.ToString().ToLowerInvariant();
 
-    /// <summary>Parses a holder's URN strictly. Returns null if it is invalid.</summary>
+    /// <summary>Strictly parses a certificate holder's URN. Returns null if it is invalid.</summary>
     public static (string Federation, PeerRole Role, string Name, ClientId? Client)? Parse(string uri)
     {
         Match match = HolderPattern().Match(uri);
@@ -44,7 +44,9 @@ internal static partial class PeerUrn
         return int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int value) ? (federation, role, name, new ClientId(value)) : null;
     }
 
-    /// <summary>Parses an authority's URN strictly. Returns null if it is invalid.</summary>
+    /// <summary>
+    /// Strictly parses a certificate authority's URN and returns the federation's name, or null if the URN is invalid.
+    /// </summary>
     public static string? Authority(string uri) =>
         AuthorityPattern().Match(uri) is { Success: true } match && match.Groups["federation"].Value is { Length: <= NameLengthMax } federation ? federation : null;
 

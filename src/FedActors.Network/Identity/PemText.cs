@@ -4,7 +4,7 @@ namespace FedActors.Network.Identity;
 internal static class PemText
 {
     /// <summary>Returns the contents of all blocks, each of which must have the given label.</summary>
-    /// <exception cref="FormatException">A block has another label or is truncated, or there are no blocks.</exception>
+    /// <exception cref="FormatException">A block has a different label or is truncated, or there are no blocks.</exception>
     public static IReadOnlyList<byte[]> Blocks(string text, string label)
     {
         var blocks = new List<byte[]>();

@@ -23,7 +23,7 @@ internal sealed class RevocationList
         (Number, Revoked) = (number, revoked);
     }
 
-    /// <summary>The CRL number, which increases with each list of the same root.</summary>
+    /// <summary>The CRL number, which increases with each list that the root issues.</summary>
     public BigInteger Number { get; }
 
     /// <summary>
@@ -58,7 +58,7 @@ internal sealed class RevocationList
 
     public bool IsSameAs(RevocationList other) => _signed.AsSpan().SequenceEqual(other._signed);
 
-    /// <summary>Whether this root's key has signed the list.</summary>
+    /// <summary>Whether the list is signed with the given root's key.</summary>
     public bool IsSignedBy(X509Certificate2 root)
     {
         using ECDsa? key = root.GetECDsaPublicKey();

@@ -11,7 +11,7 @@ internal sealed class SeenLists
     /// <summary>The file's name. Each line has a root's thumbprint and a list number.</summary>
     public const string FileName = "revoked.seen";
 
-    // New roots appear only at roll-overs, years apart, so this limit is ample.
+    // New roots are added only at roll-overs, which are years apart, so this limit is ample.
     private const int RootsMax = 64;
 
     private readonly string _path;
@@ -22,7 +22,7 @@ internal sealed class SeenLists
     /// <summary>The reason why the latest revocation list number could not be saved; null if it was saved.</summary>
     public string? Trouble { get; private set; }
 
-    /// <summary>Reads the file, which does not exist at the first start.</summary>
+    /// <summary>Reads the saved revocation list numbers. The file does not exist the first time the process starts.</summary>
     /// <exception cref="MalformedInputException">The file is unreadable or damaged.</exception>
     public static SeenLists Read(string directory)
     {

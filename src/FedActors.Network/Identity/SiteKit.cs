@@ -29,7 +29,7 @@ internal sealed class SiteKit
 
     public TrustAnchors Anchors => _anchors!;
 
-    /// <summary>This process's identity. A renewal changes only the serial number.</summary>
+    /// <summary>This process's identity. Renewing the certificate changes only the serial number.</summary>
     public PeerIdentity Identity => _files.Current.Identity;
 
     /// <summary>

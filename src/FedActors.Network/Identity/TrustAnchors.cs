@@ -86,7 +86,7 @@ internal sealed class TrustAnchors
         return new Known(next);
     }
 
-    /// <summary>The current trust bundle and the cached results of examining certificates against it.</summary>
+    /// <summary>The current trust bundle and the cached results of validating certificates against it.</summary>
     private sealed record Known(TrustBundle Bundle)
     {
         // Only certificates signed by a root are cached, so outsiders cannot fill the cache.

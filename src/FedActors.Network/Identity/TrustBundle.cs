@@ -5,8 +5,8 @@ namespace FedActors.Network.Identity;
 /// <summary>An immutable snapshot of the trusted roots and their revocation lists.</summary>
 internal sealed class TrustBundle
 {
-    // The maximum number of trusted roots. A roll-over needs two, so many more would indicate that old roots were never
-    // retired.
+    // The maximum number of trusted roots. A roll-over needs only two, so a much larger number would indicate that old roots
+    // were never retired.
     private const int RootsMax = 8;
 
     private TrustBundle(string federation, IReadOnlyList<X509Certificate2> roots, IReadOnlyDictionary<string, RevocationList> lists) =>

@@ -78,7 +78,7 @@ internal sealed class WatchedFiles<T>
         }
         catch (MalformedInputException error)
         {
-            // A file or a renewal that is only partly written is usually complete by the next check.
+            // A partly written file or a partly installed renewal is usually complete by the next check.
             _problem = error.Message;
         }
         catch (Exception error)

@@ -14,7 +14,7 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     private const long FirstModelBytesMax = (sizeof(float) * (long)ModelShape.DimensionMax) + SafetensorsHeader.LengthMax;
 
-    // The slowest store write speed that the upload timeout is designed to tolerate.
+    // The lowest store write speed, in bytes per second, that the upload timeout allows for.
     private const double StoredBytesPerSecondMin = 1 << 22;
 
     // The maximum wait for a run's result. A standby is not notified when a run ends, so it checks again after this time.

@@ -13,13 +13,13 @@ internal sealed class AssignedTasks
     private readonly Lock _progress = new();
     private (int Round, int Attempt) _open;
 
-    // The first round that this aggregator opened. A previous aggregator may have assigned tasks for that round that this
-    // aggregator does not know about.
+    // The first round that this aggregator opened. A previous aggregator may already have assigned tasks for that round, and
+    // those tasks are not tracked here.
     private int _first;
     private int _committed;
     private int _stalenessMax;
 
-    /// <summary>The oldest round whose updates can still count. Updates of earlier rounds can be discarded.</summary>
+    /// <summary>The oldest round whose updates can still be counted. Updates from earlier rounds can be discarded.</summary>
     public int OldestRound
     {
         get

@@ -6,8 +6,8 @@ namespace FedActors.Network.Server;
 /// </summary>
 internal sealed class Attachments
 {
-    // A secure aggregation attempt has three lists: keys, survivors and signatures. A fourth entry lets downloads from an
-    // attempt that has just failed finish.
+    // A secure aggregation attempt has three lists: keys, survivors and signatures. A fourth entry allows downloads to finish
+    // after their attempt has failed.
     private const int KeptMax = 4;
 
     // Lists with fewer elements than this always fit in the message.

@@ -21,10 +21,10 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     private readonly ConcurrentDictionary<Sha256Digest, byte[]> _small = new();
     private readonly BlobLookup _lookup = new(blobs);
 
-    /// <summary>Whether a blob is withheld from operators.</summary>
+    /// <summary>Returns whether operators are denied access to a blob.</summary>
     public Func<Sha256Digest, bool>? IsWithheld { get; init; }
 
-    /// <summary>Whether a blob in the store is withheld from nodes.</summary>
+    /// <summary>Returns whether nodes are denied access to a blob in the store.</summary>
     public Func<Sha256Digest, bool>? IsWithheldFromNodes { get; init; }
 
     /// <summary>

@@ -31,10 +31,10 @@ internal sealed class BlobLookup(IBlobStore blobs)
     private readonly Dictionary<Sha256Digest, (string Asker, Task<FoundBlob?> Task)> _running = [];
 
     /// <summary>
-    /// Returns a task for the blob, whose result is null if the store lacks it. Returns null if too many lookups are in
-    /// progress.
+    /// Starts or joins a lookup and returns its task, whose result is null if the blob is not in the store. Returns null
+    /// instead of a task if too many lookups are in progress.
     /// </summary>
-    /// <param name="isAskersLimit">If null is returned, whether the per-identity limit was the cause.</param>
+    /// <param name="isAskersLimit">Set to true if the lookup was refused because of the per-identity limit.</param>
     public Task<FoundBlob?>? Find(Sha256Digest digest, string asker, out bool isAskersLimit)
     {
         isAskersLimit = false;

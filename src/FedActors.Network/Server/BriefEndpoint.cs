@@ -38,12 +38,12 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
 
         if (run is null && HasChangedLane(peer.Client, hub))
         {
-            // The node is replying to another run's description, so discard its message.
+            // The node's message is a reply to a different run's description, so discard it.
             (body, after) = (null, -1);
         }
 
-        // Refuses a node that is too old for the run. The check is repeated after the long poll, because an analysis run can
-        // start in the meantime.
+        // Refuses a node whose release is too old for the run. The check is repeated after the long poll, because an analysis
+        // run can start in the meantime.
         Problem? Outdated() =>
             context.Request.Query.ContainsKey(WirePaths.ProtocolQuery) || hub.Tables!.RefusalOfOlder(peer.Identity) is not { } older
                 ? null : Problem.From(older);

@@ -90,17 +90,17 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         new IdentityQuota(limits, time));
 }
 
-/// <summary>The authorisation policies, based on the role in the certificate. Every route has one.</summary>
+/// <summary>The authorisation policies, which are based on the role in the certificate. Every route has a policy.</summary>
 internal static class Access
 {
-    /// <summary>Any holder of a federation certificate. This is also the fallback policy.</summary>
+    /// <summary>Allows any holder of a federation certificate. This is also the fallback policy.</summary>
     public static readonly AuthorizationPolicy Everyone = new AuthorizationPolicyBuilder().RequireAuthenticatedUser().Build();
 
     public static readonly AuthorizationPolicy Nodes = For(PeerRole.Node);
 
     public static readonly AuthorizationPolicy Seeds = For(PeerRole.Seed);
 
-    /// <summary>The roles that can be cluster members.</summary>
+    /// <summary>Allows the roles that can be cluster members.</summary>
     public static readonly AuthorizationPolicy Members = For(PeerRole.Seed, PeerRole.Node);
 
     public static readonly AuthorizationPolicy Operators = For(PeerRole.Operator, PeerRole.Seed);

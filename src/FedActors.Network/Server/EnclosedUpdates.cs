@@ -14,7 +14,8 @@ internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks tasks, Se
         ReadOnlyMemory<byte> file = enclosed.File;
         if (spool.FormFor(peer.Client) is not { } form || tasks.Judge(peer.Client, offer.Key, offer.Note.Body, out UploadReceipt? receipt) is not null || receipt is not null)
         {
-            // The update is no longer needed or is already present. The aggregator's reply reports which case applies.
+            // The update is no longer needed or is already in the spool. The aggregator's reply tells the node which is the
+            // case.
             return null;
         }
 

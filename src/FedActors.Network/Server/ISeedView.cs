@@ -2,11 +2,11 @@ namespace FedActors.Network.Server;
 
 /// <summary>
 /// The operations that a seed node offers to operators. They are called on request threads, may query the store, and throw if
-/// that fails.
+/// the query fails.
 /// </summary>
 internal interface ISeedView
 {
-    /// <summary>Returns the seed node's status from memory, so that it works even if the store is down.</summary>
+    /// <summary>Returns the seed node's status from memory, so the call succeeds even if the store is down.</summary>
     SeedStatus Status();
 
     /// <summary>Returns the reason why the seed node's own certificate is currently unusable, or null if it is valid.</summary>
@@ -23,11 +23,11 @@ internal interface ISeedView
 
     IReadOnlyList<RunRow> Runs();
 
-    /// <summary>Returns the committed rounds starting at the given one, or null if there is no such run.</summary>
+    /// <summary>Returns the committed rounds starting at the given round, or null if there is no such run.</summary>
     IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax);
 
     /// <summary>Returns the location of a round's model, or null if there is no such run or round.</summary>
-    /// <param name="round">The round; 0 for the initial model, null for the last.</param>
+    /// <param name="round">The round; 0 for the initial model, or null for the last committed round.</param>
     /// <param name="site">The site for which to report the last counted round; null for none.</param>
     /// <param name="problem">Set if the round was committed but its model is no longer kept; otherwise null.</param>
     ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem);
@@ -45,7 +45,7 @@ internal interface ISeedView
 
     /// <summary>Returns the result of an analysis run as JSON, or null if the run does not exist.</summary>
     /// <param name="run">The run's name; null for the newest analysis run.</param>
-    /// <param name="problem">The reason why the run has no result or has no result yet; otherwise null.</param>
+    /// <param name="problem">The reason why no result is available, temporarily or permanently; otherwise null.</param>
     JsonDocument? Result(string? run, out Problem? problem);
 
     /// <summary>Completes when a run led by this seed node may have ended, so that callers can check the run again.</summary>
@@ -59,9 +59,9 @@ internal interface ISeedView
     /// <param name="problem">Set if the report refers to a model that the run has not produced yet; otherwise null.</param>
     bool Report(string run, ClientId client, CentreReport report, out Problem? problem);
 
-    /// <summary>Queues a run behind the current and the waiting runs. Returns null if it is refused.</summary>
+    /// <summary>Adds a run to the end of the run queue. Returns null if the run is refused.</summary>
     /// <param name="problem">The reason for refusing the run; otherwise null.</param>
-    /// <param name="isConcurrent">Whether to start the run immediately as a concurrent run instead.</param>
+    /// <param name="isConcurrent">Whether to start the run immediately as a concurrent run instead of queuing it.</param>
     RunRow? Start(string settings, string by, out Problem? problem, bool isConcurrent = false);
 
     /// <summary>Stores the initial weights for a run.</summary>
@@ -70,7 +70,7 @@ internal interface ISeedView
 
     /// <summary>Records a run's desired state. Returns false if there is no such run.</summary>
     /// <param name="by">The operator's name, for the log.</param>
-    /// <param name="problem">The reason why an existing run cannot enter that state; otherwise null.</param>
+    /// <param name="problem">The reason why the run cannot enter the desired state; otherwise null.</param>
     bool SetWish(string run, RunWish wish, string by, out Problem? problem);
 
     /// <summary>Resumes a run with a different quorum. Returns false if the run does not exist.</summary>
@@ -95,6 +95,8 @@ internal interface ITableRegistry
     /// <summary>The sites that have requested the run's description within the last few seconds.</summary>
     IReadOnlyList<string> Asking { get; }
 
-    /// <summary>Returns the refusal for a node that is too old to answer queries, or null if the run has no queries.</summary>
+    /// <summary>
+    /// Returns the refusal for a node whose release is too old to answer queries, or null if the run has no queries.
+    /// </summary>
     Refusal? RefusalOfOlder(PeerIdentity node);
 }

@@ -15,13 +15,13 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, bool> _ended = new(StringComparer.Ordinal);
 
-    // List versions start at a random value, so that a node does not mistake another seed node's run list for the one that it
+    // List versions start at a random value, so that a node does not mistake another seed node's run list for the list that it
     // already has.
     private volatile Snapshot _now = new(Random.Shared.Next(1 << 30), [], QueueSince: 0, SessionHub.JustStarted);
 
     public SessionHub Queue => queue;
 
-    /// <summary>The session hubs of the run queue and all concurrent runs, in that order.</summary>
+    /// <summary>The run queue's session hub, followed by the hubs of all concurrent runs.</summary>
     public IEnumerable<SessionHub> Hubs => _now.Lanes.Select(lane => lane.Hub).Prepend(queue);
 
     /// <summary>Returns the run that a request names: null if the parameter is absent, or empty for the run queue.</summary>
@@ -55,7 +55,8 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     public void Remove(SessionHub hub) => Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Hub != hub)] });
 
     /// <summary>
-    /// Ends all sessions with the refusal and removes the concurrent runs, because this seed node is no longer the leader.
+    /// Ends all sessions with the given refusal and removes the concurrent runs. Called when this seed node is no longer the
+    /// leader.
     /// </summary>
     public void StepDown(Refusal refusal)
     {

@@ -22,7 +22,7 @@ internal sealed record LeaderTerms
     /// <summary>Whether updates are masked or encrypted, in which case they do not have the model's tensors.</summary>
     public bool IsMasked { get; init; }
 
-    /// <summary>Whether updates use a form of secure aggregation that nodes of protocol version 2 do not support.</summary>
+    /// <summary>Whether updates use a form of secure aggregation that nodes using protocol version 2 do not support.</summary>
     public bool IsEncrypted { get; init; }
 
     /// <summary>
@@ -44,7 +44,9 @@ internal sealed record LeaderTerms
     /// </summary>
     public OfferedReceipts? Receipts { get; init; }
 
-    /// <summary>Returns the reason why a node cannot be admitted yet; null to admit all nodes.</summary>
+    /// <summary>
+    /// A callback that returns the reason why a node cannot be admitted yet. If the callback is null, all nodes are admitted.
+    /// </summary>
     public Func<PeerIdentity, Refusal?>? Refusal { get; init; }
 
     /// <summary>

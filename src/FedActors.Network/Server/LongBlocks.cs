@@ -18,7 +18,7 @@ internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
 
     public override int MaxBufferSize => BlockBytes;
 
-    /// <summary>Returns this instance, so that all users share the spare blocks.</summary>
+    /// <summary>Returns this instance, so that all callers share the spare blocks.</summary>
     public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => this;
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
@@ -53,7 +53,7 @@ internal sealed class LongBlocks : MemoryPool<byte>, IMemoryPoolFactory<byte>
 
     private sealed class Block(LongBlocks pool) : IMemoryOwner<byte>
     {
-        // Pinned, because the operating system accesses it during asynchronous I/O.
+        // The array is pinned because the operating system accesses it during asynchronous I/O.
         private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(BlockBytes, pinned: true);
         private int _isLent = 1;
 

@@ -30,13 +30,13 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     public Peer Peer => peer;
 
     /// <summary>
-    /// Records that an upload has already acted as this UpdateReady message, so that the node's own copy of the message is not
-    /// reported as late.
+    /// Records that an upload has already served as this UpdateReady message, so that the copy that the node sends afterwards
+    /// is not reported as late.
     /// </summary>
     public void NoteOffered(AggregatorMessage.UpdateReady offer) => Volatile.Write(ref _offered, offer);
 
     /// <summary>
-    /// Whether an upload has already acted as this UpdateReady message. Returns true only once, so that a retry by the node is
+    /// Whether an upload has already served as this UpdateReady message. Returns true only once, so that a retry by the node is
     /// not suppressed.
     /// </summary>
     public bool WasOffered(AggregatorMessage.UpdateReady offer) =>
@@ -66,7 +66,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
     public string Software { get; set; } = "";
 
-    /// <summary>The number of examples in the node's last heartbeat; null before the first.</summary>
+    /// <summary>The number of examples reported in the node's last heartbeat; null before the first heartbeat.</summary>
     public long? Examples { get; set; }
 
     /// <summary>If the node is a region, the number of sites in the region; otherwise null.</summary>
@@ -82,7 +82,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
     public bool IsClosing => _closing is not null;
 
-    /// <summary>The node's reason for rejecting the run, if it closed the session for that reason.</summary>
+    /// <summary>The node's reason for rejecting the run; null unless the node closed the session to reject the run.</summary>
     public string? Objection => socket.CloseStatus == WebSocketCloseStatus.PolicyViolation && !IsClosing ? socket.CloseStatusDescription : null;
 
     /// <summary>Attaches the cluster channel, whose frames are sent whenever no session frame is queued.</summary>
@@ -317,7 +317,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         }
         catch (Exception error) when (error is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException or InvalidOperationException)
         {
-            // The node is gone. The receive loop detects that too and reports the lost session.
+            // The node has disconnected. The receive loop also detects the disconnection and reports the lost session.
             Cut();
         }
     }

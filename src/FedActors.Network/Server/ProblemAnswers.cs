@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Writes problem responses (RFC 9457). ASP.NET Core's own implementation omits the body if the request accepts only other
-/// media types, as a model download does, but nodes of existing releases read the reason from the body.
+/// Writes problem responses (RFC 9457). ASP.NET Core's built-in implementation omits the body if the request accepts only other
+/// media types, as a model download does, but already released nodes read the reason from the body.
 /// </summary>
 internal static class ProblemAnswers
 {

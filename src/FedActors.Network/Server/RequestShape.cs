@@ -5,7 +5,7 @@ namespace FedActors.Network.Server;
 /// <summary>Validates a request before it is routed.</summary>
 internal static class RequestShape
 {
-    // Kestrel moves a Content-Length header to this name if it ignores it because the body is chunked.
+    // The name to which Kestrel renames a Content-Length header that is ignored because the body is chunked.
     private const string IgnoredLength = "X-Content-Length";
 
     public static Problem? Validate(HttpRequest request)

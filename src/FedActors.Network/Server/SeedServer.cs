@@ -104,7 +104,7 @@ internal sealed class SeedServer : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(Configure);
 
-        // Register this after Kestrel's own factory, because the last registration wins.
+        // Register this factory after Kestrel's default factory, because the last registration wins.
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new LongBlocks());
         builder.Services.AddSingleton<IHostLifetime, SilentLifetime>();
         builder.Services.AddSingleton(_options.Log);

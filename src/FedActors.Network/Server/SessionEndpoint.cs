@@ -21,8 +21,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
     public int Count => Volatile.Read(ref _count);
 
     /// <summary>
-    /// The expected number of sessions: the peak so far or the number that the runs are waiting for, whichever is larger. This
-    /// prevents the first nodes from being given a heartbeat rate that suits only a small federation.
+    /// The expected number of sessions: the peak so far or the number of nodes that the runs are waiting for, whichever is
+    /// larger. This prevents the first nodes from being given a heartbeat rate that suits only a small federation.
     /// </summary>
     private int Crowd => Math.Max(Volatile.Read(ref _most), seed.Lanes.Hubs.Sum(hub => hub.MembersMin));
 
@@ -149,8 +149,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
 
         if (await hub.TermsAsync(session.Identity, patience - _time.GetElapsedTime(began), cancellation) is not { } terms)
         {
-            // If a node that names no run now belongs to another hub, do not send it this hub's refusal. The node would mistake
-            // the end of the queue's last run for the end of its own run.
+            // If a node did not name a run and now belongs to another hub, do not send it this hub's refusal. The node would
+            // mistake the end of the queue's last run for the end of the run that it is taking part in.
             bool hasOtherLane = seed.Lanes.Find(session.Run, session.Client).Hub != hub && session.Run is null;
             return (hasOtherLane ? null : hub.NotLeading) ?? SessionHub.LeaderChanges;
         }

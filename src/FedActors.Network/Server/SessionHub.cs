@@ -36,8 +36,8 @@ internal sealed class SessionHub : IClientLinks
     private readonly TimeProvider _time;
     private volatile Admission _admission = new(null, JustStarted);
 
-    // The sessions whose messages are held back until the aggregator finishes its current step. This list is also the lock
-    // object for both itself and the list of delayed sessions.
+    // The sessions whose messages are held back until the aggregator finishes its current step. This list also serves as the
+    // lock that guards both the held and the delayed sessions.
     private readonly List<NodeSession> _held = [];
 
     // The sessions with a message that is delayed so that it can be batched with the next one. Guarded by the lock on the list
@@ -100,7 +100,7 @@ internal sealed class SessionHub : IClientLinks
 
     public int Count => _sessions.Count;
 
-    /// <summary>The number of nodes that the current run waits for.</summary>
+    /// <summary>The minimum number of nodes that the current run requires.</summary>
     internal int MembersMin => _admission.Terms?.MembersMin ?? 0;
 
     internal ICollection<NodeSession> Open => _sessions.Values;
@@ -109,17 +109,22 @@ internal sealed class SessionHub : IClientLinks
         .Select(session => new SessionRow(session.Client, session.Identity.Name, session.Incarnation, session.Software, session.ConnectedAt, session.Examples, session.Centres) { HeardAt = session.HeardAt })
         .OrderBy(row => row.Client)];
 
-    /// <summary>The sites that have a session here or are polling for the run's description.</summary>
+    /// <summary>The sites that have a session in this hub or are polling for the run's description.</summary>
     public IEnumerable<string> ConnectedSites => _sessions.Values.Select(session => session.Identity.Name).Union(Tables?.Asking ?? []);
 
-    /// <summary>Returns the name of a node that was admitted here, even after its session has ended; otherwise null.</summary>
+    /// <summary>
+    /// Returns the name of a node that this hub has admitted, even after its session has ended; otherwise null.
+    /// </summary>
     public string? NameOf(ClientId client) => _names.GetValueOrDefault(client);
 
-    /// <summary>Returns when a node's last session here ended, or null if it had none or is still connected.</summary>
+    /// <summary>
+    /// Returns when a node's last session in this hub ended, or null if the node never had a session or is still connected.
+    /// </summary>
     public DateTimeOffset? LeftAt(ClientId client) => _left.TryGetValue(client, out DateTimeOffset moment) && !_sessions.ContainsKey(client) ? moment : null;
 
     /// <summary>
-    /// Returns a region's number of sites from its last heartbeat, even after its session has ended; null for other nodes.
+    /// Returns the number of sites that a region reported in its last heartbeat, even after its session has ended; null if the
+    /// node is not a region.
     /// </summary>
     public int? CentresOf(ClientId client) => _regions.TryGetValue(client, out int centres) ? centres : null;
 
@@ -480,8 +485,8 @@ internal sealed class SessionHub : IClientLinks
     }
 }
 
-/// <summary>A connected node in status reports.</summary>
-/// <param name="Examples">The number of examples in the node's last heartbeat; null before the first.</param>
+/// <summary>A connected node, as listed in status reports.</summary>
+/// <param name="Examples">The number of examples reported in the node's last heartbeat; null before the first heartbeat.</param>
 /// <param name="Centres">If the node is a region, the number of sites in the region; otherwise null.</param>
 internal sealed record SessionRow(ClientId Client, string Name, Incarnation Incarnation, string Software, DateTimeOffset ConnectedAt, long? Examples, int? Centres = null)
 {
@@ -489,6 +494,6 @@ internal sealed record SessionRow(ClientId Client, string Name, Incarnation Inca
     public DateTimeOffset HeardAt { get; init; }
 }
 
-/// <summary>A node has refused a run because it is set up for another model.</summary>
+/// <summary>Records that a node refused a run because the node is configured for a different model.</summary>
 /// <param name="Reason">The node's reason, on one line.</param>
 internal sealed record NodeObjection(ClientId Client, string Name, string RunId, string Reason);

@@ -38,14 +38,15 @@ internal abstract class SpoolPlace
 /// </summary>
 internal sealed class MemoryPlace(int length) : SpoolPlace
 {
-    // Arrays of this size are allocated on the large object heap, where each would bring a full garbage collection nearer.
+    // Arrays of at least this size are pooled, because allocating them on the large object heap would cause more frequent full
+    // garbage collections.
     private const int PooledBytesMin = 80_000;
 
     private readonly Lock _reading = new();
     private byte[] _bytes =
         length >= PooledBytesMin ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
 
-    /// <summary>Whether the bytes are in a pooled array. Such an update is read in place instead of being copied.</summary>
+    /// <summary>Whether the bytes are in a pooled array. If so, the update is read in place instead of being copied.</summary>
     public bool IsPooled => length >= PooledBytesMin;
 
     public override void Write(in ReadOnlySequence<byte> bytes, long position) => bytes.CopyTo(_bytes.AsSpan((int)position));

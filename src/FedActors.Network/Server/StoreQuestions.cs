@@ -9,8 +9,8 @@ internal sealed class StoreQuestions(ISeedView view)
 {
     private const int AtOnceMax = 4;
 
-    // Leader election detects a hung store within two seconds, and waiting requests poll for that status. The overall timeout
-    // is shorter than the clients' 10-second timeout.
+    // Leader election detects a hung store within two seconds, and waiting requests poll the store's status. The overall
+    // timeout is shorter than the clients' 10-second timeout.
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250), AnswerMax = TimeSpan.FromSeconds(8);
 
     // Limits concurrency, so that operator requests cannot flood the store.
@@ -46,7 +46,7 @@ internal sealed class StoreQuestions(ISeedView view)
         return await asked;
     }
 
-    /// <summary>Returns a clause, for the start of a message, that states since when the store has been unreachable.</summary>
+    /// <summary>Returns the opening clause of an error message, which states when the store stopped responding.</summary>
     public static string Silence(StoreStatus store) => $"The {store.Kind} store has not answered{(store.Since is { } moment ? $" since {moment:u}" : "")}";
 
     public static Problem Unavailable(string detail) => new(503, Reasons.StoreUnavailable, detail, Retryable: true, RetryAfterMilliseconds: 1000);
@@ -70,7 +70,10 @@ internal sealed class StoreQuestions(ISeedView view)
         }
     }
 
-    /// <summary>Nodes can receive this problem response too, so it omits the cause, which appears only in the status.</summary>
+    /// <summary>
+    /// Nodes can also receive this problem response, so it omits the cause of the failure. The cause appears only in the seed
+    /// node's status.
+    /// </summary>
     private Problem? StoreAway() => view.Status().Store is { IsReachable: false } store
         ? Unavailable($"{Silence(store)}; the seed node's status has the reason.")
         : null;

@@ -12,7 +12,7 @@ namespace FedActors.Network.Server;
 /// </summary>
 internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, NetworkMetrics metrics, TimeProvider time)
 {
-    // Larger files are hashed on a dedicated thread, so that sessions are not delayed.
+    // Files above this size are hashed on a dedicated thread, so that sessions are not delayed.
     private const long HashInPlaceBytesMax = 1 << 20;
 
     // The thread yields after reading this many bytes of a request body.

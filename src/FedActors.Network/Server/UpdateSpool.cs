@@ -7,7 +7,7 @@ namespace FedActors.Network.Server;
 internal sealed class UpdateSpool : IUpdateStore
 {
     // The maximum number of one client's updates that the aggregator can hold; it is larger than the number of tasks tracked
-    // per client. Any further updates must be held by a previous aggregator, which would never release them.
+    // per client. Any excess updates can only be held by a previous aggregator, which will never release them.
     private const int LentPerClientMax = 16;
 
     private readonly SpoolDirectory _directory;
@@ -22,7 +22,7 @@ internal sealed class UpdateSpool : IUpdateStore
 
     /// <summary>Opens a spool in a directory.</summary>
     /// <param name="root">The directory for all runs, used only by this seed node. It is created if missing.</param>
-    /// <param name="runId">The run whose updates are kept. Those of other runs are deleted.</param>
+    /// <param name="runId">The run whose updates are kept. Updates from other runs are deleted.</param>
     /// <param name="space">The size accounting shared with other runs' spools; null for separate accounting.</param>
     /// <exception cref="MalformedInputException">The directory cannot be used.</exception>
     public UpdateSpool(string root, string runId, ServerLimits limits, SpoolSpace? space = null)
@@ -136,7 +136,7 @@ internal sealed class UpdateSpool : IUpdateStore
         }
     }
 
-    /// <summary>Discards the updates of rounds before the given one.</summary>
+    /// <summary>Discards the updates from rounds before the given round.</summary>
     internal void DropBefore(int round)
     {
         SpoolBody[] old;

@@ -85,7 +85,7 @@ internal sealed class WatcherHub(ServerLimits limits)
         }
         catch (Exception error) when (error is WebSocketException or OperationCanceledException or IOException)
         {
-            // The other seed node has disconnected. It reconnects when it is available again.
+            // The standby has disconnected. It will reconnect when it is available again.
             socket.Abort();
         }
     }

@@ -23,7 +23,7 @@ internal sealed class WriteBuffer(SpoolBody body, UpdateForm form, TimeProvider 
 
     /// <summary>Waits for the next bytes of the request.</summary>
     /// <exception cref="IOException">
-    /// The buffered bytes could not be written. Bytes received since then are discarded.
+    /// The buffered bytes could not be written. Any bytes received after them are discarded.
     /// </exception>
     public async ValueTask<ReadResult> Next(PipeReader reader, CancellationToken cancellation)
     {

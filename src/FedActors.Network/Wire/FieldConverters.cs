@@ -1,7 +1,8 @@
 namespace FedActors.Network.Wire;
 
 /// <summary>
-/// The JSON converters that write each type of value and read it within its field's bounds. Records are left to the serializer.
+/// The JSON converters that write each type of value and check the field's bounds when reading it. Records are handled by the
+/// serializer.
 /// </summary>
 internal static class FieldConverters
 {

@@ -11,7 +11,7 @@ namespace FedActors.Network.Wire;
 /// </summary>
 internal static class FieldRules
 {
-    // The half-precision setting in the first release's encoding, which nodes of that release still expect.
+    // The half-precision setting as the first release encoded it. Nodes running that release still expect this encoding.
     private static UpdateCompression Half { get; } = UpdateCompression.None with { Values = ValueCode.Float16 };
 
     public static void Apply(JsonTypeInfo type)
@@ -48,7 +48,7 @@ internal static class FieldRules
         {
             case nameof(LocalTraining): SayPrecision(type); break;
             case nameof(ExamplePrivacy):
-                // Write both fields or neither, so that nodes of the first release still accept the message.
+                // Write both fields or neither, so that nodes running the first release still accept the message.
                 Named(type, "restartEpochs").ShouldSerialize = (owner, _) => ((ExamplePrivacy)owner).Mechanism != ExampleMechanism.Sgd;
                 break;
             case nameof(UpdateCompression):
@@ -75,7 +75,9 @@ internal static class FieldRules
         }
     }
 
-    /// <summary>Half precision has its own field, "precision". The "compression" field covers all other encodings.</summary>
+    /// <summary>
+    /// Half precision is written in a separate "precision" field. The "compression" field covers all other encodings.
+    /// </summary>
     private static void SayPrecision(JsonTypeInfo type)
     {
         JsonPropertyInfo compression = Named(type, "compression"), precision = type.CreateJsonPropertyInfo(typeof(ValueCode), "precision");

@@ -40,7 +40,7 @@ internal static class Kinds
 
     public static Kind[] Of(WireSide side) => side == WireSide.Node ? OfNode : OfSeed;
 
-    /// <summary>Returns the kind for a record type, or null if the record is only nested within messages.</summary>
+    /// <summary>Returns the message kind for a record type, or null if the type appears only nested within messages.</summary>
     public static Kind? Of(Type record) => OfNode.Concat(OfSeed).FirstOrDefault(kind => kind.Record == record);
 }
 

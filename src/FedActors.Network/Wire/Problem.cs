@@ -3,7 +3,7 @@ using System.ComponentModel.DataAnnotations;
 namespace FedActors.Network.Wire;
 
 /// <summary>An HTTP refusal (RFC 9457 problem details), with machine-readable fields in addition to the message.</summary>
-/// <param name="Offset">The number of bytes of the update that were received, for problems with uploads.</param>
+/// <param name="Offset">For an upload problem, the number of bytes of the update that have been received.</param>
 internal sealed record Problem(
     [property: Range(100, 599)] int Status, string Reason, [property: Sentence] string Detail, bool Retryable, string? Leader = null, int? RetryAfterMilliseconds = null,
     long? Offset = null)

@@ -32,7 +32,7 @@ internal static class ProtocolVersion
     public const int Queries = 5;
 
     /// <summary>
-    /// The WebSocket sub-protocol of sessions. It changes only if the <c>open</c> message itself becomes incompatible.
+    /// The WebSocket sub-protocol for sessions. It changes only if the format of the <c>open</c> message changes incompatibly.
     /// </summary>
     public const string SubProtocol = "fedactors.v1";
 

@@ -11,7 +11,7 @@ namespace FedActors.Network.Wire;
 /// <param name="Record">The hash of the round's record.</param>
 /// <param name="Index">The receipt's index among the round's receipts.</param>
 /// <param name="Path">The Merkle proof: the concatenated digests from the receipt to the root.</param>
-/// <param name="Certificate">The aggregator's certificate; empty if it is the same as in the session's previous receipt.</param>
+/// <param name="Certificate">The aggregator's certificate; empty if it is unchanged since the session's previous receipt.</param>
 internal sealed record ShortReceipt(
     Guid Nonce,
     [property: Range(1, int.MaxValue)] RoundNumber Round,

@@ -70,7 +70,7 @@ internal sealed record WelcomeTerms
     public string? Design { get; init; }
 
     /// <summary>
-    /// The digest of the run's description, which a site must accept; null from seed nodes of earlier releases.
+    /// The digest of the run's description, which a site must accept; null if the seed node runs an earlier release.
     /// </summary>
     public Sha256Digest? Description { get; init; }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Network.Wire;
 
-/// <summary>The size limits for the parts of a message. Both sides enforce them.</summary>
+/// <summary>The size limits for the parts of a message. Both nodes and seed nodes enforce them.</summary>
 internal static class WireLimits
 {
     public const int MessageBytesMax = 1 << 16;
@@ -21,10 +21,12 @@ internal static class WireLimits
     /// <summary>The maximum number of shared vectors, and of shared scalars, in the summary of a model's tensors.</summary>
     public const int SharedMax = 64;
 
-    /// <summary>The largest cohort for secure aggregation. Its keys and certificates always fit in one attachment.</summary>
+    /// <summary>
+    /// The maximum cohort size for secure aggregation. The keys and certificates of such a cohort always fit in one attachment.
+    /// </summary>
     public const int MaskedCohortMax = 1 << 13;
 
-    /// <summary>The highest slot number in a masked cohort.</summary>
+    /// <summary>The highest slot number in a secure aggregation cohort.</summary>
     public const int SlotMax = MaskedCohortMax - 1;
 
     /// <summary>

@@ -21,7 +21,7 @@ internal abstract record WireMessage
     /// <summary>A seed node's first frame if it admits the node.</summary>
     public sealed record Welcome(WelcomeTerms Terms) : WireMessage;
 
-    /// <summary>A seed node's last frame, with the reason why the node is refused or disconnected.</summary>
+    /// <summary>A seed node's last frame, which gives the reason why the node was refused or disconnected.</summary>
     public sealed record Refused(Refusal Refusal) : WireMessage;
 
     /// <summary>A control message from a node's state machine.</summary>

@@ -1,6 +1,6 @@
 namespace FedActors.Network.Wire;
 
-/// <summary>The paths, headers and media types that both sides share.</summary>
+/// <summary>The paths, headers and media types shared by nodes and seed nodes.</summary>
 internal static class WirePaths
 {
     /// <summary>The WebSocket for a node's session.</summary>
@@ -39,7 +39,9 @@ internal static class WirePaths
     /// </summary>
     public const string UploadOffers = "Upload-Offers";
 
-    /// <summary>The header with which a node accepts a delta from the model that it already has (RFC 3229).</summary>
+    /// <summary>
+    /// The header with which a node indicates that it accepts a delta against the model that it already has (RFC 3229).
+    /// </summary>
     public const string AcceptStep = "A-IM";
 
     /// <summary>The header that marks a response as a delta (RFC 3229).</summary>

@@ -2,7 +2,7 @@ namespace FedActors.Storage.Audit;
 
 /// <summary>The findings and statistics of an audit.</summary>
 /// <param name="Findings">The findings in journal order; at most <see cref="StoreAudit.FindingsMax"/>.</param>
-/// <param name="FindingsLeftOut">The number of further findings that were omitted.</param>
+/// <param name="FindingsLeftOut">The number of findings that were omitted because the limit was reached.</param>
 /// <param name="RoundsRecomputed">
 /// The number of rounds whose update norm was recomputed, which requires both models to be stored.
 /// </param>

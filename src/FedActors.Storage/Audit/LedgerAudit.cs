@@ -11,8 +11,8 @@ namespace FedActors.Storage.Audit;
 /// </param>
 internal sealed class LedgerAudit(FederationStore store, AuditNotes notes, Func<string, Epoch, RunOptions?>? optionsOf)
 {
-    // The audit adds the same terms in the same order as the run, but another machine's logarithms can differ in the last
-    // digits.
+    // The audit adds the same terms in the same order as the run did, but logarithms computed on another machine can differ in
+    // the last digits.
     private const double Tolerance = 1e-9;
 
     private readonly Dictionary<string, IReadOnlyList<PrivacyDraw>> _ledgers = [];

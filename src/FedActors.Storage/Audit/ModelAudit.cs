@@ -6,7 +6,7 @@ namespace FedActors.Storage.Audit;
 /// </summary>
 internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
 {
-    // A round sums the norm in blocks and the audit sums it in one pass, so the float64 results can differ slightly.
+    // The aggregator sums the norm in blocks and the audit sums it in one pass, so the float64 results can differ slightly.
     private const double NormTolerance = 1e-9;
 
     // The maximum number of attempts. A run that is still active during the audit deletes its older models, so the check is

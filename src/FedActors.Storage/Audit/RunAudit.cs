@@ -3,7 +3,8 @@ namespace FedActors.Storage.Audit;
 /// <summary>Verifies the rounds of one run in order. Each round is checked on its own and against the preceding rounds.</summary>
 internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnlyDictionary<long, LeaseTerm> terms, AuditNotes notes)
 {
-    // The number of earlier rounds to remember. No setting allows an update older than this to be counted.
+    // The number of earlier rounds to remember. No setting allows an update to be counted if it is more than this many rounds
+    // late.
     private const int RoundsInMind = 1000;
 
     private readonly Queue<HashSet<(RoundNumber Round, ClientId Client)>> _counted = new();
@@ -15,7 +16,7 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
     private IReadOnlyList<ClientId>? _cohort;
     private bool _hasResult;
 
-    /// <summary>Checks the next entry.</summary>
+    /// <summary>Checks the next journal entry.</summary>
     /// <returns>The record, or null if its bytes cannot be parsed.</returns>
     public RoundRecord? Check(JournalEntry entry)
     {
@@ -93,7 +94,9 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
         }
     }
 
-    /// <summary>Checks that the same sites answered every query, because a computation is exact only in that case.</summary>
+    /// <summary>
+    /// Checks that every query was answered by the same set of sites, because a computation is exact only in that case.
+    /// </summary>
     private void CheckAnswers(RoundRecord record)
     {
         if (record.Strategy != QueryBlob.RecordKind)

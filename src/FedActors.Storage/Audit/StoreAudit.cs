@@ -11,7 +11,7 @@ internal static class StoreAudit
     public const int FindingsMax = 1_000;
     private const int BatchRounds = 256;
 
-    /// <summary>Checks all runs of a store, or one.</summary>
+    /// <summary>Checks either all runs in a store or a single run.</summary>
     /// <param name="runId">The only run to check; null for all.</param>
     /// <param name="settingsOf">Parses a run's stored settings; null to skip the checks that need them.</param>
     /// <param name="progress">Called periodically with the number of rounds checked; may be null.</param>

@@ -23,7 +23,7 @@ internal sealed class BlobModels : IModelStore
     {
     }
 
-    /// <param name="shape">The tensors of every model; null for the blobs of a computation, whose lengths differ.</param>
+    /// <param name="shape">The tensors of every model; null for a computation's blobs, which vary in length.</param>
     internal BlobModels(IBlobStore blobs, ModelShape? shape, RecentModels recent) => (_blobs, _shape, _recent) = (blobs, shape, recent);
 
     public Sha256Digest Put(ModelVector model)

@@ -10,7 +10,7 @@ namespace FedActors.Storage.Blobs;
 internal sealed class BlobOwners
 {
     /// <summary>
-    /// The owner of blobs that are kept as long as their run is registered: initial models and uploaded weights.
+    /// The owner name for blobs that are kept as long as their run is registered: initial models and uploaded weights.
     /// </summary>
     public const string Registry = "registry";
 
@@ -51,7 +51,8 @@ internal sealed class BlobOwners
     }
 
     /// <summary>
-    /// Returns one owner's view of the blobs, in which storing a blob claims it and deleting it releases the claim.
+    /// Returns one owner's view of the blob store. Storing a blob through this view claims it, and deleting a blob releases the
+    /// claim.
     /// </summary>
     public IBlobStore For(string owner, IBlobStore blobs) => new OwnedBlobs(this, owner, blobs);
 

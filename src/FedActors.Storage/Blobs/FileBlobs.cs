@@ -240,7 +240,7 @@ internal sealed class FileBlobs : IBlobStore
 /// <summary>The durability that a blob directory provides before a write returns.</summary>
 internal enum BlobFlush
 {
-    /// <summary>Flushes the file and its directory entry. Used for the store itself.</summary>
+    /// <summary>Flushes the file and its directory entry. Used for the store's primary copy of each blob.</summary>
     ToDisk,
 
     /// <summary>Does not flush. Used for caches, whose files are verified before first use.</summary>

@@ -5,7 +5,7 @@ namespace FedActors.Storage.Blobs;
 /// </summary>
 internal sealed class PartFile : Stream
 {
-    // Writeback to disk is started after each range of this many bytes.
+    // Writeback to disk is started each time this many bytes have been written.
     private const long StretchBytes = 1 << 23;
 
     // The size of each write. It is small enough that the data is still in the CPU cache when it is written after being hashed.

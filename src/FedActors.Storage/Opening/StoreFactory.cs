@@ -1,6 +1,6 @@
 namespace FedActors.Storage.Opening;
 
-/// <summary>Chooses the store's implementation by its address.</summary>
+/// <summary>Chooses the store implementation based on the store's address.</summary>
 internal static class StoreFactory
 {
     /// <summary>Opens a store and creates any missing tables and directories.</summary>

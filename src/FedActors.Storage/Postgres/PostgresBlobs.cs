@@ -106,7 +106,8 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
             return false;
         }
 
-        // Use one statement per chunk, because a whole model could exceed the statement timeout on a slow network.
+        // Use one statement per chunk, because sending a whole model in one statement could exceed the statement timeout on a
+        // slow network.
         file.Position = 0;
         var chunk = new byte[ChunkBytes];
         for (int number = 0; file.ReadAtLeast(chunk, chunk.Length, throwOnEndOfStream: false) is var length and > 0; number++)

@@ -43,8 +43,8 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
         ForShare: " for share", ForUpdate: " for update", NotAwaited: "set_config('synchronous_commit', 'off', true) = 'off'");
 
     /// <summary>
-    /// Runs work on a pooled connection in autocommit mode. If the connection is broken, the work is retried once on a new one,
-    /// so it must be idempotent.
+    /// Runs work on a pooled connection in autocommit mode. If the connection is broken, the work is retried once on a new
+    /// connection, so the work must be idempotent.
     /// </summary>
     public TResult Do<TResult>(string doing, Func<SqlSession, TResult> work) => Do(_pool, doing, work);
 

@@ -46,12 +46,14 @@ internal static class PostgresErrors
     public static StoreException Lost(Exception error, string store, string doing) =>
         new(store, doing, $"The connection was lost ({Plain(error.Message)}). The operation will be retried.", error);
 
-    /// <summary>Whether the statement may have taken effect although it failed.</summary>
+    /// <summary>Whether the statement may have taken effect despite the error.</summary>
     public static bool IsUnknown(NpgsqlException error) =>
         error is not PostgresException refused || refused.SqlState.StartsWith("08", StringComparison.Ordinal)
         || refused.SqlState is PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown or IdleSessionTimeout;
 
-    /// <summary>Whether the server or the network closed the connection, as opposed to a timeout.</summary>
+    /// <summary>
+    /// Whether the error means that the server or the network closed the connection. Returns false for a timeout.
+    /// </summary>
     public static bool IsCut(NpgsqlException error) => error is PostgresException refused
         ? refused.SqlState.StartsWith("08", StringComparison.Ordinal)
             || refused.SqlState is PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown or IdleSessionTimeout

@@ -8,7 +8,7 @@ namespace FedActors.Storage.Sql;
 /// </summary>
 internal interface ISqlDatabase
 {
-    /// <summary>The store's name in messages.</summary>
+    /// <summary>The store's name as shown in messages.</summary>
     string Name { get; }
 
     /// <summary>The SQL fragments that differ between the two databases.</summary>
@@ -24,7 +24,7 @@ internal interface ISqlDatabase
 
     /// <summary>
     /// Writes without waiting for a flush to disk. The changes become durable together with the next write; a crash before that
-    /// write completes loses both.
+    /// write completes loses both writes.
     /// </summary>
     /// <param name="work">
     /// Returns the number of changed rows. Its last statement must include <see cref="SqlDialect.NotAwaited"/> as a condition.

@@ -14,7 +14,7 @@ internal sealed record JournalEntry(
     DateTimeOffset CommittedAt)
 {
     /// <summary>Reads the record after checking it against its hash.</summary>
-    /// <param name="store">The store's name in messages.</param>
+    /// <param name="store">The store's name as shown in messages.</param>
     /// <exception cref="MalformedInputException">The record was changed after it was committed.</exception>
     public RoundRecord Open(string store)
     {

@@ -1,7 +1,8 @@
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// Stores a region's last closed rounds in the key-value table, so that stores from earlier releases need no new table.
+/// Stores the last closed round of each of a region's runs in the key-value table, so that stores from earlier releases need no
+/// new table.
 /// </summary>
 internal sealed class SqlClosedRounds(ISqlDatabase database, SeedIncarnation holder) : IClosedRounds
 {

@@ -12,11 +12,11 @@ internal sealed class SqlConcurrentRuns(ISqlDatabase database)
     // One row lists the active runs. Every change locks it, so that two simultaneous starts cannot exceed the limit.
     private const string ActiveKey = "concurrent-runs";
 
-    // Each run has a permanent row, which is empty until the run ends and then holds its RunEnd.
+    // Each run has a permanent row, which is empty until the run ends and then records how the run ended.
     private const string RunPrefix = "concurrent ";
 
     /// <summary>
-    /// Registers a new run as concurrent, unless its name is taken or <paramref name="activeMax"/> runs are active.
+    /// Registers a new run as concurrent, unless its name is taken or <paramref name="activeMax"/> runs are already active.
     /// </summary>
     public StartOutcome Start(RegisteredRun run, int activeMax) => database.Together($"starting run {run.RunId}", session =>
     {
@@ -27,7 +27,7 @@ internal sealed class SqlConcurrentRuns(ISqlDatabase database)
             : StartOutcome.NameTaken;
     });
 
-    /// <summary>Makes a run that has ended active again, unless <paramref name="activeMax"/> runs are active.</summary>
+    /// <summary>Reactivates an ended run, unless <paramref name="activeMax"/> runs are already active.</summary>
     public StartOutcome Restart(string runId, int activeMax) => database.Together($"restarting run {runId}", session =>
     {
         string[] active = LockActive(session);
@@ -57,7 +57,7 @@ internal sealed class SqlConcurrentRuns(ISqlDatabase database)
     /// <summary>Returns the names of the active concurrent runs, oldest first. Reads a single row.</summary>
     public IReadOnlyList<string> Active() => database.Do("listing the concurrent runs", session => ReadActive(session, ""));
 
-    /// <summary>The names of all runs that were started as concurrent, ended or not.</summary>
+    /// <summary>Returns the names of all runs that were started as concurrent, including those that have ended.</summary>
     public IReadOnlySet<string> All() => database.Do("listing the concurrent runs", session => session.Rows(
         row => row.GetString(0)[RunPrefix.Length..], $"select key from store where key like '{RunPrefix}%'")).ToHashSet();
 

@@ -41,7 +41,7 @@ internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
 
     public RegisteredRun? Find(string runId) => database.Do($"reading run {runId}", session => Find(session, runId));
 
-    /// <summary>Registers a run; false if its name is taken.</summary>
+    /// <summary>Registers a run. Returns false if its name is taken.</summary>
     public bool TryAdd(RegisteredRun run) => database.Together($"adding run {run.RunId}", session => Insert(session, run));
 
     internal static RegisteredRun? Find(SqlSession session, string runId) => Select(session, "where run_id = $1", runId).SingleOrDefault();

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// Stores the sites' evaluation reports. Writes are asynchronous, because a lost report is replaced by the site's report on a
-/// later model.
+/// Stores the sites' evaluation reports. Writes do not wait for a flush to disk, because a lost report is replaced by the
+/// site's report on a later model.
 /// </summary>
 internal sealed class SqlSiteReports(ISqlDatabase database) : ICentreReports
 {

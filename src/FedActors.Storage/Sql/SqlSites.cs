@@ -37,7 +37,8 @@ internal sealed class SqlSites(ISqlDatabase database) : ISiteRegistry
 internal static class SiteRules
 {
     /// <summary>
-    /// The number of incarnations remembered per site. A process older than these would be treated as a new one.
+    /// The number of incarnations remembered per site. A process whose incarnation is no longer remembered is treated as a new
+    /// process.
     /// </summary>
     public const int LivesMax = 1_000;
 

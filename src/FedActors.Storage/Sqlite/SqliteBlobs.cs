@@ -1,12 +1,13 @@
 namespace FedActors.Storage.Sqlite;
 
 /// <summary>
-/// The blobs of an embedded store. A large blob is a separately flushed file. A small blob is a database row, committed in the
-/// same transaction as the record that references it, so a round of a small model needs one flush instead of three.
+/// The blobs of an embedded store. A large blob is stored as a separately flushed file. A small blob is stored as a database
+/// row and committed in the same transaction as the record that references it, so a round with a small model needs one flush
+/// instead of three.
 /// </summary>
 /// <remarks>
-/// A crash keeps or loses a small blob together with the record that references it. Only the process that has the store open
-/// can write, so no other process can commit a record whose blob was lost.
+/// After a crash, a small blob and the record that references it either both survive or are both lost. Only the process that
+/// has the store open can write, so no other process can commit a record whose blob was lost.
 /// </remarks>
 internal sealed class SqliteBlobs(SqliteDatabase database, FileBlobs files, BlobCache copies) : IBlobStore, IDisposable
 {
