@@ -1,4 +1,4 @@
-// These namespaces are imported here and in the projects that reference this one.
+// These namespaces are imported implicitly in this project and in projects that reference it.
 global using FedActors.Computations;
 global using FedActors.Computations.Agreement;
 global using FedActors.Computations.Disclosure;

@@ -1,4 +1,4 @@
-// Namespaces imported in this project and in the projects that reference it.
+// These namespaces are imported implicitly in this project and in projects that reference it.
 global using FedActors.Reports.Charts;
 global using FedActors.Reports.Pages;
 global using FedActors.Reports.PrivacyPlans;

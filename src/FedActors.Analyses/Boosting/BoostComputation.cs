@@ -28,8 +28,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     public BoostState Start()
     {
-        // Load the model that the run continues from now, so that an incompatible model is rejected before the sites do any
-        // work.
+        // Load the earlier model now, if the run continues from one, so that an incompatible model is rejected before the sites
+        // do any work.
         _ = Earlier;
         return new BoostState(0, null, null, null);
     }
@@ -106,7 +106,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         return new BoostOutcome(model, state.Labels!, training.Iteration, kept, _metrics.Names, booster.History(training));
     }
 
-    /// <summary>Returns the test metrics of the last iteration that has them.</summary>
+    /// <summary>Returns the test metrics of the most recent iteration that was evaluated.</summary>
     public Dictionary<string, double> NewestMetrics(BoostState state) =>
         _metrics.Names.Zip(MemoryMarshal.Cast<byte, double>(_pages.NewestFirst(state.Training!.History).First()).ToArray())
             .ToDictionary();

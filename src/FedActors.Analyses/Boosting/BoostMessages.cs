@@ -30,7 +30,7 @@ internal sealed record TrainingState(string Setup)
     /// </summary>
     public string? History { get; init; }
 
-    /// <summary>The unfinished trees, or null if no further iteration follows.</summary>
+    /// <summary>The trees that are still growing, or null if no more trees will be grown.</summary>
     public GrowthState? Growth { get; init; }
 
     /// <summary>
@@ -39,12 +39,12 @@ internal sealed record TrainingState(string Setup)
     /// </summary>
     public bool StartsIteration { get; init; }
 
-    /// <summary>Whether the next query includes the setup and all trees, because a site does not have them.</summary>
+    /// <summary>Whether the next query includes the setup and all trees, which is necessary if a site is missing them.</summary>
     public bool Resends { get; init; }
 
     public int BestIteration { get; init; }
 
-    /// <summary>The best test metric so far, negated if smaller is better; null if there is none.</summary>
+    /// <summary>The best test metric so far, negated if smaller values are better; null if no metric has been recorded.</summary>
     public double? BestValue { get; init; }
 }
 
@@ -73,7 +73,7 @@ internal sealed record LevelQuery(int Step, int Iteration, int Length, byte[] Gr
     /// </summary>
     public BoostSetup? Setup { get; init; }
 
-    /// <summary>All finished trees, including those of the model that the run continues from.</summary>
+    /// <summary>All finished trees, including those of any earlier model that the run continues from.</summary>
     public byte[]? Ensemble { get; init; }
 }
 

@@ -3,7 +3,8 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.Boosting;
 
 /// <summary>
-/// Maps the columns and levels of the model that a run continues from to those of the new study, matching them by name.
+/// Maps the columns and levels of an earlier model to those of the new study by name, so that training can continue from that
+/// model.
 /// </summary>
 internal static class EarlierModel
 {

@@ -5,10 +5,14 @@ namespace FedActors.Analyses.Boosting;
 
 /// <summary>The result of the first round: the row counts, and either the class counts or the magnitude of the labels.</summary>
 /// <param name="Rows">The number of training rows.</param>
-/// <param name="TestRows">The number of held-out rows that are scored; 0 if their scores would disclose too much.</param>
+/// <param name="TestRows">
+/// The number of held-out rows that are scored; 0 if their scores would disclose information about individual rows or sites.
+/// </param>
 /// <param name="Classes">The number of training rows of each class; empty for regression.</param>
 /// <param name="LabelBound">For regression, a power of two that is at least four times the magnitude of every label.</param>
-/// <param name="MostRowsRepeat">Whether most rows have an identical row at their site, which makes test scores unreliable.</param>
+/// <param name="MostRowsRepeat">
+/// Whether most rows are duplicates of another row at the same site, which makes test scores unreliable.
+/// </param>
 internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, double LabelBound, bool MostRowsRepeat)
 {
     // Label magnitudes are counted in coarse buckets, each spanning a factor of 16, so that the counts reveal little about an

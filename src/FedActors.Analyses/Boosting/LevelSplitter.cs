@@ -56,7 +56,7 @@ internal sealed class LevelSplitter(SplitFinder finder)
         }
     }
 
-    /// <summary>Splits a node if the split has enough gain. Returns whether the node's histogram is cached.</summary>
+    /// <summary>Splits a node if its best split has enough gain. Returns whether the node's histogram is cached.</summary>
     private bool SplitNode(TreeGrowth growth, (int Iteration, int Output, int Node) key, long[] histogram, HistogramLayout layout)
     {
         GradientSum sum = GradientSum.At(histogram, 0, layout.Format);

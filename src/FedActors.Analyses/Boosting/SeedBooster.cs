@@ -81,8 +81,8 @@ internal sealed class SeedBooster(
         Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / 2) / layout.Length);
 
     /// <summary>
-    /// For large histograms, rounds their number up to a power of two, so that answers have few distinct lengths and buffers
-    /// can be reused.
+    /// Returns the number of histograms in an answer. If the histograms are large, the number is rounded up to a power of two,
+    /// so that answers have few distinct lengths and buffers can be reused.
     /// </summary>
     private int Padded(int histograms, HistogramLayout layout) => layout.Length < PaddedLengthMin ? histograms
         : Math.Min(HistogramsMax(layout), (int)BitOperations.RoundUpToPowerOf2((uint)histograms));

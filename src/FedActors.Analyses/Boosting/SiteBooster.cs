@@ -24,7 +24,9 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
     private (int Iteration, HistogramLayout Layout)? _layout;
     private (int Step, long[] Values)? _noise;
 
-    /// <summary>Writes the requested sums. Returns false if the site lacks earlier trees and needs them resent.</summary>
+    /// <summary>
+    /// Writes the requested sums. Returns false if the site is missing earlier trees, which the seed node must then resend.
+    /// </summary>
     public bool TryAnswer(LevelQuery query, Memory<long> sums)
     {
         if (!CatchUp(query))

@@ -32,7 +32,10 @@ internal sealed class TestMetrics
         }
     }
 
-    /// <summary>The metrics in the order of <see cref="Read"/>. The loss is the log-loss or the mean squared error.</summary>
+    /// <summary>
+    /// The metric names, in the order in which <see cref="Read"/> returns their values. The loss is the log-loss or the mean
+    /// squared error.
+    /// </summary>
     public string[] Names { get; }
 
     /// <summary>The number of int64 values: a row count, four sums (two values each), class counts and logit histograms.</summary>
@@ -67,7 +70,9 @@ internal sealed class TestMetrics
         }
     }
 
-    /// <summary>Returns the metrics of the summed answers. With three or more classes, they are means over the classes.</summary>
+    /// <summary>
+    /// Computes the metrics from the summed answers. With three or more classes, the metrics are averaged over the classes.
+    /// </summary>
     public double[] Read(long[] sums, BoostSetup setup)
     {
         double rows = sums[0], bound = setup.GradientBound;

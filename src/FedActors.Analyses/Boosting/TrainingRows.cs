@@ -37,7 +37,7 @@ internal sealed class TrainingRows
     /// <summary>The held-out rows, or none if the site's policy or disclosure threshold does not allow test scores.</summary>
     public int[] Scored { get; } = [];
 
-    /// <summary>The number of rows that equal an earlier row; 0 if no rows are held out.</summary>
+    /// <summary>The number of rows that duplicate an earlier row; 0 if no rows are held out.</summary>
     public int Repeated { get; }
 
     /// <summary>A distinct hash for each row, or null without row sampling.</summary>

@@ -59,7 +59,7 @@ internal sealed class TreeGrowth
 
     public void SetRoot(int output, GradientSum sum) => _totals[output][0] = _totals[output][0] with { Sum = sum };
 
-    /// <summary>Returns the node indices of a queue entry, in ascending order.</summary>
+    /// <summary>Returns the indices of the tree nodes in an entry of the split queue.</summary>
     public int[] NodesOf(OpenSiblings open) =>
         open.Parent < 0 ? [0] : [_nodes[open.Output][open.Parent].Left, _nodes[open.Output][open.Parent].Left + 1];
 
@@ -74,7 +74,9 @@ internal sealed class TreeGrowth
             : [TotalsOf(open.Output, nodes[1]).Sum.Hessian < TotalsOf(open.Output, nodes[0]).Sum.Hessian ? nodes[1] : nodes[0]];
     }
 
-    /// <summary>Returns the entries at the front of the queue that one round asks for.</summary>
+    /// <summary>
+    /// Returns the next batch of entries from the front of the split queue. One round requests the histograms of one batch.
+    /// </summary>
     /// <param name="histogramsMax">The number of histograms that fit in one answer; at least 2.</param>
     public OpenSiblings[] Batch(int histogramsMax)
     {

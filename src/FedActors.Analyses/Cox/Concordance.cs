@@ -6,7 +6,7 @@ namespace FedActors.Analyses.Cox;
 /// Harrell's concordance index, computed from pairs of rows in the same stratum, with the infinitesimal jackknife standard
 /// error that R uses.
 /// </summary>
-/// <param name="ErrorMax">An upper bound of the error caused by binning, or null if no risks were binned.</param>
+/// <param name="ErrorMax">An upper bound on the error caused by binning, or null if no risk scores were binned.</param>
 internal sealed record Concordance(double Value, double StandardError, double? ErrorMax = null)
 {
     public const int SumCount = 5;

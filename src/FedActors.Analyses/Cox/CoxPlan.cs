@@ -11,9 +11,7 @@ internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
 {
     private const double ValueMax = 1e75;
 
-    /// <summary>
-    /// The part of the cache key, besides the design matrix, that identifies a site's rows arranged by event time.
-    /// </summary>
+    /// <summary>The cache key for a site's rows arranged by event time. It is used together with the design matrix.</summary>
     public object Key => (Frame.Formula.Text, Frame.OutcomeLabel, Grid);
 
     /// <summary>

@@ -3,7 +3,8 @@ using System.Numerics.Tensors;
 namespace FedActors.Analyses.Cox;
 
 /// <summary>
-/// A site's rows that are at risk at one or more event times. The values are centred so that exp(xb) stays near 1.
+/// A site's rows that are at risk at one or more event times. The values are centred so that the relative risk exp(xb) stays
+/// near 1.
 /// </summary>
 internal sealed class CoxRows
 {

@@ -39,7 +39,7 @@ internal sealed record CoxQuery(CoxStep Step)
     /// <summary>The common baseline hazard at the last accepted coefficients.</summary>
     public Hazards? Hazards { get; init; }
 
-    /// <summary>The mean and standard deviation of the linear predictor at the last accepted coefficients.</summary>
+    /// <summary>The mean and standard deviation of the linear predictor, evaluated at the last accepted coefficients.</summary>
     public double[] Spread { get; init; } = [];
 
     /// <summary>

@@ -4,8 +4,8 @@ namespace FedActors.Analyses.Cox;
 
 /// <summary>Maximises the partial likelihood by Newton's method with step halving, starting with all coefficients at 0.</summary>
 /// <param name="Trial">The coefficients to evaluate next.</param>
-/// <param name="Null">The point at which all coefficients are 0, or null until it has been evaluated.</param>
-/// <param name="Best">The last point that did not lower the likelihood.</param>
+/// <param name="Null">The null model's point, at which all coefficients are 0; null until it has been evaluated.</param>
+/// <param name="Best">The most recent point that did not decrease the likelihood.</param>
 internal sealed record NewtonFit(
     double[] Trial, NewtonPoint? Null = null, NewtonPoint? Best = null, int Evaluations = 0, bool HasConverged = false)
 {

@@ -9,11 +9,11 @@ namespace FedActors.Analyses.Cox;
 /// <param name="Events">The number of events at each event time.</param>
 internal sealed record RiskSets(int[] Strata, long[] Events)
 {
-    // A risk-set weight that is summed across sites has lost precision if it is below this value.
+    // The minimum risk-set weight that can be summed across sites without losing precision.
     private const double SharedWeightMin = 1e-40;
 
     /// <summary>Computes the part of the partial likelihood that depends only on sums by event time.</summary>
-    /// <param name="isShared">Whether the sums were added across sites.</param>
+    /// <param name="isShared">Whether the sums are totals over all sites.</param>
     public Hazards Sweep(RiskSums sums, int terms, bool isEfron, bool isShared)
     {
         int width = terms + 1;
@@ -62,7 +62,9 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
 
 /// <summary>For each event time, the sum of the weights exp(xb), followed by the weighted sum of each term.</summary>
 /// <param name="Leaving">For each event time, the sums over the rows that leave the risk set after that time.</param>
-/// <param name="Failing">The sums over the rows that have their event at each time, if ties need a correction.</param>
+/// <param name="Failing">
+/// For each event time, the sums over the rows that have an event at that time. Used only to correct for ties.
+/// </param>
 /// <param name="EventPredictor">The sum of xb over all events.</param>
 internal sealed record RiskSums(double[] Leaving, double[] Failing, double EventPredictor);
 
@@ -72,7 +74,8 @@ internal sealed record RiskSums(double[] Leaving, double[] Failing, double Event
 /// </summary>
 /// <param name="Cumulative">The cumulative hazard at each event time.</param>
 /// <param name="OfTies">
-/// The amount that Efron's method subtracts from the cumulative hazard for the rows with an event at that time.
+/// For each event time, the amount that Efron's method subtracts from the cumulative hazard of the rows with an event at that
+/// time.
 /// </param>
 /// <param name="MeanProducts">The outer products of the risk sets' means, summed over the events.</param>
 internal sealed record Hazards(double LogLikelihood, double[] Cumulative, double[] OfTies, double[] MeanProducts);

@@ -20,7 +20,9 @@ internal sealed class SiteDesign(Design design, ISiteData data)
         destination[Terms] = _offset?[row] ?? 0;
     }
 
-    /// <summary>Returns the mean of the given rows, or 0 if there are none. The mean of a constant column is exact.</summary>
+    /// <summary>
+    /// Returns the column means of the given rows, or zeros if there are no rows. The mean of a constant column is exact.
+    /// </summary>
     public double[] Mean(IReadOnlyList<int> rows)
     {
         double[] mean = new double[Terms + 1], values = new double[Terms + 1];

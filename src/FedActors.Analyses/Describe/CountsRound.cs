@@ -1,8 +1,8 @@
 namespace FedActors.Analyses.Describe;
 
 /// <summary>
-/// The round that collects one column's counts and sums. For a withheld value, a site sends 0 and a flag, so that the total is
-/// withheld too.
+/// The round that collects one column's counts and sums. A site that withholds a value sends 0 and sets a flag, so that the
+/// total is withheld too.
 /// </summary>
 internal static class CountsRound
 {
@@ -45,7 +45,7 @@ internal static class CountsRound
         }
     }
 
-    /// <param name="pooled">Receives the combinations of column and group whose remaining statistics need further rounds.</param>
+    /// <param name="pooled">Receives the (column, group) pairs whose remaining statistics need further rounds.</param>
     public static ColumnFigures Read(
         DescribePlan plan, DescribeState state, int column, SumReader total, List<DescribeCell> pooled)
     {

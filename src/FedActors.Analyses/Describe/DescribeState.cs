@@ -25,13 +25,16 @@ internal enum DescribeStep
 /// <param name="Sites">The number of sites that have rows in each group.</param>
 internal sealed record DescribeState(DescribeStep Step, int[] Levels, long[] Sites, long?[] Sizes, ColumnFigures[] Figures)
 {
-    /// <summary>The cells for which the next query requests squared deviations, or counts of values far from the mean.</summary>
+    /// <summary>
+    /// The (column, group) pairs for which the next query requests either squared deviations or counts of values far from the
+    /// mean.
+    /// </summary>
     public DescribeCell[] Cells { get; init; } = [];
 
     public RankSearch[] Searches { get; init; } = [];
 }
 
-/// <summary>A numeric column in one group.</summary>
+/// <summary>One cell of the descriptive table: a numeric column restricted to one group of rows.</summary>
 internal sealed record DescribeCell(int Column, int Group, double Mean, bool IsSearchable, double Deviation = 0);
 
 internal sealed record DescribeQuery(DescribeStep Step, int[] Levels, DescribeCell[] Cells, DecimalCuts[] Cuts);

@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Describe;
 /// <summary>Computes quartiles (R's quantile type 7) by a search that uses only counts.</summary>
 internal static class Quartiles
 {
-    /// <summary>The cut points of 100 intervals, plus a margin for rounding at the ends.</summary>
+    /// <summary>The number of cut points: enough for 100 intervals, plus a margin for rounding at the ends.</summary>
     public const int CutCount = 103;
 
     // Seventeen decimal digits distinguish all float64 values. For a value near zero, the search ends at the step limit
@@ -64,7 +64,7 @@ internal sealed record DecimalCuts(int Column, int Group, long First, int Expone
     // Parse the decimal text, so that the value is rounded exactly as in the table reader.
     public double At(int position) => double.Parse($"{First + position}e{Exponent}", provider: null);
 
-    /// <summary>Returns the cut points that divide the interval before the given cut point into 100 parts.</summary>
+    /// <summary>Returns new cut points that subdivide the interval just below the given cut point into 100 parts.</summary>
     public DecimalCuts Before(int position) => this with { First = (First + position - 1) * 100, Exponent = Exponent - 2 };
 }
 

@@ -25,7 +25,7 @@ internal sealed class SiteFigures
 
     public static SiteFigures Of(DescribePlan plan, ISiteData data) => data.Cached(plan, () => new SiteFigures(plan, data));
 
-    /// <summary>Returns the number of sorted values below a bound.</summary>
+    /// <summary>Returns the number of values in a sorted array that are below a bound.</summary>
     public static int CountBelow(double[] sorted, double bound)
     {
         int low = 0;
@@ -61,7 +61,7 @@ internal sealed class SiteFigures
         && (figures.Counts[0][group] == 0
             || (figures.Counts[0][group] > 0 && figures.Values[group][ColumnFigures.Mean] is not null));
 
-    /// <summary>A group's values of a numeric column, ascending.</summary>
+    /// <summary>Returns a numeric column's values for one group, in ascending order.</summary>
     public double[] Sorted(int column, int group) => _data.Cached((_plan, column), () =>
     {
         ReadOnlySpan<double> values = _data[_plan.Columns[column].Name];

@@ -41,7 +41,8 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
     }
 
     /// <summary>
-    /// Applies the site's disclosure rules before a later round, in case the seed node skipped the first round.
+    /// Applies the site's disclosure rules before each later round, in case the seed node skipped the first round, which
+    /// normally applies them.
     /// </summary>
     /// <exception cref="DisclosureException">The site has too few rows for this model.</exception>
     public static void RequireAnswerable(ModelFrame frame, ISiteData data)

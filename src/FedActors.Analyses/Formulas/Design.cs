@@ -27,7 +27,7 @@ internal sealed class Design(ModelFrame frame, Coding coding)
 
     public IReadOnlyList<DesignColumn> Columns { get; } = ColumnsOf(frame, coding.Levels);
 
-    /// <summary>The reference level of each category that has one, by column.</summary>
+    /// <summary>The reference level of each categorical column that has a reference level, keyed by column name.</summary>
     public IReadOnlyDictionary<string, string> References => frame.Variables.Index()
         .Where(each => each.Item.Levels is not null
             && !Columns.Any(column => column.Factors.SequenceEqual([new(each.Index, coding.Levels[each.Index][0])])))
@@ -112,7 +112,7 @@ internal sealed class Design(ModelFrame frame, Coding coding)
         return sum;
     }
 
-    /// <summary>Writes consecutive rows of one centred column.</summary>
+    /// <summary>Writes the values of one centred design column for a range of consecutive rows.</summary>
     public void Fill(ISiteData data, int column, int firstRow, Span<double> destination)
     {
         IReadOnlyList<DesignFactor> factors = Columns[column].Factors;

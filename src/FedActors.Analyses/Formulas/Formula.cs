@@ -35,7 +35,7 @@ internal sealed class Formula
     /// <summary>The outcome, or the event indicator in a survival model.</summary>
     public FormulaNode Outcome { get; }
 
-    /// <summary>The value that the outcome is compared with in the formula, or null if there is no comparison.</summary>
+    /// <summary>The value that the formula compares the outcome with, or null if the formula has no such comparison.</summary>
     public FormulaNode? Event { get; }
 
     /// <summary>The follow-up time; null unless this is a survival model.</summary>

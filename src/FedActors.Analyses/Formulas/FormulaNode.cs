@@ -28,7 +28,7 @@ internal sealed record FormulaNode(NodeKind Kind, string Text, int Position, par
 
     public AnalysisException Error(string problem) => ErrorAt(Position, problem);
 
-    /// <summary>Returns a copy in which each column name has the study's spelling.</summary>
+    /// <summary>Returns a copy in which each column name is spelled as it is in the study.</summary>
     public FormulaNode Resolve(Study study)
     {
         if (Kind != NodeKind.Column)

@@ -37,7 +37,7 @@ internal sealed class ModelFrame
 
     public IReadOnlyList<Variable> Variables { get; }
 
-    /// <summary>For each term, the positions of its variables.</summary>
+    /// <summary>For each term, the indices of the variables that it contains.</summary>
     public IReadOnlyList<int[]> Terms { get; }
 
     /// <summary>

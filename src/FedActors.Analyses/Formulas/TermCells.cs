@@ -85,7 +85,7 @@ internal sealed class TermCells
         return cells.AsSpan().ContainsAnyInRange(1, cellMin - 1);
     }
 
-    /// <summary>Whether the term is a single numeric column that has the same value in all but a few rows.</summary>
+    /// <summary>Whether the term consists of one numeric column whose value is the same in all but a few rows.</summary>
     public bool IsNearlyConstant(ISiteData data)
     {
         if (_axes is not [{ Levels: null, IgnoresZero: false } axis])
@@ -93,8 +93,8 @@ internal sealed class TermCells
             return false;
         }
 
-        // If all but a few rows share a value, that value must occur among the first few rows, so only their values need to be
-        // tested.
+        // If all but a few rows share a value, that value must occur among the first few rows, so only those rows need to be
+        // tried as candidates.
         ReadOnlySpan<double> values = axis.Read(data);
         foreach (double candidate in values[..Math.Min(values.Length, data.CellMin)])
         {

@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Formulas;
 /// <summary>Builds the rows of a coefficient table.</summary>
 internal static class TermEstimates
 {
-    /// <summary>An estimate with its Wald interval and test.</summary>
+    /// <summary>Returns an estimate with its Wald confidence interval and Wald test.</summary>
     /// <param name="degreesOfFreedom">The degrees of freedom for Student's t, or null for the normal distribution.</param>
     public static TermEstimate Wald(
         DesignColumn column, double estimate, double error, bool hasRatio, double? degreesOfFreedom = null)
@@ -26,12 +26,13 @@ internal static class TermEstimates
         };
     }
 
-    /// <summary>Returns the row for a column that is collinear with earlier columns.</summary>
+    /// <summary>Returns the coefficient table row for a column that is collinear with earlier columns.</summary>
     public static TermEstimate Collinear(DesignColumn column) =>
         new(column.Name, null, null) { Label = column.Label, Note = "collinear" };
 
     /// <summary>
-    /// Returns the row for a coefficient that has no finite estimate. The row shows the value from the last iteration.
+    /// Returns the coefficient table row for a coefficient that has no finite estimate. The row shows the value from the last
+    /// iteration.
     /// </summary>
     public static TermEstimate Separated(DesignColumn column, double estimate) =>
         new(column.Name, estimate, null) { Label = column.Label, Note = "separation" };

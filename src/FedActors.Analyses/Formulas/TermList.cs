@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace FedActors.Analyses.Formulas;
 
-/// <summary>Expands the right side of a formula into terms, in the order of R's <c>terms()</c>.</summary>
+/// <summary>Expands the right-hand side of a formula into terms, in the same order as R's <c>terms()</c>.</summary>
 internal sealed class TermList
 {
     public const int TermsMax = 300;

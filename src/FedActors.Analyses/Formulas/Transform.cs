@@ -73,7 +73,7 @@ internal static class Transform
         _ => "its values must be finite and below 1e30 in magnitude",
     };
 
-    /// <summary>log(1 + x) with full precision near 0, which <see cref="double.LogP1"/> lacks.</summary>
+    /// <summary>Computes log(1 + x) with full precision near 0. <see cref="double.LogP1"/> loses precision there.</summary>
     public static double Log1P(double x) => 1 + x is var sum && sum == 1 ? x : Math.Log(sum) * (x / (sum - 1));
 
     private static bool IsNonlinear(FormulaNode node) =>

@@ -9,8 +9,8 @@ internal static class ValueChecks
     public static SumLayout AddTo(SumLayout layout, ModelFrame frame) => layout.Fixed("unusable", ChecksOf(frame).Count);
 
     /// <summary>
-    /// Returns whether the site's values are usable. If they are not, sets the error flag, and the caller must write nothing
-    /// else to the answer.
+    /// Returns whether the site's values are usable. If they are not, this method sets the error flag, and the caller must
+    /// write nothing else to the answer.
     /// </summary>
     public static bool Pass(ModelFrame frame, ISiteData data, SumWriter sum)
     {

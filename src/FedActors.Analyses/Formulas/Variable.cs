@@ -74,7 +74,8 @@ internal sealed class Variable
     }
 
     /// <summary>
-    /// Returns the position of a level in the column. The level may have any spelling that is accepted in tables.
+    /// Returns the index of a level among the column's levels. The level may be given in any spelling that is accepted in
+    /// tables.
     /// </summary>
     public int LevelOf(string level, Func<string, AnalysisException> error)
     {

@@ -67,8 +67,8 @@ internal sealed record Basis(double[][] Additions)
         ? new([.. Additions.Select(row => row.Select((factor, earlier) => dropped[earlier] ? 0 : factor).ToArray())]) : this;
 
     /// <summary>
-    /// Replaces each nearly collinear column that the solver omitted by its residual on the earlier columns. Dropped columns
-    /// are not replaced.
+    /// Replaces each nearly collinear column that the solver omitted with its residual from a regression on the earlier
+    /// columns. Dropped columns are not replaced.
     /// </summary>
     /// <param name="coefficients">The coefficients, which are converted in place. May be empty.</param>
     /// <param name="other">A packed matrix that is converted in place; may be empty.</param>

@@ -18,7 +18,9 @@ internal enum GlmStage
 }
 
 /// <param name="Coefficients">The coefficients at which to evaluate the model, expressed in the basis.</param>
-/// <param name="NullIntercept">The intercept at which to evaluate the null model, or null once that model has converged.</param>
+/// <param name="NullIntercept">
+/// The intercept at which to evaluate the null (intercept-only) model, or null once that model has converged.
+/// </param>
 internal sealed record GlmQuery(
     GlmStage Stage, Coding? Coding = null, Basis? Basis = null, double[]? Coefficients = null, double? NullIntercept = null);
 
@@ -29,7 +31,7 @@ internal sealed record GlmState(GlmStage Stage)
 
     public Basis? Basis { get; init; }
 
-    /// <summary>The collinear columns.</summary>
+    /// <summary>For each column, whether it was dropped because it is collinear with earlier columns.</summary>
     public bool[]? Dropped { get; init; }
 
     /// <summary>The diagonal of the first information matrix, which is computed from the centred design columns.</summary>

@@ -157,7 +157,7 @@ internal sealed class GlmSummary
         }
     }
 
-    // Names the terms that change the linear predictor most along the direction of divergence.
+    // Returns the names of the terms that change the linear predictor most along the direction of divergence.
     private string Causes(double[] direction)
     {
         double[] moves = [.. _state.Basis!.ToDesign(direction).Select((move, column) =>

@@ -7,8 +7,8 @@ internal sealed class NewtonRound
 {
     private const int IterationsMax = 100;
 
-    // If the earlier columns leave less than this share of a column's sum of squares unexplained, the normal equations lose too
-    // much precision.
+    // The minimum pivot, as a fraction of a column's sum of squares. If the earlier columns leave less than this unexplained,
+    // the normal equations lose too much precision.
     private const double PivotMin = 1e-7;
 
     // The square of the collinearity tolerance in R's glm.

@@ -8,10 +8,12 @@ namespace FedActors.Analyses.Histograms;
 /// <param name="CountShift">The number of low bits of the second value that hold the Hessian sum.</param>
 internal readonly record struct BinFormat(int Width, int CountShift)
 {
-    /// <summary>The position of a packed row count.</summary>
+    /// <summary>The bit position of the row count when it is packed into the same value as the Hessian sum.</summary>
     public const int PackedShift = 46;
 
-    /// <summary>The largest number of rows whose Hessian sum cannot overflow into a packed count.</summary>
+    /// <summary>
+    /// The largest number of rows for which the Hessian sum cannot overflow into the bits that hold the row count.
+    /// </summary>
     public const int PackedRowsMax = (1 << (PackedShift - BoostSetup.HessianBits)) - 1;
 
     public static BinFormat WithoutCounts => new(2, 63);

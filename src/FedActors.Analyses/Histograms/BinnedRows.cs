@@ -64,8 +64,8 @@ internal sealed class BinnedRows
     public int Groups => (_slots.Count + GroupSlots - 1) / GroupSlots;
 
     /// <summary>
-    /// For each row, one word per group of slots. The first slot of a group is the lowest byte. The words start at a cache line
-    /// boundary, so that a row spans as few lines as possible.
+    /// The bin codes of each row, as one 64-bit word per group of slots (ranges of up to 256 bins). The first slot of a group
+    /// is the lowest byte. The words start at a cache line boundary, so that a row spans as few cache lines as possible.
     /// </summary>
     public ReadOnlySpan<ulong> Words => (_words ??= Interleave()).Span;
 

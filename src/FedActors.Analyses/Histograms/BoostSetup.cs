@@ -2,7 +2,9 @@ using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Histograms;
 
-/// <summary>The values that are fixed before the first tree. Sites receive them once, and again after a restart.</summary>
+/// <summary>
+/// The training parameters that are fixed before the first tree is grown. Sites receive them once, and again after a restart.
+/// </summary>
 /// <param name="Edges">For each feature, the lower bounds of all bins but the first; empty for a category.</param>
 /// <param name="ClassWeights">One weight per class; empty for regression.</param>
 /// <param name="GradientBound">A power of two that is an upper bound on the magnitude of every weighted gradient.</param>

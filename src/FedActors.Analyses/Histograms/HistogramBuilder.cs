@@ -11,7 +11,7 @@ internal sealed unsafe class HistogramBuilder
 {
     private const int ChunkRows = 4096, Lookahead = 16, CacheLine = 64;
 
-    // The stride is 257 instead of 256, so that equal bin codes of different slots fall into different cache sets.
+    // The stride is 257 instead of 256, so that equal bin codes in different histograms fall into different cache sets.
     private const int SlotStride = 257, GroupStride = SlotStride * BinnedRows.GroupSlots;
 
     // The row count is stored in the high bits of the 64-bit word that holds the Hessian sum. The accumulators are flushed
@@ -21,7 +21,7 @@ internal sealed unsafe class HistogramBuilder
     private readonly BinnedRows _rows;
     private readonly int _groups;
 
-    // The pinned array that backs this class's pointers.
+    // The pinned array that this class's pointers point into.
     private readonly byte[] _memory;
     private readonly Vector128<long>* _cells;
     private readonly Vector128<long>* _chunkPairs;
@@ -161,7 +161,7 @@ internal sealed unsafe class HistogramBuilder
         return (int)count;
     }
 
-    /// <summary>Adds the accumulated cells to the histogram, and then clears the cells.</summary>
+    /// <summary>Adds the accumulated sums to the histogram, and then clears the accumulators.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Drain(HistogramLayout layout, Span<long> histogram)
     {

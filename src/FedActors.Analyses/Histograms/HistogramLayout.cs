@@ -3,8 +3,8 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.Histograms;
 
 /// <summary>
-/// The order of the int64 values in one node's histogram: the node's totals, then the bins of each sampled feature. Missing
-/// values have no bin, because their sums are the totals minus a feature's bins.
+/// The order of the int64 values in one tree node's histogram: the node's totals, then the bins of each sampled feature.
+/// Missing values have no bin, because their sums can be derived by subtracting a feature's bins from the totals.
 /// </summary>
 internal sealed class HistogramLayout
 {
@@ -23,7 +23,7 @@ internal sealed class HistogramLayout
         }
     }
 
-    /// <summary>The features that this iteration's trees may split on, ascending.</summary>
+    /// <summary>The features that this iteration's trees may split on, in ascending order.</summary>
     public int[] Features { get; }
 
     /// <summary>The position of each feature's first bin, or -1 if the feature is not sampled.</summary>

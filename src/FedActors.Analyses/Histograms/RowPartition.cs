@@ -4,7 +4,7 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.Histograms;
 
 /// <summary>Keeps row indices ordered so that the rows of each node of a growing tree are contiguous.</summary>
-/// <param name="scratch">A buffer with one element per row, which partitions on the same thread may share.</param>
+/// <param name="scratch">A scratch buffer with one element per row. Partitions on the same thread may share the buffer.</param>
 internal sealed class RowPartition(BinnedRows binned, BoostSetup setup, TreeProblem problem, int[] scratch)
 {
     private readonly int[] _rows = new int[binned.Count];
@@ -12,7 +12,7 @@ internal sealed class RowPartition(BinnedRows binned, BoostSetup setup, TreeProb
 
     public Span<int> RowsOf(int node) => _rows.AsSpan(_nodes[node].Start, _nodes[node].Length);
 
-    /// <summary>Applies the splits of the tree that are new since the last call.</summary>
+    /// <summary>Partitions the rows by the splits that have been added to the tree since the last call.</summary>
     public void Follow(Tree tree) => Walk(tree, null);
 
     /// <summary>Adds the finished tree's leaf values to the margins, and prepares for the next tree.</summary>

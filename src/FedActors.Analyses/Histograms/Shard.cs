@@ -39,7 +39,7 @@ internal sealed class Shard
     /// <summary>The margins by output and row, followed by padding.</summary>
     public float[][] Margins { get; }
 
-    /// <summary>A hash of each row of the site for row sampling, or null to use all rows.</summary>
+    /// <summary>A hash of each of the site's rows, used for row sampling; null to use all rows.</summary>
     public ulong[]? SamplingKeys { get; init; }
 
     private HistogramBuilder Builder => field ??= new HistogramBuilder(_binned);

@@ -12,8 +12,8 @@ namespace FedActors.Analyses.KaplanMeier;
 internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<CurveState, CurveQuery>
 {
     /// <summary>
-    /// The largest time grid that needs no permission from the sites. On a finer grid, most intervals hold a single row, so
-    /// permission is required even with secure aggregation.
+    /// The maximum number of grid intervals that needs no permission from the sites. On a finer grid, most intervals hold a
+    /// single row, so permission is required even with secure aggregation.
     /// </summary>
     public const int IntervalsWithoutPermission = 500;
 

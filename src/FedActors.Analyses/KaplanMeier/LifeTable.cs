@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.KaplanMeier;
 
-/// <summary>The events and censorings of one group in the non-empty intervals of the grid.</summary>
+/// <summary>One group's numbers of events and censored rows in each non-empty interval of the time grid.</summary>
 internal sealed record LifeTable(int[] Intervals, long[] Events, long[] Censored)
 {
     [JsonIgnore]

@@ -3,7 +3,7 @@ using FedActors.Analyses.Numerics;
 namespace FedActors.Analyses.KaplanMeier;
 
 /// <summary>The sums for the log-rank test, which are additive over strata.</summary>
-/// <param name="Expected">Each group's expected events if all groups had the same hazard.</param>
+/// <param name="Expected">Each group's expected number of events if all groups had the same hazard.</param>
 /// <param name="Covariance">The packed covariance matrix of observed minus expected events.</param>
 internal sealed record LogRank(double[] Expected, double[] Covariance)
 {

@@ -49,7 +49,7 @@ internal sealed class ProductLimit
     public long? AtRisk(double time) => (_points.Find(point => point.Time >= time)?.AtRisk ?? 0) is var rows
         && !CellSuppression.IsFew(rows, _cellMin) && _departures.Admit(_rows - rows) ? rows : null;
 
-    /// <summary>The estimate at a time; null if it is withheld.</summary>
+    /// <summary>Returns the survival estimate at the given time, or null if the estimate is withheld.</summary>
     public SurvivalPoint? At(double time) => _points.FindLastIndex(point => point.Time <= time) is var at && at < 0
         ? new SurvivalPoint(time, 1, null, null) { StandardError = 0, Lower = 1, Upper = 1 }
         : at <= Last && _events.Admit(_eventsSoFar[at]) ? _points[at] : null;
@@ -66,7 +66,7 @@ internal sealed class ProductLimit
             .Select(point => point with { AtRisk = null, Events = null })];
     }
 
-    /// <param name="error">The standard error of the logarithm of the survival.</param>
+    /// <param name="error">The standard error of the log survival probability.</param>
     private static SurvivalPoint WithInterval(SurvivalPoint point, double error, bool isLogLog)
     {
         double survival = point.Survival, reach = Distributions.Normal95 * error;

@@ -1,7 +1,8 @@
 namespace FedActors.Analyses.Methods;
 
 /// <summary>
-/// The settings in an analysis's section of the run file. Each is a list of strings; a single value is a one-element list.
+/// The settings in an analysis's section of the run file. Each setting is a list of strings; a single value is a one-element
+/// list.
 /// </summary>
 public sealed class AnalysisSettings(IReadOnlyDictionary<string, IReadOnlyList<string>> values)
 {

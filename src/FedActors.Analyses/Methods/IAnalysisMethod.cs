@@ -6,10 +6,12 @@ public interface IAnalysisMethod
     /// <summary>The value of <c>analysis.kind</c> that selects this method.</summary>
     string Kind { get; }
 
-    /// <summary>The settings that the method reads. Any other setting in its section is an error.</summary>
+    /// <summary>
+    /// The settings that the method reads. Any other setting in the analysis's section of the run file is an error.
+    /// </summary>
     IReadOnlyList<AnalysisSetting> Settings { get; }
 
-    /// <summary>The maximum number of rounds. A computation that needs more fails.</summary>
+    /// <summary>The maximum number of rounds. A computation fails if it exceeds this limit.</summary>
     internal int RoundsMax => 10_000;
 
     /// <summary>Validates the settings without reading data, and returns what the analysis requires of the sites.</summary>
@@ -21,7 +23,7 @@ public interface IAnalysisMethod
     Computation Create(AnalysisSettings settings, Study study);
 }
 
-/// <summary>A setting of a method.</summary>
+/// <summary>Describes one setting of an analysis method.</summary>
 /// <param name="Name">The setting's key in the analysis's section.</param>
 /// <param name="Description">A description of one or two sentences for the settings reference.</param>
 public sealed record AnalysisSetting(string Name, string Description);
@@ -38,7 +40,7 @@ public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns
     /// <summary>Additional columns that the analysis reads, whose values may be missing.</summary>
     public IReadOnlyList<string> OptionalColumns { get; init; } = [];
 
-    /// <summary>The columns that are categories even if their values are numbers.</summary>
+    /// <summary>The columns that are treated as categorical even if their values are numbers.</summary>
     public IReadOnlyList<string> Categorical { get; init; } = [];
 
     /// <summary>Whether <see cref="Columns"/> implicitly includes every column that the run does not ignore.</summary>

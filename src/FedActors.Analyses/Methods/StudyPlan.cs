@@ -27,7 +27,9 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
 }
 
 /// <summary>One analysis of a run.</summary>
-/// <param name="Name">The analysis's key in <c>analyses</c>, or its kind if it is the run's single <c>analysis</c>.</param>
+/// <param name="Name">
+/// The analysis's key in <c>analyses</c>. If the run file uses <c>analysis</c> instead, the name is the analysis's kind.
+/// </param>
 internal sealed record AnalysisSpec(string Name, string Kind, IReadOnlyDictionary<string, IReadOnlyList<string>> Settings)
 {
     public AnalysisSpec With(string setting, string value) =>
@@ -37,7 +39,7 @@ internal sealed record AnalysisSpec(string Name, string Kind, IReadOnlyDictionar
 /// <summary>The run's <c>validation</c> settings.</summary>
 internal sealed record ValidationPlan
 {
-    /// <summary>The number of folds that each site divides its rows into, or 0 for none.</summary>
+    /// <summary>The number of folds that each site divides its rows into, or 0 for no folds.</summary>
     public int Folds { get; init; }
 
     /// <summary>The column that gives each row's fold, or null to assign folds at random using the run's random seed.</summary>

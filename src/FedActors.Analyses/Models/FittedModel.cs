@@ -59,9 +59,7 @@ internal sealed class FittedModel
         : Family == Family.Binomial ? $"the probability of {Frame.OutcomeLabel}{(Frame.Response.Event is null ? " = 1" : "")}"
         : $"the mean of {Frame.OutcomeLabel}";
 
-    /// <summary>
-    /// The typical scale of the linear predictor, against which a change in a prediction is judged to be large or small.
-    /// </summary>
+    /// <summary>The typical scale of the linear predictor, used to decide whether a change in a prediction is large.</summary>
     public double Scale =>
         Family == Family.Gaussian ? Math.Sqrt(Result.Statistics!["nullDeviance"] / Result.Statistics["rows"]) : 1;
 

@@ -24,7 +24,8 @@ internal static class FittedModelFile
     public const string Note = "fedactors.analysis";
 
     /// <summary>
-    /// A file for each model of a study: <c>model.safetensors</c>, or <c>model-NAME.safetensors</c> if there are several.
+    /// Returns one file for each model of a study: <c>model.safetensors</c>, or <c>model-NAME.safetensors</c> if there are
+    /// several models.
     /// </summary>
     /// <param name="missingWords">Additional strings that represented a missing value in the tables.</param>
     public static IReadOnlyList<(string FileName, byte[] Bytes)> All(

@@ -22,7 +22,7 @@ internal sealed class FittedOnnx
         _graph = new OnnxGraph([.. columns, _label, _scores]);
     }
 
-    /// <exception cref="MalformedInputException">The model reads no column.</exception>
+    /// <exception cref="MalformedInputException">The model has no input columns.</exception>
     public static byte[] Write(FittedModel model) => model.Schema.Columns.Count > 0 ? new FittedOnnx(model).Write()
         : throw new MalformedInputException(
             "ONNX", "the model has only an intercept, so there is no input. Use fedactors predict.");

@@ -106,7 +106,7 @@ internal sealed class FittedPredictor : IPredictor
             + ColumnAdvice.HowToMap(encoder.Column.Name, words, encoder.Column.Categories)];
     }
 
-    // The column may be in a different unit than in training if its mean differs greatly from the training mean, and the
+    // Warn that the column may use a different unit than in training if its mean is far from the training mean and the
     // difference shifts the predictions substantially.
     private string? OtherUnit(DesignColumn column, int index)
     {
@@ -143,8 +143,8 @@ internal sealed class FittedPredictor : IPredictor
         };
     }
 
-    // Map the category to the study's level index. The two can differ, because the study may have levels that did not occur in
-    // the fit.
+    // Map the model's level index to the study's level index. The two can differ, because the study may have levels that did
+    // not occur in the fit.
     private int LevelOf(SchemaColumn column, int category) =>
         _model.Frame.Study.Column(column.Name).Levels!.TakeWhile(level => level != column.Categories[category]).Count();
 

@@ -39,7 +39,7 @@ internal sealed class SymmetricSystem
 
     public static int PackedLength(int size) => checked(size * (size + 1) / 2);
 
-    /// <summary>The position of an element in the packed lower triangle.</summary>
+    /// <summary>Returns the index of a matrix element in the packed lower triangle.</summary>
     public static int At(int row, int column) => row >= column ? (row * (row + 1) / 2) + column : At(column, row);
 
     /// <summary>Solves the linear system. The solution is 0 for dropped columns.</summary>
@@ -63,7 +63,7 @@ internal sealed class SymmetricSystem
         return solution;
     }
 
-    /// <summary>The inverse, row by row. Dropped rows and columns are 0.</summary>
+    /// <summary>Returns the inverse matrix as an array of rows. Dropped rows and columns are 0.</summary>
     public double[][] Inverse() =>
         [.. Enumerable.Range(0, Size).Select(row => Solve([.. Enumerable.Range(0, Size).Select(at => at == row ? 1.0 : 0)]))];
 

@@ -19,9 +19,9 @@ public abstract class Computation
     {
     }
 
-    /// <summary>Wraps a computation.</summary>
+    /// <summary>Wraps a strongly typed computation so that its state and queries are passed as JSON.</summary>
     /// <param name="json">
-    /// Source-generated JSON metadata for both types, which reduces start-up time; null to use reflection.
+    /// Source-generated JSON metadata for the state and query types, which reduces start-up time; null to use reflection.
     /// </param>
     public static Computation Of<TState, TQuery>(IComputation<TState, TQuery> computation, JsonSerializerContext? json = null)
         where TQuery : class => new Typed<TState, TQuery>(computation, json?.Options ?? ByReflection);

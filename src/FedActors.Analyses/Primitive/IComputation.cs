@@ -20,14 +20,14 @@ public interface IComputation<TState, TQuery>
     SumLayout Layout(TQuery query);
 
     /// <summary>Adds the site's contribution to the fields, which start at zero. Runs at each site.</summary>
-    /// <exception cref="DisclosureException">The answer would disclose too much.</exception>
+    /// <exception cref="DisclosureException">The answer would violate the site's disclosure rules.</exception>
     void Answer(TQuery query, ISiteData data, SumWriter sum);
 
     /// <summary>Returns the next state, given the sum of all sites' answers. Runs on the seed node.</summary>
     /// <exception cref="AnalysisException">The analysis cannot be performed on the data.</exception>
     TState Update(TState state, SumReader total);
 
-    /// <summary>Returns the result of a finished state. Runs on the seed node.</summary>
+    /// <summary>Returns the result, given the final state. Runs on the seed node.</summary>
     AnalysisResult Finish(TState state);
 }
 

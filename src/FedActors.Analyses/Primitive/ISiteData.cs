@@ -10,8 +10,8 @@ public interface ISiteData
     int Site { get; }
 
     /// <summary>
-    /// The site's disclosure threshold: the minimum number of rows behind any statistic that is attributable to the site. A
-    /// value of 1 disables the threshold.
+    /// The site's disclosure threshold: the minimum number of rows from which any statistic attributable to the site must be
+    /// computed. A value of 1 disables the threshold.
     /// </summary>
     int CellMin { get; }
 
@@ -53,10 +53,12 @@ public enum SitePermissions
     /// <summary>No additional permission.</summary>
     None = 0,
 
-    /// <summary>Sums for each event time. Consecutive sums often differ by a single person's values.</summary>
+    /// <summary>Sending sums for each event time. Consecutive sums often differ by a single person's values.</summary>
     EventTimes = 1,
 
-    /// <summary>Sums over all sites but one, which reveal the omitted site's contribution despite secure aggregation.</summary>
+    /// <summary>
+    /// Computing sums over all sites but one, which reveal the omitted site's contribution despite secure aggregation.
+    /// </summary>
     LeaveOneSiteOut = 2,
 
     /// <summary>
@@ -64,7 +66,7 @@ public enum SitePermissions
     /// </summary>
     FiguresBySite = 4,
 
-    /// <summary>Scores of the predictions for the site's rows. Analyses can run without this permission.</summary>
+    /// <summary>Sending scores of the predictions for the site's rows. Analyses can run without this permission.</summary>
     TestScores = 8,
 
     /// <summary>

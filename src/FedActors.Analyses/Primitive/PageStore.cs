@@ -10,7 +10,7 @@ internal sealed class PageStore
     private readonly Dictionary<string, byte[]> _pages = new(StringComparer.Ordinal);
     private long _bytes;
 
-    /// <summary>The total size of all pages.</summary>
+    /// <summary>The total size of all stored pages, in bytes.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
     public static string KeyOf(ReadOnlySpan<byte> page) => Sha256Digest.Of(page).ToString();
@@ -38,7 +38,7 @@ internal sealed class PageStore
     }
 
     /// <summary>Adds an item to a linked list of pages and returns the key of the new head.</summary>
-    /// <param name="head">The key of the newest page, or null for an empty list.</param>
+    /// <param name="head">The key of the current head of the list, or null for an empty list.</param>
     public string Append(string? head, ReadOnlySpan<byte> item) =>
         Put([.. head is null ? new byte[SHA256.HashSizeInBytes] : Convert.FromHexString(head), .. item]);
 

@@ -17,7 +17,7 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
 
     public IRangeRunner Threads { get; init; } = InlineRangeRunner.Instance;
 
-    /// <summary>Receives the results that stay at the site.</summary>
+    /// <summary>A callback that receives private results, which never leave the site.</summary>
     public Action<AnalysisResult>? Keep { get; init; }
 
     public ReadOnlySpan<double> this[string column] => columns.TryGetValue(column, out double[]? values) ? values

@@ -1,7 +1,7 @@
 namespace FedActors.Analyses.Primitive;
 
 /// <summary>The information that the seed node and all sites share before the first query.</summary>
-/// <param name="Columns">The columns that the analyses need, as the sites have agreed on them.</param>
+/// <param name="Columns">The columns that the analyses need, with the types and levels that the sites have agreed on.</param>
 /// <param name="Sites">The names of the sites, in ordinal order. Each of them answers every query.</param>
 public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<string> Sites)
 {
@@ -58,11 +58,13 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>The number of int64 values that one computation may ask for in a round.</summary>
     internal int AnswerBudget => Query.AnswerLengthMax / Math.Max(1, SideBySide);
 
-    /// <summary>Returns a column by its name in any accepted spelling.</summary>
+    /// <summary>Returns the column with the given name, ignoring differences in spelling.</summary>
     /// <exception cref="AnalysisException">The column does not exist.</exception>
     public StudyColumn Column(string name) => Find(name) ?? throw new AnalysisException($"there is no column \"{name}\".");
 
-    /// <summary>Returns a column by its name in any accepted spelling, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the column with the given name, ignoring differences in spelling, or null if there is no such column.
+    /// </summary>
     public StudyColumn? Find(string name) => Columns.FirstOrDefault(column => column.Name == name)
         ?? Columns.FirstOrDefault(column => Wording.Key(column.Name) == Wording.Key(name));
 }
@@ -72,7 +74,7 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
 /// <param name="Levels">The levels of a category, with the reference level first; null for a numeric column.</param>
 public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = null)
 {
-    /// <summary>The unit of the column's values, or null if the tables give none.</summary>
+    /// <summary>The unit of the column's values, or null if the tables do not specify a unit.</summary>
     public string? Unit { get; init; }
 
     /// <summary>Whether the values are dates, stored as days since 1970-01-01.</summary>

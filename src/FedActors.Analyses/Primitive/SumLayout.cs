@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Primitive;
 
-/// <summary>The named fields of an answer, which is sent as one vector of int64.</summary>
+/// <summary>The named fields of an answer. The answer is sent as a single vector of int64 values.</summary>
 public sealed class SumLayout
 {
     private readonly List<AnswerField> _fields = [];

@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Primitive;
 
-/// <summary>The sum of all sites' answers to a query.</summary>
+/// <summary>Reads the sum of all sites' answers to a query.</summary>
 public sealed class SumReader
 {
     private readonly SumLayout _layout;
@@ -13,10 +13,10 @@ public sealed class SumReader
         (_layout, _total, _prefix) = (layout, total, prefix);
     }
 
-    /// <summary>A field that was declared with <c>Count</c> or <c>Fixed</c>.</summary>
+    /// <summary>Returns the totals of a field that was declared with <c>Count</c> or <c>Fixed</c>.</summary>
     public long[] Integers(string name) => Span(name).ToArray();
 
-    /// <summary>A field that was declared with <c>Exact</c>.</summary>
+    /// <summary>Returns the totals of a field that was declared with <c>Exact</c>.</summary>
     public double[] Values(string name)
     {
         AnswerField field = _layout.Find(_prefix + name, isExact: true);
@@ -29,7 +29,7 @@ public sealed class SumReader
         return values;
     }
 
-    /// <summary>The fields that were declared with <see cref="SumLayout.Part"/>.</summary>
+    /// <summary>Returns a reader for the fields that were declared with <see cref="SumLayout.Part"/>.</summary>
     public SumReader Part(string name) => new(_layout, _total, $"{_prefix}{name}/");
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Primitive;
 
-/// <summary>One site's answer to a query. All fields start at zero.</summary>
+/// <summary>Builds one site's answer to a query. All fields start at zero.</summary>
 public sealed class SumWriter
 {
     // The maximum magnitude of a single value. At this limit, a WideSum can still hold the contributions of 2^31 sites.
@@ -22,17 +22,17 @@ public sealed class SumWriter
     private SumWriter(SumLayout layout, long[] integers, Dictionary<AnswerField, double[]> values, string prefix) =>
         (_layout, _integers, _values, _prefix) = (layout, integers, values, prefix);
 
-    /// <summary>A field that was declared with <c>Count</c> or <c>Fixed</c>.</summary>
+    /// <summary>Returns the writable values of a field that was declared with <c>Count</c> or <c>Fixed</c>.</summary>
     public Span<long> Integers(string name) => Memory(name).Span;
 
-    /// <summary>A field that was declared with <c>Exact</c>.</summary>
+    /// <summary>Returns the writable values of a field that was declared with <c>Exact</c>.</summary>
     public Span<double> Values(string name)
     {
         AnswerField field = _layout.Find(_prefix + name, isExact: true);
         return _values.TryGetValue(field, out double[]? values) ? values : _values[field] = new double[field.Length];
     }
 
-    /// <summary>The fields that were declared with <see cref="SumLayout.Part"/>.</summary>
+    /// <summary>Returns a writer for the fields that were declared with <see cref="SumLayout.Part"/>.</summary>
     public SumWriter Part(string name) => new(_layout, _integers, _values, $"{_prefix}{name}/");
 
     /// <summary>Returns an integer field in a form that other threads can write to.</summary>

@@ -6,10 +6,10 @@ namespace FedActors.Analyses.Results;
 /// <param name="Title">The heading, such as "Logistic regression of disease".</param>
 public sealed record AnalysisResult(string Title)
 {
-    /// <summary>The analysis's name in the run file. Set by the study.</summary>
+    /// <summary>The analysis's name in the run file. It is filled in by the study, not by the method.</summary>
     public string? Name { get; init; }
 
-    /// <summary>The method's kind. Set by the study.</summary>
+    /// <summary>The kind of analysis method. It is filled in by the study, not by the method.</summary>
     public string? Kind { get; init; }
 
     /// <summary>The model's formula, if it has one.</summary>
@@ -21,7 +21,9 @@ public sealed record AnalysisResult(string Title)
     /// <summary>The coefficients of a model.</summary>
     public IReadOnlyList<TermEstimate>? Terms { get; init; }
 
-    /// <summary>The name of <see cref="TermEstimate.Ratio"/>, such as "odds ratio", or null if the terms have no ratio.</summary>
+    /// <summary>
+    /// The display name for <see cref="TermEstimate.Ratio"/>, such as "odds ratio", or null if the terms have no ratio.
+    /// </summary>
     public string? RatioName { get; init; }
 
     /// <summary>The reference level of each category in the model, by column.</summary>
@@ -59,7 +61,7 @@ public sealed record AnalysisResult(string Title)
     internal JsonElement? Model { get; init; }
 }
 
-/// <summary>A coefficient. An undefined value is null, and <see cref="Note"/> gives the reason.</summary>
+/// <summary>The estimate of one model coefficient. An undefined value is null, and <see cref="Note"/> gives the reason.</summary>
 /// <param name="Name">The name in R's notation: <c>(Intercept)</c>, <c>age</c>, <c>sexmale</c>, <c>age:sexmale</c>.</param>
 /// <param name="Estimate">The estimate, on the scale of the linear predictor.</param>
 /// <param name="StandardError">The standard error, on the scale of the linear predictor.</param>

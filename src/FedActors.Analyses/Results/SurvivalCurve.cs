@@ -9,14 +9,18 @@ internal sealed record SurvivalCurve(string Group, long Rows, long? Events, IRea
     /// <summary>The median survival time; null if the curve stays above 0.5.</summary>
     public Interval? Median { get; init; }
 
-    /// <summary>The numbers at risk at a few times starting at 0. All groups use the same times.</summary>
+    /// <summary>
+    /// The number of rows at risk at each of a few time points, starting at time 0. All groups use the same time points.
+    /// </summary>
     public IReadOnlyList<RiskCount> AtRisk { get; init; } = [];
 }
 
 /// <param name="Rows">The number at risk, or null if the disclosure threshold withholds it.</param>
 internal sealed record RiskCount(double Time, long? Rows);
 
-/// <summary>The estimate at one time of the grid. A count is null if the disclosure threshold withholds it.</summary>
+/// <summary>
+/// The survival estimate at one point of the time grid. A count is null if the disclosure threshold withholds it.
+/// </summary>
 internal sealed record SurvivalPoint(double Time, double Survival, long? AtRisk, long? Events)
 {
     public double? StandardError { get; init; }

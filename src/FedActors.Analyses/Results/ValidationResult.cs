@@ -11,7 +11,7 @@ internal sealed record ValidationResult(string Scheme, HeldOutScores All)
 
     public IReadOnlyList<CalibrationPoint>? Calibration { get; init; }
 
-    /// <summary>An upper bound of the binning error in the pooled AUC, or null if it is unknown.</summary>
+    /// <summary>An upper bound on the binning error in the pooled AUC, or null if the bound is unknown.</summary>
     public double? AucErrorMax { get; init; }
 
     public IReadOnlyList<string>? Notes { get; init; }

@@ -6,7 +6,7 @@ namespace FedActors.Analyses.Scores;
 /// Newton's method for the logistic regression of the outcome on the logit of its prediction. With a free slope it gives the
 /// calibration slope; with the slope fixed at 1, the calibration intercept.
 /// </summary>
-/// <param name="Next">The intercept and slope to evaluate; null if the fit has ended.</param>
+/// <param name="Next">The intercept and slope to evaluate next; null if the fit has finished.</param>
 internal sealed record CalibrationFit(bool HasSlope, double[]? Next)
 {
     /// <summary>The number of values in an answer: the deviance, the score and the packed information matrix.</summary>

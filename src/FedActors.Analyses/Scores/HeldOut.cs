@@ -13,7 +13,7 @@ internal sealed record PredictionTarget(PredictionKind Kind, int Classes = 0)
 /// <summary>A site's predictions for held-out rows, which were not used to fit the model.</summary>
 /// <param name="Values"><see cref="PredictionTarget.Width"/> values for each row.</param>
 /// <param name="Times">The follow-up times of a survival model; otherwise empty.</param>
-/// <param name="Folds">The fold whose model predicted each row.</param>
+/// <param name="Folds">For each row, the fold whose model made the prediction.</param>
 internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[] Outcomes, double[] Times, int[] Folds)
 {
     // Machine epsilon for float64. R clips probabilities at the same value.
@@ -24,11 +24,12 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
     /// <summary>Whether all values are finite and small enough that a sum of their fourth powers cannot overflow.</summary>
     public bool IsUsable => Values.Concat(Outcomes).All(value => Math.Abs(value) < 1e16);
 
-    /// <summary>Whether rows are left out because they have no prediction.</summary>
+    /// <summary>Whether any rows were excluded because they have no prediction.</summary>
     public bool HasGaps { get; private init; }
 
     /// <summary>
-    /// The minimum number of rows behind any count in an answer, or 1 if secure aggregation hides the site's contribution.
+    /// The minimum number of rows that a non-zero count in an answer must cover, or 1 if secure aggregation hides the site's
+    /// contribution.
     /// </summary>
     public int CellMin { get; init; } = 1;
 
@@ -42,7 +43,7 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
 
     public static HeldOut None(PredictionTarget target) => new(target, [], [], [], []);
 
-    /// <summary>Joins the predictions of all folds.</summary>
+    /// <summary>Concatenates the predictions of all folds.</summary>
     public static HeldOut Of(PredictionTarget target, IReadOnlyList<Predicted> folds) => new(
         target, [.. folds.SelectMany(fold => fold.Values)], [.. folds.SelectMany(fold => fold.Outcomes)],
         [.. folds.SelectMany(fold => fold.Times ?? [])],
@@ -93,7 +94,9 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
         return best == Outcomes[row] ? 1 : 0;
     }
 
-    /// <summary>Counts pairs within each fold, because the risks of different fits are not comparable.</summary>
+    /// <summary>
+    /// Counts the pairs for the concordance within each fold, because risk scores from different fits are not comparable.
+    /// </summary>
     public PairCounts Pairs()
     {
         var all = new PairCounts(new double[Rows], new double[Rows]);

@@ -2,7 +2,7 @@ using static FedActors.Analyses.Suppression.CellSuppression;
 
 namespace FedActors.Analyses.Scores;
 
-/// <param name="Scoring">The number of sites that score their rows.</param>
+/// <param name="Scoring">The number of sites that contribute scores for their held-out rows.</param>
 /// <param name="Absent">The number of sites whose held-out rows are excluded from all scores.</param>
 /// <param name="Unlisted">The number of scoring sites that withhold their per-site scores.</param>
 /// <param name="Coarse">The number of scoring sites that replace predictions by the means of small groups.</param>
@@ -14,13 +14,13 @@ internal sealed record HeldOutState(ScoringSites? Sites, JsonElement Pooled);
 
 /// <param name="Pooled">The query for the pooled scores, or null in the first round.</param>
 /// <param name="IsExposed">
-/// Whether so few sites score their rows that secure aggregation does not hide their contributions.
+/// Whether so few sites contribute scores that secure aggregation does not hide their individual contributions.
 /// </param>
 internal sealed record HeldOutQuery(JsonElement? Pooled, bool IsExposed);
 
 /// <summary>
-/// Scores the held-out predictions of any model. The first round collects the participating sites and their per-site scores.
-/// Later rounds compute the pooled scores.
+/// Scores the held-out predictions of any model. The first round determines which sites participate and collects their per-site
+/// scores. Later rounds compute the pooled scores.
 /// </summary>
 /// <param name="heldOut">Returns a site's predictions. Called only at sites, at least once per query.</param>
 internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<ISiteData, HeldOut> heldOut)

@@ -16,7 +16,8 @@ internal static class OwnModelComparison
     /// </summary>
     /// <param name="groups">The group of each held-out row; rows of a group count as one unit in the intervals.</param>
     /// <param name="own">
-    /// Fits the site's own model to each training fold and predicts the same held-out rows. The function may add warnings.
+    /// Fits a model to the site's own training rows for each fold, and predicts the same held-out rows as the federated model.
+    /// The function may add warnings.
     /// </param>
     public static void Keep(ISiteData data, string name, HeldOut federated, int[] groups, Func<List<string>, HeldOut> own)
     {

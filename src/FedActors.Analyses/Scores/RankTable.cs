@@ -1,7 +1,8 @@
 namespace FedActors.Analyses.Scores;
 
 /// <summary>
-/// A query for the bins that a round splits. Each bin has the width 2^<paramref name="Shift"/> and is split into 2^Bits parts.
+/// A query that lists the bins to subdivide in a round. Each bin has width 2^<paramref name="Shift"/> and is split into 2^Bits
+/// parts.
 /// </summary>
 internal sealed record RankQuery(long[] Starts, int Shift, int Bits)
 {
@@ -67,12 +68,14 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
         return bits >= 2 && table.ErrorMax() > ErrorWanted ? table with { Next = new RankQuery(mixed, shift, bits) } : table;
     }
 
-    /// <summary>Returns an upper bound of the AUC's binning error. Rows in the finest bins count as ties.</summary>
+    /// <summary>Returns an upper bound on the AUC's binning error. Rows in the finest bins count as ties.</summary>
     public double ErrorMax() =>
         Enumerable.Range(0, Starts.Length).Sum(at => Shifts[at] > 1 ? (double)Cases[at] * Others[at] : 0)
         / 2 / Math.Max(1, Cases.Sum()) / Math.Max(1, Others.Sum());
 
-    /// <summary>The AUC with the interval of DeLong et al. (Biometrics 1988); null if a class is absent.</summary>
+    /// <summary>
+    /// Returns the AUC with the confidence interval of DeLong et al. (Biometrics 1988), or null if a class is absent.
+    /// </summary>
     public Interval? Auc()
     {
         double cases = Cases.Sum(), others = Others.Sum(), casesAbove = cases, othersBelow = 0;
@@ -98,7 +101,7 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
         return ScoreIntervals.Normal(auc, cases < 2 || others < 2 ? double.NaN : variance, 0, 1);
     }
 
-    /// <summary>The probability in the middle of a bin.</summary>
+    /// <summary>Returns the predicted probability at the midpoint of a bin.</summary>
     public double Probability(int bin)
     {
         double squashed = Math.ScaleB(Starts[bin] + Math.ScaleB(0.5, Shifts[bin]), 1 - KeyBits) - 1;

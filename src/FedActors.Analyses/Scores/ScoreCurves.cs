@@ -56,7 +56,7 @@ internal static class ScoreCurves
             (before + band.Rows) * CalibrationGroups / rows > before * CalibrationGroups / rows, cellMin);
     }
 
-    /// <param name="isFull">Returns whether a merged band is complete, given the number of rows that precede it.</param>
+    /// <param name="isFull">Returns whether a merged band has enough rows, given the number of rows that precede it.</param>
     private static List<ScoreBand> Merged(IEnumerable<ScoreBand> bands, Func<ScoreBand, long, bool> isFull, int cellMin)
     {
         bool HasFew(ScoreBand band) => IsFew(band.Cases, cellMin) || IsFew(band.Rows - band.Cases, cellMin);

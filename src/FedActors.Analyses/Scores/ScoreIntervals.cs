@@ -16,7 +16,7 @@ internal static class ScoreIntervals
             : new(estimate);
     }
 
-    /// <summary>Returns the mean of a per-row value, with its interval.</summary>
+    /// <summary>Returns the mean of a per-row value, with its confidence interval.</summary>
     public static Interval Mean(double sum, double squares, long rows, double min = double.NegativeInfinity) =>
         Normal(sum / rows, rows < 2 ? double.NaN : (squares - (sum * sum / rows)) / (rows - 1) / rows, min);
 

@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Studies;
 /// <summary>A site's table, encoded with the column types and levels that the sites have agreed on.</summary>
 internal sealed class CodedRows
 {
-    /// <exception cref="DisclosureException">The study has a column that the site's plan does not read.</exception>
+    /// <exception cref="DisclosureException">The study includes a column that is not in the site's copy of the plan.</exception>
     public CodedRows(StudyTable table, Study study, StudySite site)
     {
         int position = study.Sites.ToList().IndexOf(site.Name), count = study.Columns.Count;
@@ -98,8 +98,8 @@ internal sealed class CodedRows
     }
 
     /// <summary>
-    /// Returns the level index of each distinct value, or -1 for a value that matches no level. Only a yes/no column may use
-    /// synonyms of the levels.
+    /// Returns the level index of each distinct value, or -1 for a value that matches no level. Synonyms of a level are
+    /// accepted only in a yes/no column.
     /// </summary>
     private static double[] LevelsOf(ValueColumn own, IReadOnlyList<string> levels)
     {

@@ -73,8 +73,8 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
 }
 
 /// <summary>
-/// The column that is used to partition one table among sites in a single-process run. An analysis reads this column only if it
-/// names the column explicitly.
+/// The column that is used to partition one table among sites in a single-process run. An analysis reads this column only if
+/// the analysis names it explicitly.
 /// </summary>
 /// <param name="NamesSites">Whether each distinct value is a separate site.</param>
 internal sealed record DividingColumn(string Name, bool NamesSites);

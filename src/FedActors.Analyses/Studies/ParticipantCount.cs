@@ -6,8 +6,8 @@ namespace FedActors.Analyses.Studies;
 /// </summary>
 internal static class ParticipantCount
 {
-    // The value that a site sends in place of a withheld count. It is so negative that the sum stays negative whatever the
-    // other sites in the same region add.
+    // The value that a site sends in place of a withheld count. Its magnitude is large enough that the sum stays negative after
+    // the other sites in the same region have added their counts.
     private const long Withheld = -(1L << 40);
 
     public static SumLayout Layout(Study study) => new SumLayout()

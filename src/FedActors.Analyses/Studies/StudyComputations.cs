@@ -13,14 +13,14 @@ internal static class StudyComputations
         analysis = study.Label is not { } label ? analysis
             : analysis.With("label", label).With("regression", study.Column(label).Levels is null ? "true" : "false");
 
-        // Each site has added its own test share to its copy of the plan. The seed node only needs to know that test rows
-        // exist, so it uses the default share.
+        // Each site has added its own test-share setting to its copy of the plan. The seed node only needs to know that test
+        // rows exist, so it uses the default value.
         analysis = study.Label is null || analysis.Settings.ContainsKey("test-share") ? analysis
             : analysis.With("test-share", $"{CsvOptions.TestShareDefault}");
         return Validated.Wrap(StudyNeeds.MethodOf(analysis, methods), analysis, study, plan.Validation);
     }
 
-    /// <summary>Returns the combined answer layout of a round that all unfinished analyses share.</summary>
+    /// <summary>Returns the combined answer layout for one round, with a part for each unfinished analysis.</summary>
     /// <param name="layoutOf">
     /// Returns the layout of the analysis at an index of the plan, or null if that analysis has finished.
     /// </param>

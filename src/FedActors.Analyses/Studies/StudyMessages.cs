@@ -11,8 +11,11 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
 }
 
 /// <summary>The query that a round sends to the sites.</summary>
-/// <param name="Analyses">The query of each analysis, null if it has finished; empty if the round counts the participants.</param>
-/// <param name="Analysed">The number of complete rows of all sites, or null until they have been counted.</param>
+/// <param name="Analyses">
+/// The query of each analysis, or null for an analysis that has finished. The list is empty in the round that counts the
+/// participants.
+/// </param>
+/// <param name="Analysed">The total number of complete rows across all sites, or null until they have been counted.</param>
 /// <param name="Incomplete">The number of incomplete rows, or null if it is withheld or has not been counted yet.</param>
 internal sealed record StudyQuery(JsonElement Study, IReadOnlyList<JsonElement?> Analyses, long? Analysed, long? Incomplete);
 

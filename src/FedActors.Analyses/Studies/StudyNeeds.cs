@@ -47,7 +47,8 @@ internal static class StudyNeeds
     }
 
     /// <summary>
-    /// Returns the entry for a column, matching any accepted spelling of its name, or null if there is no entry.
+    /// Returns the dictionary entry for a column, ignoring differences in the spelling of its name, or null if there is no
+    /// entry.
     /// </summary>
     public static T? For<T>(IReadOnlyDictionary<string, T>? byColumn, string column)
         where T : class => byColumn?.FirstOrDefault(entry => Wording.Key(entry.Key) == Wording.Key(column)).Value;

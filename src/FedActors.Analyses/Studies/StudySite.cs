@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Studies;
 
-/// <summary>A site's name and rules in a study. They come from the site's configuration, never from a query.</summary>
+/// <summary>
+/// A site's name and disclosure rules for a study. Both come from the site's configuration, never from a query.
+/// </summary>
 internal sealed record StudySite(string Name)
 {
     public int CellMin { get; init; } = 1;
@@ -11,7 +13,7 @@ internal sealed record StudySite(string Name)
 
     public IRangeRunner Threads { get; init; } = InlineRangeRunner.Instance;
 
-    /// <summary>Receives the results that stay at the site.</summary>
+    /// <summary>A callback that receives private results, which never leave the site.</summary>
     public Action<AnalysisResult>? Keep { get; init; }
 
     /// <summary>

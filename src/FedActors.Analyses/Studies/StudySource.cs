@@ -141,7 +141,8 @@ internal sealed class StudySource : IQuerySource
     {
         var sums = new SumReader(layout, total);
 
-        // The count may exceed the number of entries in the study's site list, because a region answers for several sites.
+        // The number of sites that answered may exceed the length of the study's site list, because a region answers for
+        // several sites.
         long sites = sums.Integers(StudyComputations.SitesField)[0];
         return sites >= _study.Sites.Count && sites <= int.MaxValue ? sums : throw new MalformedInputException(
             "study", $"the total does not match the study's {_study.Sites.Count} sites: an answer is damaged. Start the run "

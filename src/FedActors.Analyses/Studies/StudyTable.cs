@@ -35,7 +35,9 @@ internal sealed class StudyTable
     /// <summary>The line numbers of the complete rows.</summary>
     public long[] Lines => field ??= Array.ConvertAll(CompleteRows, row => _lines[row]);
 
-    /// <summary>The fingerprints of the complete rows. The <see cref="SiteRows"/> must still be open on first access.</summary>
+    /// <summary>
+    /// The fingerprints of the complete rows. The <see cref="SiteRows"/> must still be open when this property is first read.
+    /// </summary>
     public ulong[] Fingerprints => field ??= Array.ConvertAll(CompleteRows, row => _fingerprints.Value[row]);
 
     /// <summary>Whether <see cref="Only"/> has excluded any rows.</summary>
@@ -82,7 +84,7 @@ internal sealed class StudyTable
             Options = new TableOptions(),
         };
 
-    /// <summary>The rows in which none of the columns is missing.</summary>
+    /// <summary>Returns the indices of the rows that have a value in every given column.</summary>
     public static int[] CompleteAmong(IEnumerable<double[]> columns, int rows)
     {
         var lacks = new bool[rows];

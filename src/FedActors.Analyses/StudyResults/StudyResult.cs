@@ -22,7 +22,7 @@ internal sealed record StudyResult(Study Study, Participants Participants, IRead
 /// <summary>
 /// The counts of analysed and excluded rows. A count is null if the disclosure threshold or a site's policy withholds it.
 /// </summary>
-/// <param name="Analysed">The number of complete rows of all sites.</param>
+/// <param name="Analysed">The total number of complete rows across all sites.</param>
 /// <param name="Incomplete">The number of rows that are excluded because a required value is missing.</param>
 internal sealed record Participants(long Analysed, long? Incomplete)
 {
@@ -32,8 +32,8 @@ internal sealed record Participants(long Analysed, long? Incomplete)
     public IReadOnlyDictionary<string, long?> Missing { get; init; } = new Dictionary<string, long?>();
 
     /// <summary>
-    /// The features that have levels too rare for any site to disclose; null if there are none. Such levels count as missing
-    /// values.
+    /// The features that have levels too rare for any site to disclose; null if there are none. Such levels are treated as
+    /// missing values.
     /// </summary>
     public IReadOnlyList<string>? WithRareLevels { get; init; }
 }

@@ -17,7 +17,10 @@ internal static class CellSuppression
         return [.. table.Select(row => row[0])];
     }
 
-    /// <summary>Sets the withheld cells to null. Cells that are already null are protected too.</summary>
+    /// <summary>
+    /// Suppresses small counts by setting their cells to null. Cells that are already null are also protected against recovery
+    /// by subtraction.
+    /// </summary>
     /// <param name="table">
     /// The table. Its last row holds the column totals, which are withheld only as a last resort. If there are several columns,
     /// the last column holds the row totals.

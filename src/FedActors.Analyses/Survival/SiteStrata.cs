@@ -26,7 +26,7 @@ internal sealed class SiteStrata(ModelFrame frame)
         }
     }
 
-    /// <summary>A warning if a stratum has rows at several sites; otherwise null.</summary>
+    /// <summary>Returns a warning if any stratum has rows at more than one site; otherwise null.</summary>
     public string? Read(SumReader total) => total.Integers("strata").Count(sites => sites > 1) is > 0 and var divided
         ? $"Strata are formed within each site: {divided} of the strata of {_strata.Names} {(divided == 1 ? "has" : "have")} "
             + "rows at several sites, and each site's rows are treated as a separate stratum. A pooled analysis would not "

@@ -38,7 +38,7 @@ internal sealed record TimeGrid(double Width)
 
     public double TimeOf(long interval) => double.Parse($"{interval * Width:G15}", provider: null);
 
-    /// <summary>Returns the number of intervals that cover the times up to a bound.</summary>
+    /// <summary>Returns the number of grid intervals needed to cover all times up to the given bound.</summary>
     /// <param name="countsEach">The number of counts per interval in an answer.</param>
     public int Intervals(double bound, int countsEach) =>
         IntervalOf(bound) + 1 is var intervals && intervals * countsEach <= CountsMax

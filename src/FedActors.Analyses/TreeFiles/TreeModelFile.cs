@@ -30,12 +30,12 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     /// <summary>The digest of the tensors, computed in the same way as for other models.</summary>
     public Sha256Digest Digest => ModelFile.Digest(TreeTensors.Of(Model));
 
-    /// <summary>Returns the ensemble in a run's result, or null if the run did not train trees.</summary>
+    /// <summary>Returns the ensemble from a run's result, or null if the run did not train trees.</summary>
     public static TreeModelFile? Of(StudyResult result, IReadOnlyList<string>? missingWords = null) =>
         result.Analyses.FirstOrDefault(analysis => analysis.Kind == StudyPlan.TreesKind)?.Model is { } json
             ? new TreeModelFile(TreeModel.Read(json), missingWords ?? result.Study.MissingWords ?? []) : null;
 
-    /// <summary>Returns the ensemble in a file, or null if the file has another kind of model.</summary>
+    /// <summary>Reads the ensemble from a file, or returns null if the file holds another kind of model.</summary>
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public static TreeModelFile? Open(string path)
     {

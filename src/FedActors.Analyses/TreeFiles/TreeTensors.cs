@@ -40,7 +40,7 @@ internal sealed class TreeTensors
             [.. tensors.SelectMany(tensor => tensor.Values)]);
     }
 
-    /// <exception cref="InvalidDataException">The tensors are not an ensemble for these columns.</exception>
+    /// <exception cref="InvalidDataException">The tensors do not form a valid ensemble for these columns.</exception>
     public static TreeModel Read(ModelVector tensors, StudyColumn label, IReadOnlyList<StudyColumn> features)
     {
         float[] Values(string name) => tensors.Shape.Find(name) is { } tensor ? tensors[tensor].ToArray() : [];

@@ -3,8 +3,8 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.TreeInference;
 
 /// <summary>
-/// Exact path-dependent SHAP values, by Algorithm 2 of Lundberg, Erion and Lee, "Consistent Individualized Feature Attribution for
-/// Tree Ensembles", 2018. Branches are weighted by their covers, as in XGBoost.
+/// Computes exact path-dependent SHAP values using Algorithm 2 of Lundberg, Erion and Lee, "Consistent Individualized Feature
+/// Attribution for Tree Ensembles", 2018. Branches are weighted by their covers (Hessian sums), as in XGBoost.
 /// </summary>
 internal sealed class TreeShap
 {

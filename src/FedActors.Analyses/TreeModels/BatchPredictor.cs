@@ -1,8 +1,9 @@
 namespace FedActors.Analyses.TreeModels;
 
 /// <summary>
-/// Evaluates trees for many rows. The results are bit-identical to adding <see cref="Tree.Predict"/> in order. Eight rows
-/// descend a tree together in branch-free code, so that their memory loads overlap and no branch is mispredicted.
+/// Evaluates trees for many rows. The results are bit-identical to summing the results of <see cref="Tree.Predict"/> in tree
+/// order. Eight rows descend a tree together in branch-free code, so that their memory loads overlap and no branch is
+/// mispredicted.
 /// </summary>
 internal sealed class BatchPredictor
 {
@@ -92,7 +93,7 @@ internal sealed class BatchPredictor
 
     private interface IStep
     {
-        /// <summary>Returns the index of the child that a row goes to.</summary>
+        /// <summary>Returns the index of the child node that the row descends to.</summary>
         nuint Next(ref FlatNode node, ref int keys, nuint lane);
     }
 

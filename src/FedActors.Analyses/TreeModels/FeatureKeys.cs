@@ -30,7 +30,9 @@ internal sealed class FeatureKeys(IReadOnlyList<StudyColumn> features)
 
     public int LevelsOf(TreeNode split) => features[split.Feature].Levels?.Count ?? 0;
 
-    /// <summary>Returns the offset in a block of the column that a split compares, and adds that column if it is new.</summary>
+    /// <summary>
+    /// Returns the offset, within a block, of the key column that a split tests. Adds the column if no earlier split uses it.
+    /// </summary>
     public uint OffsetOf(TreeNode split)
     {
         int missing = split.RightLevels is not null ? MissingLevel : split.MissingGoesLeft ? MissingLeft : MissingRight;

@@ -46,7 +46,7 @@ internal sealed class FlatTree
 
     public int Depth { get; }
 
-    /// <summary>For each split on a category, one bit per key. Null if all splits are numeric.</summary>
+    /// <summary>For each categorical split, one bit per level key; null if all splits are numeric.</summary>
     public uint[]? LevelBits { get; }
 
     private static int AddLevels(TreeNode node, int levels, List<uint> bits)

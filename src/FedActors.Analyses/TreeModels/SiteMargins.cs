@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.TreeModels;
 
-/// <summary>Applies trees to the columns of a site.</summary>
+/// <summary>Computes the margins of a site's rows by applying trees to its columns.</summary>
 internal static class SiteMargins
 {
     /// <summary>

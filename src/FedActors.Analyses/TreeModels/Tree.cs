@@ -10,7 +10,9 @@ internal readonly record struct TreeNode(int Feature, float Value, int Left)
 
     public bool MissingGoesLeft { get; init; }
 
-    /// <summary>The levels that go right, in ascending order, or null unless the split is on a category.</summary>
+    /// <summary>
+    /// The levels that go to the right child, in ascending order; null if this node is not a categorical split.
+    /// </summary>
     public int[]? RightLevels { get; init; }
 
     /// <summary>

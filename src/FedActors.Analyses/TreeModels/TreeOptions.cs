@@ -52,7 +52,8 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
     public string? BestBy { get; init; }
 
     /// <summary>
-    /// The number of iterations without improvement in <see cref="BestBy"/> after which training stops. 0 disables this rule.
+    /// The number of iterations without improvement in <see cref="BestBy"/> after which training stops. A value of 0 disables
+    /// this rule.
     /// </summary>
     public int Patience { get; init; }
 

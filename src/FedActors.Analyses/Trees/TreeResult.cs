@@ -13,7 +13,7 @@ internal static class TreeResult
     // Thresholds for suspecting label leakage: a near-perfect score that depends almost entirely on one feature.
     private const double LeakScoreMin = 0.995, LeakShareMin = 0.9;
 
-    // The ratio of the last test loss to the lowest one above which the model is reported as overfitted.
+    // The model is reported as overfitted if the last test loss exceeds the lowest test loss by more than this factor.
     private const double OverfitRatio = 1.1;
 
     /// <param name="test">The scores of the final model, or null without test rows.</param>

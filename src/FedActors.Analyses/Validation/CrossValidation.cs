@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Validation;
 /// <summary>The state of the three consecutive stages: checking the folds, fitting the models, and scoring them.</summary>
 internal sealed record CrossValidationState(FoldCheck? Check, JsonElement[]? Fits, FoldScoring? Scoring);
 
-/// <param name="Models">The model of each fold, or null if its fit failed.</param>
+/// <param name="Models">The model of each fold, or null for a fold whose fit failed.</param>
 /// <param name="Notes">Notes on failed or degenerate fits.</param>
 internal sealed record FoldScoring(JsonElement?[] Models, string[] Notes, HeldOutState Scores);
 

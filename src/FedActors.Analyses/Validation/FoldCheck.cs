@@ -22,7 +22,9 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
         .Any(column => column.Levels is not null && column.Name != needs.Outcome && data[column.Name] is [var first, ..] values
             && !values.ContainsAnyExcept(first));
 
-    /// <summary>Returns the reason why the site refuses all folds, or an empty string if it accepts them.</summary>
+    /// <summary>
+    /// Returns the reason why the site refuses this division into folds, or an empty string if the site accepts it.
+    /// </summary>
     public static string Objection(FoldScheme scheme, Study study, AnalysisNeeds needs, ISiteData data)
     {
         int[] folds = scheme.FoldsOf(data), sizes = [.. folds.CountBy(fold => fold).Select(fold => fold.Value)];

@@ -6,7 +6,7 @@ internal sealed record FoldFitState(JsonElement Fit, string? Failure);
 internal sealed record FoldFitQuery(JsonElement Fit);
 
 /// <summary>
-/// Fits a method to the rows outside one fold. If the model cannot be fitted to those rows, the result has a warning and no
+/// Fits a model to the rows outside one fold. If the model cannot be fitted to those rows, the result has a warning and no
 /// model.
 /// </summary>
 internal sealed class FoldFit(ValidatedModel model, FoldScheme scheme, int fold) : IComputation<FoldFitState, FoldFitQuery>

@@ -27,7 +27,7 @@ internal sealed record TrainingAlone(ulong Seed, LocalTraining Local, LearningRa
 {
     public static TrainingAlone Of(RunOptions run) => new(run.Seed, Plain(run.Local), run.ServerSchedule);
 
-    /// <exception cref="AnalysisException">Training has failed.</exception>
+    /// <exception cref="AnalysisException">Training failed.</exception>
     public float[] Train(ITrainer trainer, float[] model, int rounds, CancellationToken cancellation)
     {
         LocalTraining local = Plain(Local);

@@ -3,7 +3,9 @@ namespace FedActors.Analyses.Validation;
 /// <summary>The settings with which the sites divide their training rows into folds to cross-validate a trained model.</summary>
 internal sealed record FoldTerms(int Count, ulong Seed);
 
-/// <summary>A site's training rows, divided into folds, for a model that is trained in rounds.</summary>
+/// <summary>
+/// A site's training rows, divided into folds for cross-validating a model that is trained in federated rounds.
+/// </summary>
 internal sealed class TrainedFolds
 {
     private const int NeverHeldOut = -1;
@@ -42,7 +44,7 @@ internal sealed class TrainedFolds
         _ => new(PredictionKind.Classes, classes),
     };
 
-    /// <summary>The examples that a fold's model is trained on.</summary>
+    /// <summary>Returns the training examples for a fold, that is, all examples outside it.</summary>
     public ExampleSet Without(int fold) => _examples.Subset(RowsOf(fold, isHeldOut: false));
 
     /// <summary>

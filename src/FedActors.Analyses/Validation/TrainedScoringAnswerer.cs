@@ -2,8 +2,8 @@ namespace FedActors.Analyses.Validation;
 
 /// <summary>The site's side of <see cref="TrainedScoring"/>. It scores only the first set of models that it receives.</summary>
 /// <param name="rules">
-/// The site's disclosure threshold, masking and permissions, and the destination of its private result. This object has no
-/// rows.
+/// The site's disclosure threshold, masking mode and permissions, and the callback that stores its private result. This object
+/// has no rows.
 /// </param>
 /// <param name="isApproved">
 /// Returns whether the run description that the site approved covers the local training needed for the comparison with the

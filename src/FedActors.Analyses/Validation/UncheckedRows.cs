@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Validation;
 /// <summary>
 /// A view of a site's rows with the disclosure threshold disabled, for sums that are masked or that do not leave the site.
 /// </summary>
-/// <param name="staysAtSite">Whether all results stay at the site, so that no permission is needed either.</param>
+/// <param name="staysAtSite">Whether all results stay at the site, in which case no permissions are required.</param>
 internal sealed class UncheckedRows(ISiteData rows, bool staysAtSite) : ISiteData
 {
     public int Rows => rows.Rows;

@@ -9,6 +9,8 @@ internal sealed class AgreementException(string message) : Exception(message)
     /// <summary>The analysis setting to correct, such as <c>reference</c>; null if no particular setting is at fault.</summary>
     public string? Setting { get; init; }
 
-    /// <summary>Whether the run file is at fault, so that waiting for a site to correct its table would not help.</summary>
+    /// <summary>
+    /// Whether the error is in the run file, in which case waiting for a site to correct its table would not help.
+    /// </summary>
     public bool IsOfSettings => Setting is not null;
 }

@@ -7,7 +7,7 @@ internal sealed record CategoryClusters(IReadOnlyList<string> Sites, IReadOnlyLi
     /// <summary>
     /// Groups the sites. More than one group usually means that the sites use different names for the same levels.
     /// </summary>
-    /// <param name="sites">The levels of each site. Sites without levels are in no group.</param>
+    /// <param name="sites">The levels of each site. Sites without levels are not assigned to any group.</param>
     public static IReadOnlyList<CategoryClusters> Of(IEnumerable<(string Site, IReadOnlyList<string> Words)> sites)
     {
         var found = new List<(List<(string Site, IReadOnlyList<string> Words)> Sites, HashSet<string> Keys)>();

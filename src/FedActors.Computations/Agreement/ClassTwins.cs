@@ -4,7 +4,7 @@ namespace FedActors.Computations.Agreement;
 /// Two classes that never occur at the same site and appear to be used interchangeably. They are probably two names for one
 /// class.
 /// </summary>
-/// <param name="Usual">The class name that more sites use, together with those sites.</param>
+/// <param name="Usual">The class name that is used by more sites, together with the sites that use it.</param>
 internal sealed record ClassTwins((string Word, CategoryClusters Found) Usual, (string Word, CategoryClusters Found) Other)
 {
     /// <summary>Returns the first pair of probable synonyms, or null if the sites merely lack examples of some classes.</summary>

@@ -25,7 +25,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
     }
 
     /// <summary>
-    /// Returns the tables with only the columns that every site offers, in the column order that most sites use.
+    /// Returns the tables restricted to the columns that every site offers. The columns are in the order used by most sites.
     /// </summary>
     public (string Site, SiteTable Table)[] Common()
     {

@@ -2,8 +2,8 @@ namespace FedActors.Computations.Agreement;
 
 /// <summary>
 /// Distinguishes generic class names, such as "none" and "ill", which have many synonyms, from the names of specific diseases
-/// or faults. Different specific names need not be synonyms: specialised sites may share the class "none" and each have a class
-/// for a different disease.
+/// or faults. Two different specific names need not be synonyms: specialised sites may share the class "none" and each have a
+/// class for a different disease.
 /// </summary>
 internal static class GenericClassNames
 {
@@ -27,6 +27,6 @@ internal static class GenericClassNames
     /// <summary>Whether the class name means that nothing was found, such as "normal" or "negative".</summary>
     public static bool SaysNone(string word) => Wording.YesOrNo(word) == false || None.Contains(Wording.Key(word)) || Wording.Key(word).Split(' ') is ["no" or "not" or "non" or "without" or "kein" or "keine" or "ohne" or "sans" or "sin" or "senza" or "sem" or "geen" or "bez", _, ..];
 
-    /// <summary>Whether the class name is specific: neither a generic positive or negative term nor a code.</summary>
+    /// <summary>Whether the class name is specific, that is, neither a generic positive or negative term nor a code.</summary>
     public static bool NamesOne(string word) => word.Any(char.IsLetter) && !word.Any(char.IsDigit) && Wording.YesOrNo(word) is null && !Some.Contains(Wording.Key(word)) && !SaysNone(word);
 }

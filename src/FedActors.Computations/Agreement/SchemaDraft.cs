@@ -6,7 +6,7 @@ namespace FedActors.Computations.Agreement;
 /// smaller than the column's root mean square at any site.
 /// </param>
 /// <param name="RowsUnit">
-/// The unit of row counts in the sums: a power of two that is no smaller than the largest site's number of rows.
+/// The divisor applied to row counts in the sums: a power of two that is no smaller than the largest site's number of rows.
 /// </param>
 internal sealed record SchemaDraft(Schema Schema, long RowsUnit)
 {

@@ -146,8 +146,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     }
 
     /// <summary>
-    /// Adds a note if a site has fewer classes than the others. The site may have no rows of those classes, or may combine
-    /// classes that other sites distinguish; only the user can tell which.
+    /// Adds a note if a site has fewer classes than the others. The site may have no rows of the missing classes, or may
+    /// combine classes that other sites distinguish; only the user can tell which.
     /// </summary>
     private void NoteMissing(string name, IReadOnlyList<string> classes)
     {
@@ -201,7 +201,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
     private static string Quoted(string word) => word.All(char.IsLetter) ? word : $"\"{word.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    /// <summary>Suggests how the minority of sites can map their levels to those that most sites use.</summary>
+    /// <summary>Suggests how the sites in the minority can map their levels to those that most sites use.</summary>
     private string HowToMap(IReadOnlyList<CategoryClusters> clusters, string? column = null)
     {
         CategoryClusters[] byUse = [.. clusters.OrderByDescending(cluster => cluster.Sites.Count)];

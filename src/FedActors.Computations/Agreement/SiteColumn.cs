@@ -3,7 +3,8 @@ namespace FedActors.Computations.Agreement;
 /// <summary>A site's description of one column.</summary>
 /// <param name="Name">The column's name in the site's file.</param>
 /// <param name="Kind">
-/// The kind of values. A column without values is described as a category without levels, which is compatible with any kind.
+/// The kind of values in the column. A column without values is described as a category without levels, which is compatible
+/// with any kind.
 /// </param>
 internal sealed record SiteColumn(string Name, ColumnKind Kind)
 {
@@ -19,7 +20,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     /// </summary>
     public int Magnitude { get; init; }
 
-    /// <summary>The unit written after each number, such as °C; null for none.</summary>
+    /// <summary>The unit written after each number, such as °C; null if there is no unit.</summary>
     public string? Unit { get; init; }
 
     /// <summary>

@@ -26,7 +26,9 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// <summary>Whether the site also contributes column sums: counts, means and sums of squares.</summary>
     public bool GivesSums { get; init; } = true;
 
-    /// <summary>The site's disclosure threshold, which the seed node applies to totals; null if the node has none.</summary>
+    /// <summary>
+    /// The site's disclosure threshold, which the seed node applies to totals; null if the site has no threshold.
+    /// </summary>
     public int? CellMin { get; init; }
 
     /// <summary>
@@ -78,7 +80,7 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         };
     }
 
-    /// <summary>The columns that a run may use as features.</summary>
+    /// <summary>Returns the columns that a run may use as features.</summary>
     public static IEnumerable<ColumnProfile> Offered(TableProfile profile, TableOptions options)
     {
         HashSet<string> excluded = [.. options.Ignored.Concat(options.Owners()).Append(options.Label!).Select(Wording.Key)];

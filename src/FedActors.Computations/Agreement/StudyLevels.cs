@@ -7,7 +7,7 @@ internal static class StudyLevels
     // column of identifiers.
     private const int ComparedMax = 50;
 
-    /// <param name="merged">The column as merged by the rules for training runs.</param>
+    /// <param name="merged">The column after merging the sites' descriptions with the same rules as for a training run.</param>
     /// <param name="found">Each site's description of the column.</param>
     /// <exception cref="AgreementException">The configured reference is not one of the levels.</exception>
     public static IReadOnlyList<string> Of(

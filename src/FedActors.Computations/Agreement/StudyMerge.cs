@@ -94,8 +94,8 @@ internal sealed class StudyMerge
 
     private SiteColumn ForMerge(SiteColumn column)
     {
-        // If all rows of one site contain text such as "not measured", the column does not conflict with numeric columns at
-        // other sites.
+        // Treat a column as empty if a site has only text such as "not measured" in it, so that it does not conflict with
+        // numeric values at other sites.
         bool isBlank = column.Words?.All(word => Cells.Usual.IsMissingNumber(word)) == true && Found(column.Name).Any(found => found.Column.Words is null);
         return column.Words is null ? column : column with { Kind = ColumnKind.Category, HasOther = false, Words = isBlank ? [] : column.Words };
     }
@@ -116,7 +116,7 @@ internal sealed class StudyMerge
     }
 
     /// <summary>
-    /// Returns false for a column that no site may disclose and that no analysis requires. Such a column is dropped instead of
+    /// Returns false if no site may disclose the column and no analysis requires it. Such a column is dropped instead of
     /// failing the run.
     /// </summary>
     private bool IsUsable(SchemaColumn column)

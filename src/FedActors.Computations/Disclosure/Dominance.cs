@@ -10,7 +10,7 @@ internal static class Dominance
 
     /// <summary>
     /// Returns the column's statistics without the influence of dominant values. The returned profile has no sample of values,
-    /// so calling this method again changes nothing.
+    /// so applying this method to the result has no effect.
     /// </summary>
     public static ColumnProfile Remove(ColumnProfile column, int cellMin)
     {

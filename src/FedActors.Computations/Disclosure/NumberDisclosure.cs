@@ -29,8 +29,8 @@ internal static class NumberDisclosure
             present = rows - cellMin >= cellMin ? rows - cellMin : rows;
         }
 
-        // The minimum and maximum each disclose one row's value. If the column has more values than quantiles, replace them
-        // with the 1st and 99th percentiles.
+        // The minimum and maximum each disclose one row's value. If the column has more values than quantiles, replace both
+        // extremes with the 1st and 99th percentiles.
         IReadOnlyList<double> quantiles = cellMin > 1 && column.Present > column.Quantiles.Count && column.Quantiles is [_, var low, .., var high, _]
             ? [.. column.Quantiles.Select(each => Math.Clamp(each, low, high))] : column.Quantiles;
         return column with { Present = present, Squares = present == column.Present ? column.Squares : column.Squares * present / column.Present, Quantiles = quantiles };
@@ -40,7 +40,8 @@ internal static class NumberDisclosure
         column.Kind == ColumnKind.Number && column.Quantiles.Count > 0 && column.Quantiles.All(value => value is 0 or 1);
 
     /// <summary>
-    /// Returns the value that all but a few rows share, or null. The mean and standard deviation would reveal those few rows.
+    /// Returns the value that all but a few rows share, or null if there is no such value. The mean and standard deviation
+    /// would reveal the values of those few rows.
     /// </summary>
     private static double? DominantValue(ColumnProfile column, int cellMin)
     {

@@ -11,8 +11,8 @@ internal sealed class LocalStudy
     private readonly Func<int, string>? _regionOf;
     private readonly ConcurrentDictionary<(int Site, string Name), AnalysisResult> _kept = new();
 
-    /// <param name="options">The run's options, with the use of secure aggregation already resolved.</param>
-    /// <param name="regionOf">The name of each site's region, by the site's position; null without regions.</param>
+    /// <param name="options">The run's options, in which it has already been decided whether secure aggregation is used.</param>
+    /// <param name="regionOf">The name of each site's region, indexed by site; null if there are no regions.</param>
     /// <exception cref="AgreementException">The tables are incompatible.</exception>
     /// <exception cref="AnalysisFailedException">An analysis does not match the tables' columns.</exception>
     public LocalStudy(

@@ -42,7 +42,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             .Select(site => (site.Site, site.Rows.Length == table.AllRows ? table : table.Subset(site.Rows)))], notes);
     }
 
-    /// <summary>A site is named after its file, or after its folder if the files have the same name.</summary>
+    /// <summary>Names each site after its file, or after the file's folder if the file names are not distinct.</summary>
     private static string[] NamesOf(IReadOnlyList<string> files)
     {
         static string Stem(string file) =>

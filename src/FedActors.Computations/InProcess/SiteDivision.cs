@@ -48,7 +48,7 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
                     .Select(site => (site.Key, site.ToArray()))];
         }
 
-        // The rows of a group stay together.
+        // Rows of the same group are assigned to the same site.
         int[][]? groups = rows.Groups is not { } ofRows ? null
             : [.. Enumerable.Range(0, rows.AllRows).GroupBy(row => (ofRows[row], _keys.ElementAtOrDefault(row)))
                 .Select(group => group.ToArray())];

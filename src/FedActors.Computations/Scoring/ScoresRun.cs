@@ -6,13 +6,13 @@ namespace FedActors.Computations.Scoring;
 /// </summary>
 internal static class ScoresRun
 {
-    /// <summary>The kind of trainer that nodes announce for this round.</summary>
+    /// <summary>The trainer kind that nodes announce for the scoring round.</summary>
     public const string Kind = "scores";
 
     private const string Infix = ".scores-";
 
     /// <summary>Creates a site's contribution to the round.</summary>
-    /// <param name="tellsStep">Whether the site also reports its own accuracy, anonymously and rounded to a step of 0.05.</param>
+    /// <param name="tellsStep">Whether the site also reports its own accuracy, anonymously and in steps of 0.05.</param>
     public static AddingTrainer PartOf(SiteScores scores, bool tellsStep) =>
         new(LengthFor(scores.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0), rounds: 1, examples: 1, (_, _, part) =>
         {
@@ -26,8 +26,8 @@ internal static class ScoresRun
         };
 
     /// <summary>
-    /// Whether a run ends with a scoring round. Runs with differential privacy have none, because no noise is added to the
-    /// summed scores.
+    /// Whether a run ends with a scoring round. Runs with differential privacy have no scoring round, because no noise is added
+    /// to the summed scores.
     /// </summary>
     public static bool Follows(FederationOptions main) => main is { Data.Source: DataSource.Declared } or { Run.Local.WantsMetrics: true }
         && main is { DrawsUpdates: false, Run: { Encryption: not null, Privacy: null, Local.ExamplePrivacy: null } };

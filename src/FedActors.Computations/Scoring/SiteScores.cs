@@ -2,7 +2,7 @@ namespace FedActors.Computations.Scoring;
 
 /// <summary>A site's contribution to the test scores of a run's exported model, which are summed by secure aggregation.</summary>
 /// <param name="Counts">
-/// The counts of the model's predictions on the test rows; null if there are none or the policy withholds them.
+/// The prediction counts for the test rows; null if there are no test rows or the site's policy withholds the counts.
 /// </param>
 /// <param name="Metrics">A training script's metrics; null if there are none.</param>
 internal sealed record SiteScores(ScoreCounts? Counts, IReadOnlyList<NamedMetric>? Metrics)

@@ -63,7 +63,7 @@ internal sealed class ColumnLayout
 
     internal int OffsetOf(int field) => _offsets[field];
 
-    /// <summary>Returns the offset of a numeric column's moments for a round.</summary>
+    /// <summary>Returns the offset in the vector of a numeric column's moments for the given round.</summary>
     internal int MomentsOf(int field, int round) => _offsets[field] + ((round - 1) * Moments);
 
     internal int HistogramOf(int field) => _offsets[field] + (Rounds * Moments);
@@ -89,9 +89,9 @@ internal sealed class ColumnLayout
         return (present, mean, present > 0 ? Math.Sqrt(Math.Max(0, (moments[2] / present) - (mean * mean))) : 0);
     }
 
-    /// <summary>A column of the layout.</summary>
+    /// <summary>Describes one column of the statistics vector.</summary>
     /// <param name="Words">The column's levels or classes; null for numbers.</param>
     /// <param name="Unit">An upper bound on the column's root mean square at every site.</param>
-    /// <param name="Other">The level that counts all unlisted values; null for none.</param>
+    /// <param name="Other">The catch-all level for unlisted values; null if there is no such level.</param>
     internal sealed record Field(string Name, IReadOnlyList<string>? Words, double Unit, string? Other = null);
 }

@@ -81,8 +81,8 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
 
     private long[] Limit(long[] counts)
     {
-        // Some rows are excluded from the reported row count, but their levels are not known here, so subtract them from the
-        // largest count.
+        // Some rows are excluded from the reported row count, but their levels are not known here, so subtract the excess from
+        // the largest count.
         int largest = Array.IndexOf(counts, counts.Max());
         counts[largest] = Math.Max(0, counts[largest] - Math.Max(0, counts.Sum() - Rows));
         SmallCells.Suppress(counts, Rows, isMasked ? 1 : cellMin);

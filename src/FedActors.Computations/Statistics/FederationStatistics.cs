@@ -7,7 +7,7 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
     /// <summary>The number of sites that contributed to every sum; null if unknown.</summary>
     public int? Sites { get; init; }
 
-    /// <summary>The disclosure threshold that was applied; null if the seed node had none.</summary>
+    /// <summary>The disclosure threshold that was applied; null if the seed node had no threshold.</summary>
     public int? CellMin { get; init; }
 
     /// <summary>Computes the statistics from the summed vector.</summary>
@@ -26,8 +26,8 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
     }
 
     /// <summary>
-    /// Withholds the counts that differ by only a few rows from previously published ones. Otherwise a new site, a different
-    /// filter or a change of masking could reveal a small cell by subtraction.
+    /// Withholds the counts that differ by only a few rows from previously published counts. Otherwise, adding a site, changing
+    /// the filter or switching secure aggregation on or off could reveal a small count by subtraction.
     /// </summary>
     public FederationStatistics Beside(IReadOnlyList<FederationStatistics> published)
     {
@@ -110,7 +110,7 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
             return new ColumnStatistics(layout.Fields[field].Name, rows);
         }
 
-        // Treat a standard deviation at the level of rounding error as zero.
+        // Treat the standard deviation as zero if it is as small as the rounding error.
         double mean = frame.Centre + (distance * frame.Unit), spread = deviation * frame.Unit;
         spread = spread > Math.Max(Math.Abs(frame.Centre), 1e-30) * 1e-6 ? spread : 0;
         double[] bins = [.. sums.Slice(layout.HistogramOf(field), layout.Bins).ToArray().Select(share => (double)layout.RowsOf(share))];

@@ -3,7 +3,7 @@ namespace FedActors.Computations.Statistics;
 /// <summary>The preliminary rounds in which the sites sum the column statistics of their tables.</summary>
 internal static class SumsRun
 {
-    /// <summary>The kind of trainer that nodes announce for these rounds.</summary>
+    /// <summary>The trainer kind that nodes announce for the column statistics rounds.</summary>
     public const string Kind = "columns";
 
     private const string Infix = ".columns-";
@@ -25,7 +25,7 @@ internal static class SumsRun
     /// </param>
     public static string NameFor(string run, Epoch epoch, int restarts = 0) => $"{run}{Infix}{(restarts == 0 ? "" : $"0{restarts:D6}")}{epoch.Value}";
 
-    /// <summary>Returns the main run of a statistics run, or null for any other run.</summary>
+    /// <summary>Given the name of a statistics run, returns the name of its main run. Returns null for any other name.</summary>
     public static string? RunOf(string name) => name.LastIndexOf(Infix, StringComparison.Ordinal) is > 0 and var place
         && name[(place + Infix.Length)..].All(char.IsAsciiDigit) ? name[..place] : null;
 

@@ -1,13 +1,13 @@
 namespace FedActors.Computations.Statistics;
 
 /// <summary>
-/// Finds columns for which another site may use a different unit, indicated by far more variation between sites than within
-/// this site. Only a site can detect this, because the seed node knows only the totals.
+/// Finds columns that another site may measure in a different unit. A column is suspect if its values vary far more between
+/// sites than within this site. Only a site can detect this, because the seed node knows only the totals.
 /// </summary>
 internal static class UnitDoubt
 {
-    // A warning is issued if the pooled standard deviation exceeds the site's own by more than this factor. With a common unit,
-    // site means normally vary less than the values within one site.
+    // A warning is issued if the pooled standard deviation exceeds the site's standard deviation by more than this factor. If
+    // all sites use the same unit, site means normally vary less than the values within one site.
     private const double FarApart = 6;
 
     /// <summary>Returns a warning for each column whose unit may differ between sites.</summary>

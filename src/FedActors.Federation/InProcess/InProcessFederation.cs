@@ -6,11 +6,11 @@ namespace FedActors.Federation.InProcess;
 /// </summary>
 internal static class InProcessFederation
 {
-    /// <summary>Starts the run, or resumes it after the journal's last round, and returns when it has ended.</summary>
+    /// <summary>Starts the run, or resumes it after the last round in the journal, and returns when the run has ended.</summary>
     /// <param name="journal">The journal of committed rounds. The caller owns it.</param>
     /// <param name="models">The store of global models. The caller owns it.</param>
     /// <param name="stop">Stops the run within two seconds. Committed rounds are kept.</param>
-    /// <param name="contributions">Measures each site's contribution; null if that was not requested.</param>
+    /// <param name="contributions">Measures each site's contribution; null if contributions are not measured.</param>
     /// <exception cref="Core.MalformedInputException">
     /// The journal belongs to another run or configuration, or its model is missing.
     /// </exception>

@@ -41,7 +41,8 @@ internal sealed class InProcessHost : IDisposable
     public WallClock Clock { get; } = new(TimeProvider.System);
 
     /// <summary>
-    /// Returns the aggregator's dependencies that are common to training runs and computations. The caller adds the rest.
+    /// Returns the aggregator dependencies that training runs and computations have in common. The caller adds the remaining
+    /// dependencies.
     /// </summary>
     public AggregatorPorts Ports(IModelStore models, Strategy strategy, Func<ModelVector> initialModel) => new()
     {
@@ -61,7 +62,7 @@ internal sealed class InProcessHost : IDisposable
         Ended = end => _ended.TrySetResult(end),
     };
 
-    /// <summary>Starts the run, or resumes it after the journal's last round, and returns when it has ended.</summary>
+    /// <summary>Starts the run, or resumes it after the last round in the journal, and returns when the run has ended.</summary>
     /// <param name="stop">Stops the run within two seconds. Committed rounds are kept.</param>
     public RunEnd Run(ActorTree tree, AggregatorPorts ports, Sha256Digest configuration, CancellationToken stop)
     {
@@ -158,7 +159,8 @@ internal sealed class InProcessHost : IDisposable
         }.CreateClient(id, _sites.ExamplesOf(id), _sites.Clients with { HeartbeatInterval = TimeSpan.Zero });
         var executor = new ClientExecutor(machine, new InProcessPort(id, Only, aggregator, models, _updateStore), _siteWork);
 
-        // Sites mask their answers to queries in parallel. In a training run, the key exchange must not wait behind training.
+        // Use the sites' threads for queries, so that answers are masked in parallel. In a training run, use the aggregator's
+        // threads, so that the key exchange is not queued behind training.
         var limits = new ActorLimits(_run.Queries is null ? _aggregatorWork : _siteWork.Threads, MailboxLeast, Failed);
         RunMailbox<ClientInput> actor = tree.StartClient($"{_run.RunId}~site{id.Value}", executor, limits);
         _actors.Add(() => actor.StopAsync(EndMax));

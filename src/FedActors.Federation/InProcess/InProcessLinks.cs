@@ -5,7 +5,7 @@ internal sealed class InProcessLinks : IClientLinks
 {
     private IInbox<ClientInput>[] _clients = [];
 
-    /// <summary>Sets the clients' inboxes, indexed by client number. Call it before any client joins.</summary>
+    /// <summary>Sets the clients' inboxes, indexed by client number. Must be called before any client joins.</summary>
     public void Connect(IInbox<ClientInput>[] clients) => Volatile.Write(ref _clients, clients);
 
     public void Send(ClientId client, Incarnation incarnation, ClientMessage message) =>

@@ -3,11 +3,13 @@ namespace FedActors.Federation.InProcess;
 /// <summary>Runs a computation in this process, using the same rounds, secure aggregation and journal as a cluster.</summary>
 internal static class InProcessQueries
 {
-    /// <summary>Starts the computation, or resumes it after the journal's last round, and returns when it has ended.</summary>
+    /// <summary>
+    /// Starts the computation, or resumes it after the last round in the journal, and returns when the computation has ended.
+    /// </summary>
     /// <param name="run">Options from <see cref="RunOptions.ForQueries"/>, for sites that are numbered from 0.</param>
     /// <param name="models">The store for queries and the result. It must accept vectors of any length.</param>
     /// <exception cref="MalformedInputException">
-    /// The journal belongs to another configuration, or its state is missing.
+    /// The journal belongs to another configuration, or the computation's stored state is missing.
     /// </exception>
     public static QueryOutcome Run(
         RunOptions run, Sha256Digest configuration, IQuerySource source, Func<ClientId, IQueryAnswerer> answererOf, int threads,

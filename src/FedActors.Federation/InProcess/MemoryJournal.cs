@@ -191,7 +191,7 @@ internal interface ILocalJournal : IRoundJournal
     /// <param name="shape">The shape of the vectors; null for the states of a computation, which vary in length.</param>
     IModelStore OpenServerVectors(ModelShape? shape);
 
-    /// <summary>Returns the state that a site keeps between rounds of this journal's runs.</summary>
+    /// <summary>Returns the store for the state that a site keeps between rounds.</summary>
     ICentreMemory MemoryOf(ClientId client);
 
     /// <summary>Takes leadership. Returns a new, higher epoch, which fences every earlier leader.</summary>

@@ -10,7 +10,7 @@ internal static class CentreSurvey
     /// Evaluates the model on each site's held-out examples. If any site has no held-out examples, every site is evaluated on
     /// its training examples instead. The cost is one forward pass over the examples.
     /// </summary>
-    /// <param name="model">The last model; null skips the evaluation.</param>
+    /// <param name="model">The run's last model; null to skip the evaluation.</param>
     /// <param name="contributions">The sites' measured contributions; null if they were not requested.</param>
     /// <param name="threads">The number of sites evaluated concurrently. It does not affect the result.</param>
     /// <param name="personal">
@@ -76,7 +76,7 @@ internal sealed class PooledScores
     private readonly List<(long Examples, double Loss)> _losses = [];
     private ScoreCounts? _counts;
 
-    /// <returns>The model's overall metrics at that site.</returns>
+    /// <returns>The model's overall metrics at the site that was added.</returns>
     public ModelMetrics Add(ScoreCounts counts, Evaluation evaluation)
     {
         ModelMetrics own = ModelMetrics.Of(counts).Whole with { Loss = evaluation.Loss };
@@ -96,7 +96,7 @@ internal sealed class PooledScores
         return own;
     }
 
-    /// <summary>Returns the metrics over all added sites, or null if there were none.</summary>
+    /// <summary>Returns the pooled metrics, or null if no sites have been added.</summary>
     public ModelMetrics? Metrics(IReadOnlyList<string>? classNames) => _counts is null ? null : ModelMetrics.Of(_counts, classNames) with
     {
         // Sort first, so that the sum does not depend on the order of arrival.

@@ -58,7 +58,7 @@ internal sealed class ContributionMeter(
     /// </summary>
     public int RoundsMissed { get; private set; }
 
-    /// <summary>Records an update that was added to the open sum.</summary>
+    /// <summary>Records an update that was added to the current round's sum.</summary>
     public void Take(FoldOrder order, IUpdateSource update)
     {
         var values = new float[update.Length];
@@ -157,5 +157,5 @@ internal sealed class ContributionMeter(
 }
 
 /// <summary>One site's contribution to the model, summed over all rounds that included an update from the site.</summary>
-/// <param name="AccuracyGain">The total gain in accuracy; null if the model has no accuracy.</param>
+/// <param name="AccuracyGain">The total gain in accuracy; null if accuracy does not apply to the model.</param>
 internal readonly record struct Contribution(double LossGain, double? AccuracyGain);

@@ -12,7 +12,7 @@ internal sealed class PersonalModels(RunOptions run, int rounds, Func<ClientId, 
 
     /// <summary>Computes the personal model of a single site.</summary>
     /// <param name="adapting">
-    /// The training settings. The round number in this task is one higher than the round that produced the model.
+    /// The training settings. The task's round number is one more than that of the round that produced the model.
     /// </param>
     public static float[] Of(LocalCentre centre, Strategy strategy, TrainingTask adapting, ModelVector model, CancellationToken cancellation)
     {

@@ -5,7 +5,7 @@ namespace FedActors.Federation.SiteEvaluation;
 /// global model and saved to a file. Both models are evaluated on the site's held-out examples. The personal model is trained
 /// without privacy noise, because it never leaves the site.
 /// </summary>
-/// <param name="evaluator">Evaluates models on the site's held-out examples; null if it has none.</param>
+/// <param name="evaluator">Evaluates models on the site's held-out examples; null if the site has no held-out examples.</param>
 /// <param name="directory">The directory for personal models, one file per run. It is created on first use.</param>
 internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, string directory)
 {

@@ -100,7 +100,7 @@ internal static class ExampleLoader
 /// <summary>Selects the test examples by shuffling all examples once; see <see cref="SplitKind.Shuffled"/>.</summary>
 internal static class TestDraw
 {
-    // A separate random stream, distinct from those of the partitioners.
+    // The number of the random stream for the test split. It differs from the streams that the partitioners use.
     private const int Stream = 1 << 20;
 
     public static (int[] Test, int[] Train) Of(int count, double testShare, ulong seed)

@@ -37,7 +37,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// </summary>
     public ModelRest? Rest { get; init; }
 
-    /// <summary>The trainer processes; null if training runs in this process. The task's creator must dispose of them.</summary>
+    /// <summary>
+    /// The trainer processes; null if training runs in this process. The code that creates the task must dispose of them.
+    /// </summary>
     public TrainerProcesses? Processes { get; init; }
 
     /// <summary>The examples read from a table. Null if the data is not tabular or this process does not train on it.</summary>
@@ -50,7 +52,7 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
         return new FederatedTask(sites, SharedLayout.Extended(first, strategy), strategy, options.Data.Centres);
     }
 
-    /// <summary>Returns a task with the same data, model and evaluator but another strategy.</summary>
+    /// <summary>Returns a task with the same data, model and evaluator, but with the strategy from the given options.</summary>
     public FederatedTask WithStrategyOf(FederationOptions options)
     {
         ModelShape shape = SharedLayout.ModelOf(Shape);
@@ -69,7 +71,7 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     public long ExamplesOf(ClientId client) => Sites.ExamplesOf(client);
 
     /// <summary>
-    /// Returns the number of examples that a site is expected to have before training starts. In contrast,
+    /// Returns an estimate, available before training starts, of a site's number of examples. In contrast,
     /// <see cref="ExamplesOf"/> may return only an upper bound.
     /// </summary>
     public long ExpectedExamplesOf(ClientId client) => Sites is ProcessSites own ? own.ExpectedExamplesOf(client) : ExamplesOf(client);
@@ -81,7 +83,7 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
 /// Creates the model of round 0 from the run's random seed. Each call creates a new instance, so the model need not be kept in
 /// memory.
 /// </param>
-/// <param name="Evaluator">Evaluates models on test examples; null if the seed node has none.</param>
+/// <param name="Evaluator">Evaluates models on test examples; null if the seed node has no test examples.</param>
 internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel, Strategy Strategy, IEvaluator? Evaluator)
 {
     /// <summary>
@@ -114,7 +116,7 @@ internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel
         };
     }
 
-    /// <summary>Creates the task for a run that may train only a part of its model.</summary>
+    /// <summary>Creates the task for a run in which some of the model's tensors may be frozen.</summary>
     /// <exception cref="Core.MalformedInputException">
     /// The strategy is incompatible with the model, or the trained part is invalid.
     /// </exception>

@@ -45,8 +45,8 @@ internal static class FederatedTaskFactory
     /// Builds the model, evaluator and strategy for in-memory examples. Only the site count is taken from the <c>data</c>
     /// section.
     /// </summary>
-    /// <param name="options">The run's options. <c>data.centres</c> must equal the number of sets.</param>
-    /// <exception cref="ArgumentException">The number of sets differs from the number of sites.</exception>
+    /// <param name="options">The run's options. <c>data.centres</c> must equal the number of example sets.</param>
+    /// <exception cref="ArgumentException">The number of example sets differs from the number of sites.</exception>
     /// <exception cref="MalformedInputException">The strategy is incompatible with the model.</exception>
     public static FederatedTask FromExamples(FederationOptions options, SiteSets examples, TrainingSecrets? secrets = null) =>
         examples.Train.Count == options.Data.Centres ? Create(options, new SiteExamples(examples.Train, examples.PooledTest, examples.Test, null), secrets)
@@ -117,7 +117,7 @@ internal static class FederatedTaskFactory
         return SeedTask.Of(options, spec.Shape, () => FirstModel(options, spec), part => EvaluatorOf(options, spec, part, examples));
     }
 
-    /// <exception cref="MalformedInputException">A pattern matches no tensor of the model.</exception>
+    /// <exception cref="MalformedInputException">A tensor name pattern does not match any tensor of the model.</exception>
     internal static ModelPart? PartOf(ModelOptions model, ModelVector first)
     {
         try

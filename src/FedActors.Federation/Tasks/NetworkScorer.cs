@@ -10,9 +10,9 @@ internal sealed class NetworkScorer : IDisposable
     private NetworkScorer(TrainerProcesses processes, ModelVector model, Schema schema) => (_processes, _model, _schema) = (processes, model, schema);
 
     /// <param name="architecture">The architecture recorded in the model file; null if there is none.</param>
-    /// <param name="run">A configuration that names the trainer; null if the model file names it.</param>
+    /// <param name="run">A configuration that specifies the trainer; null if the model file specifies it.</param>
     /// <exception cref="MalformedInputException">
-    /// Neither the file nor a configuration names the trainer, or the weights belong to a different neural network.
+    /// Neither the model file nor a configuration specifies the trainer, or the weights belong to a different neural network.
     /// </exception>
     public static NetworkScorer Open(string file, ModelArchitecture? architecture, Schema schema, FederationOptions? run)
     {

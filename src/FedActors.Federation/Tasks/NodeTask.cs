@@ -5,7 +5,7 @@ namespace FedActors.Federation.Tasks;
 internal sealed record NodeTask(
     ITrainer Trainer, ModelShape Shape, IReadOnlyList<long>? ExamplesPerClass = null)
 {
-    /// <summary>Evaluates models on the site's held-out examples; null if it has none.</summary>
+    /// <summary>Evaluates models on the site's held-out examples; null if the site has no held-out examples.</summary>
     public IEvaluator? Evaluator { get; init; }
 
     public ModelCard Card { get; init; } = new();

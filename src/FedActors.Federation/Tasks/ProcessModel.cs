@@ -18,7 +18,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     /// </summary>
     private const long FiledValuesMax = 100_000_000;
 
-    /// <exception cref="MalformedInputException">The settings or the file do not fit the trainer's model.</exception>
+    /// <exception cref="MalformedInputException">The settings or the model file do not match the trainer's model.</exception>
     public static ProcessModel Of(TrainerProcesses processes, ModelOptions model)
     {
         TrainerTensors tensors = processes.Tensors;
@@ -67,9 +67,9 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     }
 
     /// <summary>
-    /// Whether a trainer can take part in a run that exchanges a different set of tensors than the trainer would select. This
-    /// happens if the initial model records no tensor roles: the seed node then also sends frozen tensors, and may refer to a
-    /// tensor by an alias.
+    /// Whether a trainer can take part in a run whose exchanged tensors differ from those that the trainer would select. The
+    /// two sets differ if the initial model records no tensor roles: the seed node then also sends frozen tensors, and may
+    /// refer to a tensor by an alias.
     /// </summary>
     public static bool CanFollow(TrainerTensors tensors, ModelShape run, IReadOnlyList<string> patterns)
     {

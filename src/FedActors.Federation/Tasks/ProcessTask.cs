@@ -11,7 +11,7 @@ internal static class ProcessTask
     private static readonly string[] ThreadVariables = ["OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"];
 
     /// <exception cref="MalformedInputException">
-    /// The process does not start or has nothing to train, or the data is missing or damaged.
+    /// The trainer process fails to start or has no trainable parameters, or the data is missing or damaged.
     /// </exception>
     public static FederatedTask Create(FederationOptions options, string? dataDirectory, TrainingSecrets secrets) => Create(options, options.Data.Source switch
     {
@@ -22,8 +22,8 @@ internal static class ProcessTask
         _ => ExampleLoader.Load(options, dataDirectory),
     }, secrets);
 
-    /// <param name="examples">The sites' examples; null if the process loads its own.</param>
-    /// <exception cref="MalformedInputException">The process does not start or has nothing to train.</exception>
+    /// <param name="examples">The sites' examples; null if the trainer process loads the data itself.</param>
+    /// <exception cref="MalformedInputException">The trainer process fails to start or has no trainable parameters.</exception>
     public static FederatedTask Create(FederationOptions options, SiteExamples? examples, TrainingSecrets secrets)
     {
         ExampleSet? like = examples?.Train[0];
@@ -44,7 +44,7 @@ internal static class ProcessTask
         };
         if (options.Model.IsBuiltInNetwork)
         {
-            // Validate the network before the trainer is downloaded.
+            // Validate the neural network's settings before the trainer is downloaded.
             Refuse(options.Model, NetworkOf(options.Model, like?.Picture, start.Features, start.Classes), examples);
         }
 
@@ -105,9 +105,10 @@ internal static class ProcessTask
     private static uint FirstSeedOf(FederationOptions options) => new SeededRandom(options.Seed, 0, 0, RandomPurpose.ModelInitialisation).NextUInt32();
 
     /// <summary>
-    /// Initialises a built-in network exactly as the trainers do, for a process that only aggregates and has no libtorch.
+    /// Initialises a built-in neural network exactly as the trainers do. Used by a process that only aggregates and has no
+    /// libtorch.
     /// </summary>
-    /// <exception cref="MalformedInputException">The network does not support these examples.</exception>
+    /// <exception cref="MalformedInputException">The neural network does not support these examples.</exception>
     public static ModelVector FirstNetwork(FederationOptions options, PictureShape? picture, int features, int classes) => NetworkOf(options.Model, picture, features, classes).Initialise(FirstSeedOf(options));
 
     /// <summary>
@@ -209,7 +210,7 @@ internal static class ProcessTask
     }
 }
 
-/// <param name="examples">Each site's examples; null if the processes load their own.</param>
+/// <param name="examples">Each site's examples; null if the trainer processes load the data themselves.</param>
 internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? examples, TrainingSecrets secrets) : ISiteTrainers
 {
     /// <summary>Returns an evaluator for the pooled test examples, or null if there are none.</summary>

@@ -10,10 +10,14 @@ internal interface ISiteTrainers
     /// <summary>Returns the site's trainer. Thread-safe.</summary>
     ITrainer TrainerOf(ClientId client);
 
-    /// <summary>Creates a single-threaded evaluator for the site's held-out examples, or returns null if it has none.</summary>
+    /// <summary>
+    /// Creates a single-threaded evaluator for the site's held-out examples, or returns null if the site has no such examples.
+    /// </summary>
     IEvaluator? EvaluatorOf(ClientId client);
 
-    /// <summary>Creates a single-threaded evaluator for the site's training examples, or returns null if it has none.</summary>
+    /// <summary>
+    /// Creates a single-threaded evaluator for the site's training examples, or returns null if the site has no such examples.
+    /// </summary>
     IEvaluator? FitOf(ClientId client);
 
     /// <summary>Returns a trainer that uses the site's examples with deliberately wrong labels.</summary>

@@ -8,7 +8,7 @@ internal sealed class FluidPlot
 {
     private readonly StringBuilder _svg = new();
 
-    /// <param name="description">The text for screen readers, or null if the text next to the plot is equivalent.</param>
+    /// <param name="description">The text for screen readers, or null if the adjacent text already describes the plot.</param>
     public FluidPlot(string style, string? description) => _svg.Append($"<svg class=\"{style}\" ")
         .Append(description is null ? "aria-hidden=\"true\">" : $"role=\"img\" aria-label=\"{SvgCanvas.Escape(description)}\">");
 

@@ -23,7 +23,7 @@ internal sealed class ForestPlot
         return new ForestPlot(value => axis[value], axis.Ticks, reference);
     }
 
-    /// <summary>A logarithmic axis around 1.</summary>
+    /// <summary>Creates a forest plot for ratios, with a logarithmic axis and the reference line at 1.</summary>
     public static ForestPlot Ratios(IReadOnlyList<Interval> intervals)
     {
         double[] estimates = [1, .. intervals.Select(one => one.Estimate)];

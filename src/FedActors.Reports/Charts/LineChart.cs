@@ -13,7 +13,7 @@ internal sealed record LineChart
 
     public required string AlongLabel { get; init; }
 
-    /// <summary>Whether the horizontal values are whole numbers.</summary>
+    /// <summary>Whether the values on the horizontal axis are integers.</summary>
     public required bool IsAlongWhole { get; init; }
 
     /// <summary>Formats a value for a point's tooltip.</summary>
@@ -37,7 +37,7 @@ internal sealed record LineChart
         (double low, double high) = (points.Min(p => p.Value), points.Max(p => p.Value));
         var along = new Axis(Left, Width - Right, points[0].Along, points[^1].Along, 6, IsAlongWhole, isTight: true);
 
-        // Use a wide range. On an axis fitted tightly to the data, one misclassified row would look like a large drop in
+        // Use a wide axis range. On an axis fitted tightly to the data, one misclassified row would look like a large drop in
         // quality.
         (double min, double max) = IsShare || IsScore ? (Math.Min(low, 0.5), 1) : (Math.Min(low, 0), Math.Max(high, 0));
         var across = new Axis(Height - Bottom, Top, min, max > min ? max : 1, 5);

@@ -5,7 +5,7 @@ namespace FedActors.Reports.Charts;
 /// </summary>
 internal static class OutcomeChart
 {
-    /// <summary>Runs with more rounds than this are grouped into columns.</summary>
+    /// <summary>The maximum number of chart columns. If a run has more rounds, each column covers several rounds.</summary>
     public const int ColumnsMax = 150;
 
     private const double Width = 1140, Height = 260, Left = 58, Right = 12, Top = 22, Bottom = 40;

@@ -13,7 +13,7 @@ internal static class TimelineChart
     public const int BarsMax = 30;
 
     private const double Width = 1140, Gap = 22, TitleHeight = 20, AxisHeight = 18, LabelWidth = 44;
-    // With more bars than this, the bars are too thin to label with site numbers.
+    // The maximum number of bars that are labelled with site numbers. With more bars, each is too thin for a label.
     private const int LabelledMax = 20;
     private const int Columns = 4;
     private const double OneScaleRatioMax = 4;
@@ -37,7 +37,8 @@ internal static class TimelineChart
         int lines = (shown.Length + Columns - 1) / Columns;
         double[] lengths = [.. shown.Select(panel => panel.Max(bar => bar.EndedSeconds - bar.StartedSeconds))];
         double longest = lengths.Max();
-        // A shared scale makes rounds comparable, unless one long round would flatten all the others.
+        // A shared time scale makes rounds comparable, but is not used if one long round would make all the other bars too
+        // short to read.
         bool hasOneScale = longest <= OneScaleRatioMax * lengths.Order().ElementAt(lengths.Length / 2);
         var svg = new SvgCanvas(Width, (lines * (panelHeight + Gap)) - Gap, "Timeline of the selected sites",
             $"{shown.Length} of {attempts.Length} attempts; each bar runs from sending the task until the update arrives, the "

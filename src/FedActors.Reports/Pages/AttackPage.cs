@@ -16,7 +16,7 @@ internal sealed class AttackPage(string attack, string source)
     public void AddCurves(string title, IReadOnlyList<MembershipRow> rows) =>
         Section(title, RocChart.Draw(title, [.. rows.Select(row => (row.Setting, row.ByLikelihoodRatio.Found))]));
 
-    /// <summary>Adds square greyscale images with their reconstructions below them.</summary>
+    /// <summary>Adds a row of square greyscale images, with each image's reconstruction below it.</summary>
     public void AddPictures(string title, IReadOnlyList<float[]> truth, IReadOnlyList<float[]> found) => Section(
         title, $"<p class=\"soft\">Top: the original images. Bottom: their reconstructions.</p>\n{Row(truth)}{Row(found)}");
 

@@ -3,7 +3,7 @@ namespace FedActors.Reports.Pages;
 /// <summary>Renders a comparison as HTML, CSV and JSON.</summary>
 internal static class ComparisonTables
 {
-    /// <summary>Marks a run that ended before its last round.</summary>
+    /// <summary>The symbol that marks a run that ended before its last round.</summary>
     public const string EarlyMark = "*";
 
     public const string EarlyNote = $"{EarlyMark} the run failed before its last round; the value is for its last model.";

@@ -11,7 +11,7 @@ internal static class PrivacyPlanReport
             .FirstOrDefault(name => name is not (ReportWriter.PageName or SummaryName)) is { } other ?
                 $"the directory contains {other} from a run's report" : null : null);
 
-    /// <summary>Writes the page and summary.json, replacing those of an earlier plan.</summary>
+    /// <summary>Writes the page and summary.json, overwriting the files of any earlier plan.</summary>
     /// <returns>The full path of the page.</returns>
     /// <exception cref="IOException">The directory contains other files or is not writable.</exception>
     public static string Write(string directory, PlanText plan, string command)

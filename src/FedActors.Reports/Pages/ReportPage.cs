@@ -130,7 +130,7 @@ internal sealed class ReportPage(ReportContents contents)
     private void Fact(string name, string value, string detail) =>
         _html.Append($"<div><dt>{Text(name)}</dt><dd>{Text(value)}<small>{Text(detail)}</small></dd></div>\n");
 
-    /// <summary>Adds a count to the header unless it is zero.</summary>
+    /// <summary>Adds a count to the page header, unless the count is zero.</summary>
     private void Happened(string name, long count, string detail)
     {
         if (count > 0)

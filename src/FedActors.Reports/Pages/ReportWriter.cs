@@ -60,7 +60,7 @@ internal static class ReportWriter
     public static string Write(string directory, Comparison comparison, string command) => Write(
         directory, ComparisonTables.Csv(comparison), ComparisonTables.Json(comparison), ComparisonTables.Page(comparison, command));
 
-    /// <summary>Writes a table, its JSON and its page under the file names of a comparison.</summary>
+    /// <summary>Writes a CSV table, a JSON document and an HTML page, using the same file names as a comparison report.</summary>
     /// <returns>The full path of the page.</returns>
     /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
     public static string Write(string directory, string csv, string json, string page) =>

@@ -1,6 +1,8 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>Markup and style rules that the reports and the site's page share. They need no script.</summary>
+/// <summary>
+/// Markup and style rules that are shared by the reports and the site's web page. They work without JavaScript.
+/// </summary>
 internal static class SharedStyle
 {
     private const int DigestShown = 12;

@@ -7,7 +7,7 @@ internal static class SitesSection
 {
     private const int TableRowsMax = 40;
 
-    /// <summary>Returns the charts with their titles; none if there are no site rows.</summary>
+    /// <summary>Returns the charts with their titles, or an empty sequence if there are no per-site results.</summary>
     public static IEnumerable<(string Title, string Body)> Draw(CentresSummary centres)
     {
         if (centres.Rows.Count == 0)

@@ -63,8 +63,8 @@ internal sealed record ExamplePlan : NoisePlan
     }
 
     /// <summary>
-    /// Returns the plan of the site that spends the most privacy budget. This is not always the smallest site, because a single
-    /// example more than a multiple of the batch size adds a step to every epoch.
+    /// Returns the plan of the site that spends the most privacy budget. This is not always the smallest site, because
+    /// exceeding a multiple of the batch size by even one example adds a step to every epoch.
     /// </summary>
     /// <param name="examples">The number of examples at each site.</param>
     public static ExamplePlan OfCostliest(LocalTraining local, IEnumerable<long> examples, int rounds, int? dimension)

@@ -1,6 +1,6 @@
 namespace FedActors.Reports.PrivacyPlans;
 
-/// <summary>The noise that each site of a full cohort adds to its update under distributed differential privacy.</summary>
+/// <summary>The noise that each site adds to its update under distributed differential privacy, assuming a full cohort.</summary>
 /// <param name="NoiseMultiplier">The standard deviation of one site's noise, divided by the clip bound.</param>
 /// <param name="Deviation">The standard deviation of one site's noise in fixed-point units, as sent to the site.</param>
 /// <param name="RingExponent">One fixed-point unit is 2^-RingExponent.</param>

@@ -5,7 +5,7 @@ namespace FedActors.Reports.PrivacyPlans;
 /// </summary>
 internal sealed record PrivacyPlan : NoisePlan
 {
-    /// <summary>Who adds the noise: <c>central</c> or <c>distributed</c>.</summary>
+    /// <summary>Where the noise is added: <c>central</c> (by the aggregator) or <c>distributed</c> (by the sites).</summary>
     public required string Mechanism { get; init; }
 
     /// <summary>The noise distribution: <c>discrete-gaussian</c> or <c>skellam</c>.</summary>
@@ -14,7 +14,7 @@ internal sealed record PrivacyPlan : NoisePlan
     /// <summary>The number of rounds that fit in the privacy budget; at most <see cref="NoisePlan.Rounds"/>.</summary>
     public required int RoundsWithinBudget { get; init; }
 
-    /// <summary>The number of sites in a round; the expected number under Poisson sampling.</summary>
+    /// <summary>The number of sites in each round. Under Poisson sampling, this is the expected number.</summary>
     public required int Cohort { get; init; }
 
     public required int Population { get; init; }

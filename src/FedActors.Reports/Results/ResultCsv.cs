@@ -38,7 +38,7 @@ internal static class ResultCsv
 
     private const string ParticipantsName = "participants.csv";
 
-    /// <summary>Whether the file name is one that a report uses.</summary>
+    /// <summary>Whether the file name is that of one of the report's CSV files.</summary>
     public static bool IsName(string name) => name == ParticipantsName || Tables.Any(table => table.Name == name)
         || (name.Split('-', '.') is ["table", var number, "csv"] && number.Length > 0 && number.All(char.IsAsciiDigit));
 

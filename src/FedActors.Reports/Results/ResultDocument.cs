@@ -19,7 +19,7 @@ internal sealed class ResultDocument
 
     public static string Text(string text) => ShownText.Escape(text);
 
-    /// <summary>A formatted number as HTML, with a true minus sign.</summary>
+    /// <summary>Converts a formatted number to HTML, replacing the hyphen with a Unicode minus sign.</summary>
     public static string Number(string? text) => text is null ? Dash : Text(text.Replace('-', '−'));
 
     public static string Count(long? count) => count is { } known ? StudyNumbers.Count(known) : Dash;

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Reports.Results;
 
-/// <summary>Formats statistics with the precision that journals use.</summary>
+/// <summary>Formats statistics with the precision that is customary in scientific journals.</summary>
 internal static partial class StudyNumbers
 {
     private static readonly Dictionary<string, string> Spellings = new(StringComparer.Ordinal)
@@ -20,7 +20,7 @@ internal static partial class StudyNumbers
 
     public static string Count(long count) => Math.Abs(count) < 10_000 ? $"{count}" : $"{count:#,0}";
 
-    /// <summary>Formats a p-value. Small values get three decimals, to show on which side of 0.05 they lie.</summary>
+    /// <summary>Formats a p-value. Small values get three decimals, to show whether they are above or below 0.05.</summary>
     public static string PValue(double p) => p < 0.001 ? "<0.001" : p > 0.99 ? ">0.99" : p.ToString(p < 0.1 ? "0.000" : "0.00");
 
     /// <summary>

@@ -24,7 +24,7 @@ internal sealed class TermTable
 
     /// <summary>
     /// The intercept if it is shown in the footnote; otherwise null. In a table of ratios, the exponentiated intercept is not a
-    /// ratio, so it gets a row only if it is the only term.
+    /// ratio, so it has a row only if the model has no other terms.
     /// </summary>
     private TermEstimate? Footnoted => !HasRatios || _terms.Count == 1 ? null
         : _terms.FirstOrDefault(term => term is { Name: Intercept, Estimate: not null, Note: null });

@@ -1,8 +1,8 @@
 namespace FedActors.Reports.Studies;
 
 /// <summary>
-/// Formats each site's private comparison of the federated model with its own model. Only a single-process run can show all
-/// comparisons together.
+/// Formats each site's private comparison of the federated model with a model trained only on that site's data. Only a
+/// single-process run can show all comparisons together.
 /// </summary>
 internal static class SiteComparisons
 {

@@ -23,12 +23,12 @@ internal sealed record StudyFacts(string Run, StudyHost Host)
     /// <summary>The number of committed rounds.</summary>
     public int? Rounds { get; init; }
 
-    /// <summary>The number of site responses with a signed receipt in the journal.</summary>
+    /// <summary>The number of site responses that have a signed receipt in the journal.</summary>
     public int? Receipts { get; init; }
 
     public DateTimeOffset? Finished { get; init; }
 
-    /// <summary>The SHA-256 of the description that the sites accepted, in hexadecimal.</summary>
+    /// <summary>The SHA-256 digest of the run description that the sites accepted, in hexadecimal.</summary>
     public string? DescriptionDigest { get; init; }
 
     /// <summary>The SHA-256 of the result's JSON.</summary>

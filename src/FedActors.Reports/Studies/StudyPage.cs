@@ -118,7 +118,7 @@ internal static class StudyPage
         }
     }
 
-    /// <summary>Returns the title, with the analysis name appended if another analysis has the same title.</summary>
+    /// <summary>Returns an analysis's title, with its name appended if another analysis has the same title.</summary>
     private static string TitleOf(AnalysisResult analysis, AnalysisResult[] all) =>
         all.Count(other => other.Title == analysis.Title) > 1 ? $"{analysis.Title} ({analysis.Name})" : analysis.Title;
 }

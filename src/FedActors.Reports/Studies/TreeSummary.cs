@@ -4,7 +4,7 @@ using FedActors.Analyses.Trees;
 namespace FedActors.Reports.Studies;
 
 /// <summary>
-/// The results of training boosted trees, reduced to the values that the summaries of all trained models share.
+/// The results of training boosted trees, limited to the values that appear in the summary of every trained model.
 /// </summary>
 /// <param name="Validation">The cross-validation results, without the scores on the test rows.</param>
 internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, HeldOutScores? Test,

@@ -122,7 +122,7 @@ internal static class ChangedSettings
 
         static Dictionary<string, string> Read(string text) => Flat(Json(FederationReader.ReadText(text, "the changed settings")));
 
-        // Exclude TableDefaults, which the configuration reader derives from the omitted settings.
+        // Exclude TableDefaults, which is not a setting: the configuration reader derives it from which settings are omitted.
         static string Json(FederationOptions run) => EffectiveConfiguration.Json(run with { TableDefaults = [] });
 
         // Omit the outer braces so that lines can be appended.

@@ -5,7 +5,7 @@ internal sealed record Comparison
 {
     public required string Scenario { get; init; }
 
-    /// <summary>One or two sentences on what is compared.</summary>
+    /// <summary>One or two sentences that describe the comparison.</summary>
     public required string Description { get; init; }
 
     public required ulong Seed { get; init; }

@@ -27,7 +27,9 @@ internal static class Figures
     /// <summary>Formats a model's accuracy, if measured, and its loss.</summary>
     public static string Quality(double? accuracy, double? loss, string between = "  ") => $"{(accuracy is null ? "" : $"accuracy {Percent(accuracy)}{between}")}loss {Loss(loss)}";
 
-    /// <summary>Formats a table value with five significant digits, or with all of its integer digits if it has more.</summary>
+    /// <summary>
+    /// Formats a table value with five significant digits. A value with more than five integer digits keeps all of them.
+    /// </summary>
     public static string Value(double value) =>
         value.ToString(Math.Abs(value) is >= 1e5 and < 1e15 ? "0" : "G5", System.Globalization.NumberFormatInfo.InvariantInfo);
 

@@ -85,14 +85,16 @@ internal static class LeakCheck
     }
 
     /// <summary>Whether the error rate or the loss is far below that of a model that knows only the class frequencies.</summary>
-    /// <param name="others">The fraction of predictions that are not the most frequent class.</param>
+    /// <param name="others">The fraction of predictions that differ from the most frequent class.</param>
     private static bool BeatsOneAnswer(ModelMetrics metrics, double others)
     {
         double rare = Math.Min(others, 0.5), entropy = -(rare * Math.Log(rare)) - ((1 - rare) * Math.Log(1 - rare));
         return rare >= 0.05 && ((metrics.Accuracy >= High && 5 * (1 - metrics.Accuracy) < rare) || metrics.Loss <= LossShareMax * entropy);
     }
 
-    /// <summary>Returns the number of columns that dominate the predictions: 1, 2, or 0 if the effect is spread out.</summary>
+    /// <summary>
+    /// Returns the number of columns that dominate the predictions (1 or 2), or 0 if the predictions depend on many columns.
+    /// </summary>
     private static int Dominant(ColumnReliance reliance) => reliance.Columns switch
     {
         [var first, var second, _, _, _, ..] when first.Share + second.Share >= TwoColumns && second.Share >= first.Share / 2 => 2,

@@ -60,13 +60,15 @@ internal static class MetricText
     public static string Auc(ModelMetrics? metrics) => $"{(metrics is { IsApproximate: true, Auc: not null } ? "~" : "")}{Score(metrics?.Auc)}";
 
     /// <summary>
-    /// Names the model that a cluster's pooled metrics refer to. If <c>model export</c> writes a different model, names that
-    /// model too.
+    /// Returns a phrase that identifies the model that a cluster's pooled metrics refer to. If <c>model export</c> writes a
+    /// different model, the phrase mentions that model too.
     /// </summary>
     public static string Model(CentresSummary centres) => centres.MetricsRound is { } round ? Model(round, centres.ExportedRound) : "the last model";
 
     /// <param name="round">The round that produced the model; 0 for the initial model.</param>
-    /// <param name="exported">The round of the exported model, which is mentioned if it differs.</param>
+    /// <param name="exported">
+    /// The round of the exported model, which is mentioned if it is not the evaluated model's round.
+    /// </param>
     public static string Model(int round, int? exported = null) => (round == 0 ? "the initial model" : $"the model of round {round}")
         + (exported is { } other && other != round ? $" (model export gives round {other})" : "");
 
@@ -74,7 +76,9 @@ internal static class MetricText
     public static string? Basis(RunSummary summary) => Rows(summary.MeasuredOn, summary.Metrics?.Examples) is not { } rows ? null
         : summary.MeasuredRound is { } round ? $"{rows}, {Model(round)}" : rows;
 
-    /// <summary>Describes the test rows that a cluster's pooled metrics cover, naming the sites if some are missing.</summary>
+    /// <summary>
+    /// Describes the test rows that a cluster's pooled metrics cover, naming the sites if not all of them contributed.
+    /// </summary>
     public static string Coverage(CentresSummary centres, ModelMetrics metrics)
     {
         string rows = Rows("test", metrics.Examples)!;
@@ -96,7 +100,7 @@ internal static class MetricText
         : isShare ? $"; at the worst site {100 * least:0} to {100 * (least + (1.0 / ScoreDigits.Steps)):0} %" : $"; at the worst site R2 {(least == 0 ? "" : $"{least:0.00} to ")}{least + (1.0 / ScoreDigits.Steps):0.00}{(least == 0 ? " or less" : "")}";
 
     /// <summary>Returns a metric's name for a heading.</summary>
-    /// <param name="measure">The metric as spelled in settings.</param>
+    /// <param name="measure">The metric's name, as it is spelled in the settings.</param>
     public static string Title(string measure) => measure switch
     {
         "auc" => "AUC",

@@ -8,10 +8,10 @@ internal sealed record ReportedRound
 
     public required int Attempt { get; init; }
 
-    /// <summary>The start of the attempt, in seconds of run time (virtual in a simulation).</summary>
+    /// <summary>The start time of the attempt, in seconds since the run began (virtual time in a simulation).</summary>
     public required double StartedSeconds { get; init; }
 
-    /// <summary>The time at which the round's model was ready, in seconds of run time.</summary>
+    /// <summary>The time at which the round's model was ready, in seconds since the run began.</summary>
     public required double ClosedSeconds { get; init; }
 
     /// <summary>The number of connected sites when the round closed.</summary>
@@ -49,20 +49,23 @@ internal sealed record ReportedRound
     /// <summary>The test loss of the new model, or null without test examples.</summary>
     public double? EvaluatedLoss { get; init; }
 
-    /// <summary>The test accuracy of the new model in [0, 1], or null without test examples.</summary>
+    /// <summary>The new model's test accuracy, between 0 and 1, or null without test examples.</summary>
     public double? EvaluatedAccuracy { get; init; }
 
     /// <summary>The value of the metric that selects the best model, or null if not measured.</summary>
     public double? Measure { get; init; }
 
-    /// <summary>The scripts' metrics for this round's training and for the resulting model, or null if there are none.</summary>
+    /// <summary>
+    /// The metrics that the training scripts reported for this round's training and for the resulting model, or null if there
+    /// are none.
+    /// </summary>
     [JsonIgnore]
     public IReadOnlyList<NamedMetric>? Named { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics => Named.ByLabel();
 
-    /// <summary>The reason why the evaluation failed or a metric is missing, or null.</summary>
+    /// <summary>The reason why the evaluation failed or a metric is missing; null if there was no problem.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Problem { get; init; }
 
@@ -70,7 +73,8 @@ internal sealed record ReportedRound
     public required double UpdateNorm { get; init; }
 
     /// <summary>
-    /// The wall-clock seconds from the start of this process to the commit; 0 for rounds of an earlier process.
+    /// The wall-clock seconds from the start of this process to the commit; 0 for rounds that were committed before the run was
+    /// resumed.
     /// </summary>
     public required double WallSeconds { get; init; }
 
@@ -87,6 +91,8 @@ internal sealed record ReportedRound
     /// </summary>
     public string? MeasuredOn => EvaluatedLoss is not null ? "test" : LocalLoss is not null ? "train" : null;
 
-    /// <summary>The loss to display: the first available of the test loss, the sites' mean loss and the training loss.</summary>
+    /// <summary>
+    /// The loss to display: the test loss if available, otherwise the sites' mean loss, otherwise the training loss.
+    /// </summary>
     public double? Loss => EvaluatedLoss ?? LocalLoss ?? TrainLoss;
 }

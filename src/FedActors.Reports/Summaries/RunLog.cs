@@ -25,7 +25,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>Called after each event has been processed, with the event's time. Used for exports.</summary>
     public Action<Instant, RunEvent>? Heard { get; set; }
 
-    /// <summary>Called with the rounds that earlier processes of the run committed.</summary>
+    /// <summary>Called with the rounds that were committed before the run was resumed.</summary>
     public Action<IReadOnlyList<RoundRecord>>? Recalled { get; set; }
 
     /// <summary>Receives progress messages about slow work after the last round.</summary>
@@ -51,16 +51,18 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// </summary>
     public HashSet<string> ShownProblems { get; } = [];
 
-    /// <summary>The open round's plan, or null between rounds.</summary>
+    /// <summary>The plan of the round in progress, or null between rounds.</summary>
     public RoundPlan? OpenRound => _plan;
 
-    /// <summary>The number of updates counted so far in the open round.</summary>
+    /// <summary>The number of updates counted so far in the round in progress.</summary>
     public int OpenCounted { get; private set; }
 
-    /// <summary>The best committed model, or null if the run does not track one or none has been evaluated.</summary>
+    /// <summary>
+    /// The best committed model, or null if the run does not track the best model or no model has been evaluated.
+    /// </summary>
     public BestModel? Best { get; private set; }
 
-    /// <summary>The row of the round that produced the final model.</summary>
+    /// <summary>The table row of the round that produced the final model.</summary>
     private ReportedRound? Reported => _rows.FindLast(row => Best is null || row.Round == Best.Round.Value);
 
     public int Members { get; private set; }
@@ -71,11 +73,12 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>The number of updates that arrived after their round closed.</summary>
     public long LateUpdates { get; private set; }
 
-    /// <summary>The run time at the last event in seconds, including the time of earlier processes.</summary>
+    /// <summary>The elapsed run time at the last event, in seconds, including the time before the run was resumed.</summary>
     public double Seconds { get; private set; }
 
     /// <summary>
-    /// Sets the start time of this process. The time elapsed since then is added to the duration of earlier processes.
+    /// Sets the start time of this process. For a resumed run, the time elapsed since this instant is added to the run's
+    /// earlier duration.
     /// </summary>
     public void SetOrigin(Instant origin)
     {
@@ -87,9 +90,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     public void SetMembers(int members) => Members = members;
 
     /// <summary>
-    /// Adds the rounds that earlier processes committed. Each process's duration is measured from the start of its first round
-    /// to the end of its last, so pauses between processes are excluded. Failed attempts and late updates of earlier processes
-    /// are not in the journal and are not counted.
+    /// Adds the rounds that earlier processes committed before the run was resumed. Each process's duration is measured from
+    /// the start of its first round to the end of its last, so pauses between processes are excluded. Failed attempts and late
+    /// updates of earlier processes are not in the journal and are not counted.
     /// </summary>
     public void Recall(IReadOnlyList<RoundRecord> committed)
     {

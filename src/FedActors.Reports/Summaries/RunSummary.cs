@@ -13,7 +13,7 @@ internal sealed record RunSummary
 
     public required int CommittedRounds { get; init; }
 
-    /// <summary>The accuracy of the last model in [0, 1], or null if not measured.</summary>
+    /// <summary>The last model's accuracy, between 0 and 1, or null if not measured.</summary>
     public double? Accuracy { get; init; }
 
     /// <summary>The loss of the last model, or null if not measured.</summary>
@@ -32,13 +32,13 @@ internal sealed record RunSummary
     public LeakWarning? Leak { get; init; }
 
     /// <summary>
-    /// For a regression on a table, a note that the model is not the exact pooled fit and how to obtain that fit. Otherwise
-    /// null.
+    /// For a regression on tabular data, a note that explains that the model only approximates the pooled fit, and how to
+    /// obtain the exact fit. Otherwise null.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Approximate { get; init; }
 
-    /// <summary>Further metrics on the same examples, or null if there are none.</summary>
+    /// <summary>Additional metrics, measured on the same examples as the accuracy and loss; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
@@ -47,19 +47,23 @@ internal sealed record RunSummary
     public IReadOnlyList<ValidationResult>? Validation { get; init; }
 
     /// <summary>
-    /// For each site, the private comparison of the federated model with its own model that validation would produce.
+    /// For each site, the private validation result that compares the federated model with a model trained only on that site's
+    /// data.
     /// </summary>
     [JsonIgnore]
     public IReadOnlyList<SiteComparison>? Comparisons { get; init; }
 
-    /// <summary>The validation in the same JSON format as in the result of an analysis.</summary>
+    /// <summary>The validation results, in the same JSON format as in the result of an analysis.</summary>
     [JsonPropertyName("validation"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonNode? ValidationJson => JsonSerializer.SerializeToNode(Validation, ResultJson.Default.IReadOnlyListValidationResult);
 
     [JsonPropertyName("comparisons"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonNode? ComparisonsJson => Comparisons is null ? null : SiteComparison.ToJson(Comparisons);
 
-    /// <summary>The scripts' metrics for the final model and for the round that produced it, or null if there are none.</summary>
+    /// <summary>
+    /// The metrics that the training scripts reported for the final model and for the round that produced it, or null if there
+    /// are none.
+    /// </summary>
     [JsonIgnore]
     public IReadOnlyList<NamedMetric>? Named { get; init; }
 
@@ -70,7 +74,7 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetricCounts => Named.CountsByLabel();
 
-    /// <summary>The last reason why an evaluation failed or a metric was missing; null if there was none.</summary>
+    /// <summary>The most recent reason why an evaluation failed or a metric was missing; null if there was no problem.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? EvaluationProblem { get; init; }
 
@@ -92,15 +96,17 @@ internal sealed record RunSummary
     /// <summary>The number of updates counted in committed rounds.</summary>
     public required long ClientUpdates { get; init; }
 
-    /// <summary>The number of tasks still running when their attempt ended. Includes failed attempts of this process.</summary>
+    /// <summary>
+    /// The number of tasks still running when their attempt ended. Includes tasks of attempts that failed in this process.
+    /// </summary>
     public required long Stragglers { get; init; }
 
     /// <summary>
-    /// The number of tasks whose site disconnected, left or declined. Includes failed attempts of this process.
+    /// The number of tasks whose site disconnected, left or declined. Includes tasks of attempts that failed in this process.
     /// </summary>
     public required long Dropouts { get; init; }
 
-    /// <summary>The number of updates that failed validation. Includes failed attempts of this process.</summary>
+    /// <summary>The number of updates that failed validation. Includes updates of attempts that failed in this process.</summary>
     public required long Refused { get; init; }
 
     /// <summary>The number of updates that arrived after their round closed, whether counted later or refused.</summary>
@@ -118,8 +124,8 @@ internal sealed record RunSummary
     public CentresSummary? Centres { get; init; }
 
     /// <summary>
-    /// Whether accuracy and loss are means over the sites' personal models. If some layers stay at the sites, there is no
-    /// trained global model.
+    /// Whether accuracy and loss are means over the sites' personal models. This is the case if some layers stay at the sites,
+    /// so that there is no trained global model.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfCentres { get; init; }
@@ -128,8 +134,8 @@ internal sealed record RunSummary
     public required string ModelDigest { get; init; }
 
     /// <summary>
-    /// The best model, or null if the run does not track one. If set, the best model is the final model, and the accuracy, loss
-    /// and metrics refer to it.
+    /// The best model, or null if the run does not track the best model. If set, the best model is the final model, and the
+    /// accuracy, loss and metrics refer to it.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BestRound? Best { get; init; }
@@ -142,10 +148,10 @@ internal sealed record RunSummary
     /// <summary>The number of simulated events; 0 outside the simulator.</summary>
     public long Events { get; init; }
 
-    /// <summary>The bytes of uploaded updates, as encoded for transfer; 0 outside the simulator.</summary>
+    /// <summary>The total size of uploaded updates in bytes, as encoded for transfer; 0 outside the simulator.</summary>
     public long UploadedBytes { get; init; }
 
-    /// <summary>The bytes of downloaded models; 0 outside the simulator.</summary>
+    /// <summary>The total size of downloaded models in bytes; 0 outside the simulator.</summary>
     public long DownloadedBytes { get; init; }
 
     /// <summary>The number of threads used for training and evaluation.</summary>

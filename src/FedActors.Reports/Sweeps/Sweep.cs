@@ -5,7 +5,10 @@ namespace FedActors.Reports.Sweeps;
 /// </param>
 internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Rungs)
 {
-    /// <summary>The reduction factor: one in this many trials advances, and trains this many times longer.</summary>
+    /// <summary>
+    /// The reduction factor of successive halving. Each rung divides the number of trials by this factor and multiplies the
+    /// number of rounds by it.
+    /// </summary>
     private const int Factor = 3;
 
     public const int TrialsMax = 10_000;

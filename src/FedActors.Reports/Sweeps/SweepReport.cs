@@ -19,7 +19,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
 
     public string Show(double? value) => Show(By, value);
 
-    /// <summary>Returns warnings about why the ranking may be misleading.</summary>
+    /// <summary>Returns warnings that explain why the ranking may be misleading.</summary>
     public IEnumerable<string> Doubts()
     {
         foreach (int setting in Enumerable.Range(0, Settings.Count).Where(ChangesNothing))

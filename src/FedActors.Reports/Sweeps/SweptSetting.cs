@@ -8,7 +8,7 @@ internal sealed record SweptSetting(string Path, IReadOnlyList<string> Values, S
     /// <summary>
     /// Parses <c>path=value,value,...</c> or <c>path=low..high</c>. The suffix <c>:log</c> makes a range log-uniform.
     /// </summary>
-    /// <exception cref="FormatException">The text has neither form.</exception>
+    /// <exception cref="FormatException">The text is neither a list of values nor a range.</exception>
     public static SweptSetting Parse(string text)
     {
         int mark = text.IndexOf('=', StringComparison.Ordinal);
@@ -55,7 +55,7 @@ internal sealed record SweptRange(double Low, double High, bool IsWhole, bool Is
 {
     private const string Logarithmic = ":log";
 
-    /// <summary>Parses a range, or returns null if the text is not one.</summary>
+    /// <summary>Parses a range, or returns null if the text does not have the form of a range.</summary>
     /// <exception cref="FormatException">The range is empty or otherwise invalid.</exception>
     public static SweptRange? Find(string path, string text)
     {
@@ -75,7 +75,8 @@ internal sealed record SweptRange(double Low, double High, bool IsWhole, bool Is
     }
 
     /// <summary>
-    /// Samples a value. Real numbers are rounded to three significant digits, because a sweep cannot resolve more.
+    /// Samples a value. Real numbers are rounded to three significant digits, because a sweep cannot detect smaller
+    /// differences.
     /// </summary>
     public string Draw(SeededRandom random)
     {

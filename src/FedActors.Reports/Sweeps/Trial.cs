@@ -2,7 +2,7 @@ namespace FedActors.Reports.Sweeps;
 
 /// <param name="Number">The trial's number, counted from 1.</param>
 /// <param name="Settings">The assignments as <c>path=value</c>, in the order of the swept settings.</param>
-/// <param name="Rounds">The number of rounds if that is a swept setting; otherwise null.</param>
+/// <param name="Rounds">The trial's number of rounds if the sweep varies it; otherwise null.</param>
 internal sealed record Trial(int Number, IReadOnlyList<string> Settings, int? Rounds = null);
 
 /// <param name="Accuracy">The accuracy of the final model, or null if not measured.</param>
@@ -14,7 +14,9 @@ internal sealed record TrialResult(Trial Trial, int Rounds, double? Accuracy, do
     /// <summary>Details of why the run ended, or null if <see cref="EndReason"/> is sufficient.</summary>
     public string? EndDetail { get; init; }
 
-    /// <summary>The script's metric, if <see cref="By"/> is <see cref="ModelMeasure.Named"/>.</summary>
+    /// <summary>
+    /// The training script's metric that ranks the trials, if <see cref="By"/> is <see cref="ModelMeasure.Named"/>.
+    /// </summary>
     public MetricGoal? Metric { get; init; }
 
     public MetricGoal Goal => Metric ?? MetricGoal.Of(By);
