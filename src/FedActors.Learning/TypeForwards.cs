@@ -1,4 +1,5 @@
-// These public types moved to FedActors.Data. The type forwards keep programs that were compiled against this assembly working.
+// These public types are defined in FedActors.Data. Forwarding them preserves binary compatibility with programs that were
+// compiled when this assembly defined them.
 [assembly: TypeForwardedTo(typeof(ClassAssignment))]
 [assembly: TypeForwardedTo(typeof(ColumnKind))]
 [assembly: TypeForwardedTo(typeof(ExampleSet))]

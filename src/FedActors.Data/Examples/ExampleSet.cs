@@ -84,7 +84,7 @@ public sealed class ExampleSet
             $"Images of shape {shape} have {shape.Length} features; the examples have {FeatureCount}.", nameof(shape))
         : new(_features, FeatureCount, _labels, ClassCount, _targets, TargetCount, Count) { TargetMean = TargetMean, TargetDeviation = TargetDeviation, Picture = shape };
 
-    /// <summary>Returns the same examples, recording that their targets were scaled as (y - mean) / deviation.</summary>
+    /// <summary>Returns the same examples, marked as having targets that were scaled as (y - mean) / deviation.</summary>
     public ExampleSet WithTargetScale(double mean, double deviation) =>
         new(_features, FeatureCount, _labels, ClassCount, _targets, TargetCount, Count) { TargetMean = mean, TargetDeviation = deviation };
 

@@ -53,7 +53,9 @@ internal static class ImageFile
         }
     }
 
-    /// <summary>Decodes an image, applying its orientation and compositing transparent pixels on white.</summary>
+    /// <summary>
+    /// Decodes an image, applying its stored orientation and compositing transparent pixels onto a white background.
+    /// </summary>
     /// <param name="pixels">Receives the pixel values, each in [0, 1].</param>
     public static void Read(ReadOnlySpan<byte> file, PictureShape shape, Span<float> pixels)
     {
@@ -104,7 +106,7 @@ internal static class ImageFile
     {
         if (!TDecoder.TryDecodeInto(file, colours, 0, PixelFormat.Rgba32, Upright, CancellationToken.None))
         {
-            // Call Decode only for the exception that it throws, which gives the reason for the failure.
+            // Decode is called only so that it throws an exception with the reason for the failure.
             using IDecodedImage _ = TDecoder.Decode(file, Upright, CancellationToken.None);
             throw new InvalidDataException("it does not have 8 bits per colour channel");
         }

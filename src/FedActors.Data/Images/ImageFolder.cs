@@ -102,7 +102,7 @@ internal sealed class ImageFolder
         }
     }
 
-    // Excludes hidden files and the metadata files of macOS and Windows.
+    // Whether a file or folder should be listed. Hidden files and the metadata files of macOS and Windows are excluded.
     private static bool IsShown(string path) => Path.GetFileName(path) is var name && !name.StartsWith('.') && name is not ("__MACOSX" or "Thumbs.db" or "desktop.ini");
 
     private static string NameOf(string folder, ImageOptions options) =>
@@ -161,7 +161,7 @@ internal sealed class ImageFolder
             }
             catch (InvalidDataException)
             {
-                // The error is reported later, when the image is loaded.
+                // Ignore the error here; it is reported when the image is loaded.
             }
         }
 

@@ -9,7 +9,7 @@ public interface IPartitioner
     /// <summary>Assigns the examples to sites. Every example goes to exactly one site, and no site is empty.</summary>
     /// <returns>The indices of each site's examples, in ascending order.</returns>
     /// <exception cref="Core.MalformedInputException">
-    /// The set cannot be partitioned in this way. The message gives the relevant counts and the fix.
+    /// The data set cannot be partitioned as requested. The message gives the relevant counts and the fix.
     /// </exception>
     int[][] Partition(PartitionInput input, int centres, ulong seed);
 }

@@ -1,7 +1,8 @@
 namespace FedActors.Data.Partitions;
 
 /// <summary>
-/// Shuffles the examples and splits them evenly. Sizes differ by at most one, and each site is a uniform sample.
+/// Shuffles the examples and splits them evenly among the sites. Site sizes differ by at most one, and each site gets a uniform
+/// sample.
 /// </summary>
 internal sealed class IidPartitioner : IPartitioner
 {

@@ -3,12 +3,13 @@ namespace FedActors.Data.Partitions;
 /// <summary>Holds out a fraction of every site's examples, so that models can be evaluated per site.</summary>
 internal static class LocalTests
 {
-    // The first random stream used for the test split. It is separate from the partitioners' streams.
+    // The index of the first random stream used for the test split. These streams are separate from those that the partitioners
+    // use.
     private const int FirstStream = 1 << 21;
 
     /// <summary>
-    /// Selects the test examples at random. The test count is rounded down, but each site keeps at least one training example
-    /// and, if possible, one test example.
+    /// Selects each site's test examples at random. Their number is rounded down, but each site keeps at least one training
+    /// example and, if possible, one test example.
     /// </summary>
     /// <param name="partition">The indices of each site's examples, in ascending order.</param>
     /// <returns>The training indices and test indices of each site, in ascending order.</returns>

@@ -3,7 +3,9 @@ namespace FedActors.Data.Partitions;
 /// <summary>Renders a partition as text for a terminal, or as a self-contained SVG chart.</summary>
 internal sealed class PartitionChart
 {
-    /// <summary>The maximum number of sites listed in the text. If there are more, an evenly spaced subset is shown.</summary>
+    /// <summary>
+    /// The maximum number of sites listed in the text chart. If there are more, an evenly spaced subset is shown.
+    /// </summary>
     public const int TextCentresMax = 40;
 
     private const int TextBarsMax = 40, TextSizeBar = 20;

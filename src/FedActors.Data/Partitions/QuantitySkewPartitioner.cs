@@ -1,6 +1,6 @@
 namespace FedActors.Data.Partitions;
 
-/// <summary>Creates sites of very different sizes, each a uniform sample of the set.</summary>
+/// <summary>Creates sites of very different sizes, each with a uniform sample of the data set.</summary>
 /// <remarks>
 /// Every site first gets the minimum number of examples. The remaining examples are divided in proportion to the drawn weights
 /// by the largest-remainder method, with ties going to the lowest site index.

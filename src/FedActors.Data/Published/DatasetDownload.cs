@@ -1,14 +1,16 @@
 namespace FedActors.Data.Published;
 
 /// <summary>
-/// Downloads a published data set. It resumes interrupted downloads, verifies every file and keeps valid existing files.
+/// Downloads a published data set. It resumes interrupted downloads, verifies every file and skips files that already exist and
+/// are valid.
 /// </summary>
 /// <param name="client">The HTTP client. Its timeout limits the wait for the response headers.</param>
 /// <param name="time">The clock for retry delays and the stall timeout.</param>
 internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
 {
     /// <summary>
-    /// The number of attempts without progress before the download fails. The delays between them are 1, 2, 4 and 8 seconds.
+    /// The number of attempts without progress before the download fails. The delays between attempts are 1, 2, 4 and 8
+    /// seconds.
     /// </summary>
     public const int TriesMax = 5;
 

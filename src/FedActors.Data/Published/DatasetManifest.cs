@@ -16,8 +16,7 @@ internal sealed record DatasetManifest(string Name, Uri BaseAddress, IReadOnlyLi
         ]);
 
     /// <summary>
-    /// Returns a copy of the manifest that downloads from a mirror, or null if the mirror's address is not an http or https
-    /// URL.
+    /// Returns a copy of the manifest that points to a mirror, or null if the mirror's address is not an HTTP or HTTPS URL.
     /// </summary>
     public DatasetManifest? At(string mirror) =>
         Uri.TryCreate(mirror.EndsWith('/') ? mirror : $"{mirror}/", UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" ? this with { BaseAddress = address } : null;

@@ -1,8 +1,9 @@
 namespace FedActors.Data.Published;
 
 /// <summary>
-/// Finds the four files of an MNIST-like set, whose names vary by source: <c>train-images-idx3-ubyte</c>,
-/// <c>train-images.idx3-ubyte</c>, in capitals, with .gz, or each in a folder of the same name.
+/// Finds the four files of an MNIST-like data set. Their names vary by source, as in <c>train-images-idx3-ubyte</c> and
+/// <c>train-images.idx3-ubyte</c>. A name may also be in upper case or end in .gz, and each file may be in a folder of the same
+/// name.
 /// </summary>
 internal static class MnistFiles
 {

@@ -11,7 +11,7 @@ internal sealed class PartialFile(HttpClient client, TimeProvider time, Uri addr
     /// <summary>The maximum number of bytes to download, so that an endless response cannot fill the disk.</summary>
     public const long LengthMax = 256L << 20;
 
-    /// <summary>How long the server may send nothing before the connection counts as lost.</summary>
+    /// <summary>The time without data from the server after which the connection is considered lost.</summary>
     public static readonly TimeSpan StallMax = TimeSpan.FromSeconds(60);
 
     private const int ReportBytes = 1 << 20;

@@ -1,8 +1,8 @@
 namespace FedActors.Data.Requests;
 
 /// <summary>
-/// What a run requests from a table: data set, label, columns, test share and rows. Unset values come from the table's own
-/// settings.
+/// What a run requests from a table: the data set, label, columns, test fraction and rows. Unset values are taken from the
+/// table's settings.
 /// </summary>
 internal sealed record DataRequest
 {
@@ -32,8 +32,8 @@ internal sealed record DataRequest
     public bool? Shuffled { get; init; }
 
     /// <summary>
-    /// Whether the request sets no options other than shuffling. Nodes of earlier releases would ignore any other option, but
-    /// they always shuffle.
+    /// Whether the request sets no options other than shuffling. Nodes running earlier releases can serve such a request,
+    /// because they always shuffle; they would ignore any other option.
     /// </summary>
     [JsonIgnore]
     public bool IsEmpty => Equals(None with { Shuffled = Shuffled });

@@ -8,8 +8,8 @@ namespace FedActors.Data.Requests;
 internal sealed class DataRequestException(string source, string message, string forOperator) : MalformedInputException(source, message)
 {
     /// <summary>
-    /// The text in <see cref="ForOperator"/> for an unknown column. Seed nodes look for this exact text in the sites'
-    /// responses, so it must not change.
+    /// The text that <see cref="ForOperator"/> contains if a column is unknown. Seed nodes look for this exact text in the
+    /// sites' responses, so it must not change.
     /// </summary>
     public const string NoSuchColumn = "the site offers no such column";
 
@@ -19,7 +19,9 @@ internal sealed class DataRequestException(string source, string message, string
     /// </summary>
     public string ForOperator { get; } = forOperator;
 
-    /// <summary>The name of a column that a study requests but the table does not offer; null for other errors.</summary>
+    /// <summary>
+    /// The name of a column that a study requests but that is not available in the table; null for other errors.
+    /// </summary>
     public string? Column { get; init; }
 
     /// <summary>Whether the request is valid but its filter matches no rows.</summary>

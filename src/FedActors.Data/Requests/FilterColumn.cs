@@ -39,7 +39,7 @@ internal sealed class FilterColumn
         return row => read(row) is { } number ? holds(number.CompareTo(bound)) : null;
     }
 
-    /// <param name="matched">Receives the values that matched at least one cell.</param>
+    /// <param name="matched">Receives the filter values that matched at least one cell.</param>
     public Func<CellRows, bool?> IsOneOf(IReadOnlyList<string> values, HashSet<string> matched)
     {
         if (_profile.Present == 0)

@@ -1,6 +1,8 @@
 namespace FedActors.Data.Requests;
 
-/// <summary>Applies the label and the columns of a request to a table's options. A request can only narrow what the table offers.</summary>
+/// <summary>
+/// Applies a request's label and column list to a table's options. A request can only narrow the set of available columns.
+/// </summary>
 /// <param name="isOfRun">
 /// Whether the request is sent to several sites, some of which may lack a column that the request lists as ignored.
 /// </param>
@@ -11,7 +13,7 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
     public IEnumerable<string> Notes => request.Ignored.Where(name => table.Profile.Find(name) is null)
         .Select(name => $"the run ignores \"{name}\", which is not a column at this site");
 
-    /// <exception cref="DataRequestException">The request names a column that the table does not offer.</exception>
+    /// <exception cref="DataRequestException">The request names a column that is not available in the table.</exception>
     public TableOptions Options()
     {
         string? label = request.Label is { } named ? Offered(named, "label").Name : _own.Label;
@@ -45,7 +47,7 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         };
     }
 
-    /// <param name="setting">The setting of <c>data</c> that names the column.</param>
+    /// <param name="setting">The name of the setting in the <c>data</c> section that refers to the column.</param>
     public ColumnProfile Offered(string name, string setting) =>
         table.Profile.Find(name) is { } column && !IsExcluded(name) ? column : throw NotOffered(name, setting);
 

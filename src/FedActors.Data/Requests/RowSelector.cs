@@ -10,7 +10,7 @@ internal sealed class RowSelector
     private readonly Func<CellRows, bool?> _test;
     private readonly List<(string Column, IReadOnlyList<string> Values, HashSet<string> Matched)> _lists = [];
 
-    /// <param name="table">The table, which must have every column of the filter.</param>
+    /// <param name="table">The table, which must contain every column that the filter refers to.</param>
     /// <exception cref="DataRequestException">A comparison is not valid for its column's kind.</exception>
     public RowSelector(Table table, RowFilter filter)
     {

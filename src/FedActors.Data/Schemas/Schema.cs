@@ -20,8 +20,8 @@ internal sealed record Schema
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
     /// <summary>
-    /// The missing-value markers for tables that do not set their own. They are added to the built-in markers. If the list
-    /// contains the empty string, they replace the built-in markers instead.
+    /// The missing-value markers for tables that do not configure their own. These markers supplement the built-in ones or, if
+    /// the list contains the empty string, replace them.
     /// </summary>
     public IReadOnlyList<string> MissingWords { get; init; } = [];
 

@@ -2,7 +2,8 @@ namespace FedActors.Data.Schemas;
 
 /// <summary>A column that the model uses as a feature.</summary>
 /// <param name="Name">
-/// The column's name in the run. The name in a file may differ in case, spaces or underscores (see <see cref="Wording.Key"/>).
+/// The column name that the run uses. The name in a file may differ in case, spaces or underscores (see
+/// <see cref="Wording.Key"/>).
 /// </param>
 internal sealed record SchemaColumn(string Name, ColumnKind Kind)
 {
@@ -33,10 +34,10 @@ internal sealed record SchemaColumn(string Name, ColumnKind Kind)
     /// <summary>The level that replaces a missing value. If null, a missing value is an error.</summary>
     public string? FillCategory { get; init; }
 
-    /// <summary>The default name of <see cref="OtherCategory"/>.</summary>
+    /// <summary>The default name of the catch-all level, <see cref="OtherCategory"/>.</summary>
     public const string Other = "other";
 
-    /// <summary>The level for all unlisted values. If null, an unlisted value counts as missing.</summary>
+    /// <summary>The catch-all level for values that the schema does not list. If null, such values count as missing.</summary>
     public string? OtherCategory { get; init; }
 
     /// <summary>The number of features that encode the column.</summary>

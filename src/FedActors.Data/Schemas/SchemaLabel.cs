@@ -1,7 +1,7 @@
 namespace FedActors.Data.Schemas;
 
 /// <summary>The column that a model predicts.</summary>
-/// <param name="Name">The label column's name in the run.</param>
+/// <param name="Name">The name that the run uses for the label column.</param>
 internal sealed record SchemaLabel(string Name)
 {
     /// <summary>The class names, by class index; empty for regression.</summary>

@@ -66,7 +66,7 @@ internal sealed record SchemaColumnText(string Name, string Kind)
     /// <summary>The number or level that replaces a missing value; null for none.</summary>
     public JsonElement? Missing { get; init; }
 
-    /// <summary>The level for all unlisted values; null for none.</summary>
+    /// <summary>The catch-all level for values that the schema does not list; null for none.</summary>
     public string? Other { get; init; }
 
     public static SchemaColumnText Of(SchemaColumn column) => new(column.Name, NameOf(column.Kind))

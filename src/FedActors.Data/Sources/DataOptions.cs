@@ -1,6 +1,6 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>The source of the sites' examples. Only the options of the selected source apply.</summary>
+/// <summary>Options that specify where the sites' examples come from. Only the options of the selected source apply.</summary>
 internal sealed record DataOptions
 {
     public DataSource Source { get; init; } = DataSource.Synthetic;
@@ -21,11 +21,11 @@ internal sealed record DataOptions
 
     public TextOptions Text { get; init; } = new();
 
-    /// <summary>What the run requests from the table, locally or at the sites.</summary>
+    /// <summary>The run's request for table data, whether the table is local or at the sites.</summary>
     public DataRequest Request { get; init; } = DataRequest.None;
 
     /// <summary>
-    /// The request that a seed node sends to the sites: <see cref="Request"/>, completed with the run file's <c>data.csv</c>
+    /// The request that a seed node sends to the sites: <see cref="Request"/> combined with the run file's <c>data.csv</c>
     /// settings.
     /// </summary>
     public DataRequest RequestForSites => CompleteRequest();
@@ -39,7 +39,7 @@ internal sealed record DataOptions
     public SiteRows? Rows { get; init; }
 
     /// <summary>
-    /// Whether the label may be omitted so that each run can choose one. This is allowed for a site's data set. The property is
+    /// Whether the label may be omitted so that each run can choose one, as is allowed for a site's data set. This property is
     /// not a configuration setting.
     /// </summary>
     public bool RunMayNameLabel { get; init; }
@@ -111,7 +111,7 @@ internal sealed record DeclaredOptions
     public int Classes { get; init; } = 2;
 }
 
-/// <summary>Options for the example counts that sites report if they have no real data.</summary>
+/// <summary>Options for the simulated example counts reported by sites that have no real data.</summary>
 internal sealed record ExampleCountOptions
 {
     /// <summary>
@@ -143,6 +143,9 @@ internal sealed record IdxOptions
 
     public int TestMax { get; init; }
 
-    /// <summary>Returns the directory of the files, or null if they are in none of the standard locations.</summary>
+    /// <summary>
+    /// Returns the directory that contains the data set's files, or null if none is configured or found in the standard
+    /// locations.
+    /// </summary>
     public string? Find(string? given) => given ?? Directory ?? DatasetLocation.Find(FashionMnist);
 }

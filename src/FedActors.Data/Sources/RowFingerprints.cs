@@ -43,7 +43,7 @@ internal static class RowFingerprints
         return contents;
     }
 
-    /// <summary>Returns the fingerprints of examples that are not table rows, from their features.</summary>
+    /// <summary>Returns fingerprints computed from the features, for examples that are not table rows.</summary>
     public static ulong[] Of(ExampleSet examples)
     {
         var occurrences = new Dictionary<ulong, int>(examples.Count);

@@ -28,8 +28,8 @@ internal sealed class SiteRows : IDisposable
     public ulong[] Fingerprints => field ??= _source.FingerprintsOf(Table.Lines);
 
     /// <summary>
-    /// Reads the current contents of the source. The source's own <see cref="DataOptions.Request"/> applies first, and the
-    /// run's request can only narrow the result.
+    /// Reads the current contents of the source. The source's configured <see cref="DataOptions.Request"/> is applied first,
+    /// and the run's request can only narrow the result.
     /// </summary>
     /// <exception cref="DataRequestException">The table cannot satisfy the request.</exception>
     /// <exception cref="MalformedInputException">The source is missing or damaged.</exception>
@@ -44,7 +44,10 @@ internal sealed class SiteRows : IDisposable
     public static SiteRows OpenLocal(DataOptions source, string? directory) =>
         Select(SourceRows.ForTraining(source, directory, TakesAll(source.Request)), source, DataRequest.None);
 
-    /// <summary>Opens the rows for a study. A study has no label, so the table's own label is an ordinary column.</summary>
+    /// <summary>
+    /// Opens the rows for a study. A study has no label, so the table's configured label column is treated as an ordinary
+    /// column.
+    /// </summary>
     /// <param name="columns">The columns that the study names.</param>
     /// <param name="keepsLabel">
     /// Whether the study trains a model, so that the label is resolved as for any other training.
@@ -59,7 +62,7 @@ internal sealed class SiteRows : IDisposable
         return Select(SourceRows.Snapshot(source, isReadNext: false), source, request, isForTraining: false, keepsLabel);
     }
 
-    /// <summary>Opens a local table for an immediate study, without taking a snapshot.</summary>
+    /// <summary>Opens a local table for a study that runs immediately, without taking a snapshot.</summary>
     /// <inheritdoc cref="OpenLocal"/>
     public static SiteRows OpenLocalForStudy(DataOptions source, string? directory, IReadOnlyList<string> columns,
         bool keepsLabel = false)
@@ -73,7 +76,7 @@ internal sealed class SiteRows : IDisposable
     /// <summary>
     /// Selects the rows that have one of the given fingerprints. The result is valid until this instance is disposed.
     /// </summary>
-    /// <exception cref="DataRequestException">No row is left.</exception>
+    /// <exception cref="DataRequestException">No row has one of the given fingerprints.</exception>
     public SiteRows Only(IReadOnlySet<ulong> fingerprints)
     {
         long[] lines = [.. Table.Lines.Where((_, row) => fingerprints.Contains(Fingerprints[row]))];

@@ -20,7 +20,7 @@ internal sealed class SourceRows : IDisposable
             // SQL query results always need row fingerprints, and their format is known in advance, so compute the fingerprints
             // on another thread during the scan.
             options = (isSql ? SqlSource.AsWritten(options) : options) with { OpenFile = _snapshot is null ? null : _snapshot.Open };
-#pragma warning disable RS0030 // Fingerprints depend on the rows alone, not on the thread or on timing.
+#pragma warning disable RS0030 // The fingerprints depend only on the rows, so computing them on another thread does not affect the result.
             Table = Table.Open(path, options, isReadNext, (layout, rows) => _early = isSql && layout.Unnamed.Count == 0
                 ? Task.Run(() => RowFingerprints.Of(layout.Names.Index(), options, rows)) : null);
 #pragma warning restore RS0030

@@ -1,7 +1,9 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>Preserves the contents that each file of a source had when it was first opened.</summary>
-/// <param name="take">Creates the snapshot of a path.</param>
+/// <summary>
+/// A snapshot of a data source's files, which preserves each file's contents as they were when it was first opened.
+/// </summary>
+/// <param name="take">Creates a snapshot of the file at a given path.</param>
 internal sealed class SourceSnapshot(Func<string, SnapshotFile> take) : IDisposable
 {
     private readonly Dictionary<string, SnapshotFile> _files = new(StringComparer.Ordinal);

@@ -22,8 +22,8 @@ internal static class TestSplit
     private const double Rounding = 1e-6;
 
     /// <summary>
-    /// Draws one test example from each block of 1 / share consecutive positions, so that the test share is accurate to within
-    /// one example.
+    /// Draws one test example from each block of (1 / share) consecutive positions, so that the test set has the requested size
+    /// to within one example.
     /// </summary>
     public static bool[] ByPosition(int count, double share, ulong seed)
     {
@@ -45,8 +45,8 @@ internal static class TestSplit
     }
 
     /// <summary>
-    /// Returns whether an example is a test example, based on its fingerprint. This is for examples without a stable order, and
-    /// gives the requested test share on average.
+    /// Returns whether an example is a test example, based on its fingerprint. Use this for examples without a stable order. It
+    /// gives the requested test fraction on average.
     /// </summary>
     public static bool ByContent(ulong fingerprint, double share, ulong seed) =>
         SeededRandom.FirstDouble(RowFingerprints.Mix(seed) ^ fingerprint, Stream, 0, RandomPurpose.Partition) < share;

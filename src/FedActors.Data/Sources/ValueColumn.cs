@@ -1,6 +1,6 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>A table's column as float64: numbers as written, days since 1970 for dates, and NaN for a missing value.</summary>
+/// <summary>A table column as float64 values: unscaled numbers, days since 1970 for dates, and NaN for missing values.</summary>
 /// <param name="Profile">The column's profile from the table scan.</param>
 /// <param name="Words">The levels of a category, indexed by <c>Values</c>; null for numbers and dates.</param>
 internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IReadOnlyList<string>? Words)

@@ -1,6 +1,8 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>Reads columns of a table in one pass, as float64. Nothing is scaled, clipped or filled in.</summary>
+/// <summary>
+/// Reads columns of a table in one pass, as float64. Values are not scaled or clipped, and missing values are not filled in.
+/// </summary>
 internal sealed class ValueReader
 {
     private readonly Table _table;

@@ -3,11 +3,12 @@ using Npgsql;
 namespace FedActors.Data.Sql;
 
 /// <summary>
-/// Exports a query's result as CSV with PostgreSQL's COPY, in a read-only transaction. No row passes through a data reader.
+/// Exports a query's result as CSV with PostgreSQL's COPY, in a read-only transaction. This avoids reading the rows one by one
+/// through a data reader.
 /// </summary>
 internal static class PostgresCopy
 {
-    /// <summary>Writes the result to a file, and returns whether it has at least one row.</summary>
+    /// <summary>Writes the query result to a file, and returns whether the result has at least one row.</summary>
     public static bool Write(NpgsqlConnection connection, string query, TimeSpan timeout, Stream file)
     {
         using NpgsqlTransaction transaction = connection.BeginTransaction();

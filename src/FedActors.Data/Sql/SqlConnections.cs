@@ -5,7 +5,7 @@ using Npgsql;
 
 namespace FedActors.Data.Sql;
 
-/// <summary>Creates the connection of a SQL source, and keeps its credentials out of messages.</summary>
+/// <summary>Creates the database connection for a SQL source, and keeps the credentials out of error messages.</summary>
 internal static class SqlConnections
 {
     private static readonly string[] SecretKeys = ["pass", "pwd", "psw", "secret", "token", "key"];

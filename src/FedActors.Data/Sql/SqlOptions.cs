@@ -9,14 +9,14 @@ internal sealed record SqlOptions
 {
     public SqlDriver? Driver { get; init; }
 
-    /// <summary>The connection string. It may contain a password and is never written anywhere.</summary>
+    /// <summary>The connection string. It may contain a password, so it is never logged or stored.</summary>
     public string? Connection { get; init; }
 
     public string? ConnectionFile { get; init; }
 
     /// <summary>
-    /// With <see cref="SqlDriver.Host"/>, the service key under which the data source is registered; null for the data source
-    /// that has no key.
+    /// For <see cref="SqlDriver.Host"/>, the service key under which the data source is registered; null to use the data source
+    /// registered without a key.
     /// </summary>
     public string? Service { get; init; }
 

@@ -6,7 +6,7 @@ namespace FedActors.Data.Sql;
 /// <summary>Runs a site's query once and stores the result as CSV, which is then read like any other table.</summary>
 internal static class SqlSource
 {
-    /// <summary>The name of the table in messages.</summary>
+    /// <summary>The name by which messages refer to the query result.</summary>
     public const string Name = "data.sql.query";
 
     private static readonly SearchValues<char> NeedQuotes = SearchValues.Create(",\"\r\n");
@@ -54,7 +54,7 @@ internal static class SqlSource
     public static void WriteHeader(DbDataReader result, Stream file) =>
         file.Write(Encoding.UTF8.GetBytes(string.Join(',', Enumerable.Range(0, result.FieldCount).Select(i => Quoted(result.GetName(i)))) + "\n"));
 
-    /// <summary>Writes the result to a file, and returns whether it has at least one row.</summary>
+    /// <summary>Writes the query result to a file, and returns whether the result has at least one row.</summary>
     private static bool Write(DbConnection connection, string query, TimeSpan timeout, Stream file)
     {
         // The transaction is never committed, so a statement that writes has no lasting effect.

@@ -1,7 +1,8 @@
 namespace FedActors.Data.Streams;
 
 /// <summary>
-/// Rejects a line that exceeds <see cref="TableLimits"/> while it is being read, before any reader has to buffer it.
+/// A text reader that rejects a line as soon as it exceeds <see cref="TableLimits"/>, so that callers never have to buffer an
+/// oversized line.
 /// </summary>
 /// <param name="delimiter">The field delimiter; null if it is not known yet.</param>
 internal sealed class BoundedText(TextReader text, string source, char? delimiter) : TextReader

@@ -63,7 +63,7 @@ internal sealed class SnapshotFile : IDisposable
         }
     }
 
-    /// <summary>Opens a read stream with an independent position.</summary>
+    /// <summary>Opens a read-only stream whose position is independent of other streams on this file.</summary>
     public Stream OpenRead() => new BufferedStream(new Reader(_handle, _length), BufferBytes);
 
     public void Dispose() => _file.Dispose();

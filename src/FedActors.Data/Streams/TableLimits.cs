@@ -1,7 +1,8 @@
 namespace FedActors.Data.Streams;
 
 /// <summary>
-/// The limits beyond which a file is rejected before it can exhaust memory or time. They are documented in docs/PROTOCOL.md#table-files.
+/// Limits on table files. A file that exceeds them is rejected before it can use excessive memory or time. The limits are
+/// documented in docs/PROTOCOL.md#table-files.
 /// </summary>
 internal static class TableLimits
 {

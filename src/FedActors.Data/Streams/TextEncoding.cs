@@ -8,8 +8,8 @@ internal static class TextEncoding
 {
     private const int BlockLength = 1 << 16;
 
-    /// <summary>Returns the named encoding, or detects one.</summary>
-    /// <param name="source">The file, for messages.</param>
+    /// <summary>Returns the encoding with the given name or, if no name is given, detects the file's encoding.</summary>
+    /// <param name="source">The file name to use in error messages.</param>
     /// <param name="name">The configured encoding name; null to detect it.</param>
     public static Encoding Find(Func<Stream> open, string source, string? name)
     {

@@ -53,7 +53,7 @@ internal sealed record LinearRegressionOptions
 
     public int TestPerCentre { get; init; } = 100;
 
-    /// <summary>Features are standard normal if true, uniform in [-1, 1) if false.</summary>
+    /// <summary>Whether features are drawn from a standard normal distribution. If false, they are uniform in [-1, 1).</summary>
     public bool NormalFeatures { get; init; } = true;
 
     public double NoiseDeviation { get; init; } = 0.1;

@@ -7,10 +7,10 @@ namespace FedActors.Data.Tables;
 /// <param name="options">The user's settings for the file.</param>
 internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReading reading, Cells cells, TableOptions options)
 {
-    /// <summary>The return value for a missing number or level.</summary>
+    /// <summary>The value returned for a missing number or level.</summary>
     public const int Missing = -1;
 
-    /// <summary>The return value for a cell that the schema does not allow.</summary>
+    /// <summary>The value returned for a cell that is invalid according to the schema.</summary>
     public const int Unknown = -2;
 
     private readonly Dictionary<string, int> _ranks = new(StringComparer.Ordinal);
@@ -61,7 +61,7 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
     }
 
     /// <summary>Parses a number or date without scaling it.</summary>
-    /// <param name="number">The number, in days for a date.</param>
+    /// <param name="number">Receives the parsed number or, for a date, the days since 1970.</param>
     /// <returns>0, <see cref="Missing"/> or <see cref="Unknown"/>.</returns>
     public int Read(ReadOnlySpan<char> cell, out double number)
     {

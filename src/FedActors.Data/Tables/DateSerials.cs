@@ -6,7 +6,7 @@ namespace FedActors.Data.Tables;
 /// schema's mean.
 /// </summary>
 /// <param name="Offset">The value added to a cell to convert it.</param>
-/// <param name="Note">The note for the user.</param>
+/// <param name="Note">A note that informs the user of the conversion.</param>
 internal sealed record DateSerials(double Offset, string Note)
 {
     private const double SerialOfEpoch = 25_569, DaysFrom1960 = 3653, NearDays = 3653, NearDeviations = 3;

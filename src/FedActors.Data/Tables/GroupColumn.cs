@@ -1,8 +1,8 @@
 namespace FedActors.Data.Tables;
 
 /// <summary>
-/// Numbers the values of <see cref="TableOptions.Group"/> in order of first appearance, ignoring differences in spelling. A row
-/// without a value forms its own group.
+/// Assigns a number to each distinct value of the <see cref="TableOptions.Group"/> column in order of first appearance,
+/// ignoring differences in spelling. A row without a value forms its own group.
 /// </summary>
 internal sealed class GroupColumn(int place, Cells cells)
 {

@@ -3,7 +3,9 @@ namespace FedActors.Data.Tables;
 /// <summary>Computes a schema's scaling from one site's own rows, for runs in which no site discloses its column sums.</summary>
 internal static class OwnScale
 {
-    /// <summary>Returns the schema with the table's means, standard deviations and most frequent levels.</summary>
+    /// <summary>
+    /// Returns a copy of the schema that uses this table's means, standard deviations and most frequent levels.
+    /// </summary>
     public static Schema Of(Schema schema, TableProfile profile) => schema with { Columns = [.. schema.Columns.Select(column => Of(column, profile.Find(column.Name)))] };
 
     private static SchemaColumn Of(SchemaColumn column, ColumnProfile? own)

@@ -79,7 +79,7 @@ internal static class SchemaFit
         }
     }
 
-    /// <summary>Returns the column that a setting names, in any spelling.</summary>
+    /// <summary>Returns the column with the given name, ignoring differences in spelling.</summary>
     /// <exception cref="MalformedInputException">There is no such column. The message lists the existing columns.</exception>
     public static ColumnProfile Require(TableProfile profile, string name)
     {
@@ -130,8 +130,8 @@ internal static class SchemaFit
     }
 
     /// <summary>
-    /// Rejects a continuous measurement as a class label. A price, for example, would give a separate class for nearly every
-    /// row.
+    /// Throws if the class label is a continuous measurement. A price, for example, would give a separate class for nearly
+    /// every row.
     /// </summary>
     /// <param name="options">The user's settings for the file.</param>
     /// <exception cref="MalformedInputException">

@@ -55,7 +55,7 @@ internal sealed class Table
     /// <summary>The line number of each row, in ascending order.</summary>
     public long[] Lines { get; }
 
-    /// <summary>The position of each column in the file.</summary>
+    /// <summary>The table's layout in the file, including the position of each column.</summary>
     internal TableLayout Layout => _layout;
 
     internal IReadOnlyList<ColumnReading> Readings => _readings;
@@ -81,7 +81,9 @@ internal sealed class Table
     /// Returns a view with a subset of the rows, and possibly a different label and fewer columns. It keeps the column formats
     /// detected from all rows.
     /// </summary>
-    /// <param name="lines">One or more of <see cref="Lines"/>, in ascending order.</param>
+    /// <param name="lines">
+    /// The line numbers of the rows to select: a non-empty subset of <see cref="Lines"/>, in ascending order.
+    /// </param>
     public Table Select(TableOptions options, long[] lines, bool isReadNext)
     {
         TakeKept()?.Dispose();
@@ -90,7 +92,8 @@ internal sealed class Table
     }
 
     /// <summary>
-    /// Applies the schema's missing-value markers. The rows are scanned again only if that changes the options.
+    /// Returns the table with the schema's missing-value markers applied. The rows are scanned again only if the markers
+    /// change.
     /// </summary>
     public Table By(Schema schema, bool isReadNext) => Options.By(schema) is var options && ReferenceEquals(options, Options) ? this
         : _selection is null ? new(Profile.Source, _file, options, isReadNext, selection: null) : Select(options, Lines, isReadNext);
@@ -110,8 +113,8 @@ internal sealed class Table
     }
 
     /// <summary>
-    /// Reads the rows as examples. Columns are matched by name, in any order and spelling. Columns that are not in the schema
-    /// are skipped.
+    /// Reads the rows as examples. Columns are matched by name, regardless of order and differences in spelling. Columns that
+    /// are not in the schema are skipped.
     /// </summary>
     /// <param name="needsLabel">
     /// Whether rows without a label are skipped. If false, they are included with class or target 0 and flagged in
@@ -127,7 +130,9 @@ internal sealed class Table
     /// <exception cref="MalformedInputException">A column is missing or ambiguous.</exception>
     public void RequireFits(Schema schema) => _ = new TableReader(this, schema, needsLabel: true, isRaw: true);
 
-    /// <summary>Returns the index of a column in the file by its name in any spelling, or null.</summary>
+    /// <summary>
+    /// Returns the file index of the column with the given name, ignoring differences in spelling, or null if there is none.
+    /// </summary>
     internal int? PlaceOf(string name)
     {
         _places ??= _layout.Names.Index().DistinctBy(column => Wording.Key(column.Item)).ToDictionary(column => Wording.Key(column.Item), column => column.Index);

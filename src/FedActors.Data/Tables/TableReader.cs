@@ -34,8 +34,8 @@ internal sealed class TableReader
     {
         int width = _schema.FeatureCount;
 
-        // Rows with a missing label are normally dropped, unless the schema has a class, such as a dash, that the table profile
-        // counted as missing.
+        // Rows with a missing label are dropped, unless one of the schema's classes (such as a dash) was counted as a missing
+        // value in the table profile.
         bool dropsMissing = _needsLabel && !_schema.Label.Classes.Any(name => Cells.Usual.IsMissingNumber(name));
         long rowsMax = _table.Profile.Rows - (dropsMissing ? _label!.Profile?.Missing ?? 0 : 0);
         if (rowsMax * width > Array.MaxLength)

@@ -4,7 +4,7 @@ namespace FedActors.Data.Tables;
 /// <param name="Lines">The one-based line number of each example.</param>
 internal sealed record TableRows(ExampleSet Examples, IReadOnlyList<long> Lines)
 {
-    /// <summary>The key of each example; null if no key column is set.</summary>
+    /// <summary>Each example's value in the key column, which assigns rows to sites; null if no key column is set.</summary>
     public IReadOnlyList<string>? Keys { get; init; }
 
     /// <summary>The group of each example, numbered consecutively from 0; null if no group column is set.</summary>
@@ -26,7 +26,7 @@ internal sealed record TableRows(ExampleSet Examples, IReadOnlyList<long> Lines)
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>
-    /// The array that backs the features of <see cref="Examples"/>. It is exposed so that they can be scaled in place.
+    /// The array that backs the features of <see cref="Examples"/>. It is exposed so that the features can be scaled in place.
     /// </summary>
     internal float[] Features { get; init; } = [];
 

@@ -92,7 +92,7 @@ internal static class TableScale
             }
         }
 
-        // A column that is constant in the training rows gets scale 1, which avoids dividing by zero.
+        // Use a scale of 1 for a column that is constant in the training rows, to avoid dividing by zero.
         return (means, [.. squares.Select((sum, i) => Math.Sqrt(sum / Math.Max(1, counts[i])) is > 0 and var deviation ? deviation : 1)]);
     }
 }

@@ -2,8 +2,8 @@ namespace FedActors.Data.Values;
 
 /// <summary>
 /// Composes letters with their combining accents (Unicode NFD to NFC). macOS writes ö as o followed by a combining diaeresis,
-/// whereas other systems use one character. .NET cannot normalise text without the system's culture data, which this program
-/// does not load.
+/// whereas other systems use one character. The .NET normalisation functions cannot be used, because this program does not load
+/// the system's culture data.
 /// </summary>
 internal static class Accents
 {
@@ -76,7 +76,7 @@ internal static class Accents
         [.. Pairs.Select(pair => pair.Accent), .. Enumerable.Range(FirstVowel, Vowels).Concat(Enumerable.Range(FirstTail + 1, Tails - 1)).Select(code => (char)code)]);
 
     /// <summary>
-    /// Composes accents and converts full-width characters to ASCII. Returns the same string if it contains neither.
+    /// Composes accents and converts full-width characters to ASCII. Returns the input string if there is nothing to convert.
     /// </summary>
     public static string Join(string text)
     {

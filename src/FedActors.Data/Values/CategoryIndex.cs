@@ -8,7 +8,7 @@ internal sealed class CategoryIndex(IReadOnlyList<string> words)
 
     private readonly bool _areYesNo = Wording.AreYesNo(words);
 
-    /// <summary>Returns the index of a level, or -1 if the run does not have it.</summary>
+    /// <summary>Returns the index of a level in the run's schema, or -1 if the schema does not list it.</summary>
     public int Of(string word) => _places.TryGetValue(CategoryKey.Of(word), out int place) ? place
         : _areYesNo && Wording.YesOrNo(word) is { } yes ? (Wording.YesOrNo(words[0]) == yes ? 0 : 1) : -1;
 }

@@ -10,7 +10,8 @@ internal static class CategoryKey
     public static string Of(string value) => Wording.Key(Plain(value));
 
     /// <summary>
-    /// Removes the zero decimal places from a whole number, as in 1.0. For any other text, composes its accents.
+    /// Removes a fractional part of zeros from a whole number, so that 1.0 becomes 1. Any other text is returned with its
+    /// accents composed.
     /// </summary>
     public static string Plain(string value)
     {

@@ -24,7 +24,7 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     // that SAP and MySQL write.
     private static readonly SearchValues<char> Strokes = SearchValues.Create("?*.-_/ \u2013\u2014"), Zeros = SearchValues.Create("0.-/: ");
 
-    // Listing the empty string disables the built-in markers.
+    // An empty string among the configured markers disables the built-in markers.
     private readonly bool _areUsual = stated?.Contains("") != true;
     private readonly HashSet<string> _words = With(Everywhere, stated), _numberWords = With(AmongNumbers, stated);
 
@@ -83,7 +83,7 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
 
     public static string Shorten(string text) => text.Length <= 60 ? text : $"{text[..60]}...";
 
-    /// <summary>Formats at most twenty names in quotes, for a message.</summary>
+    /// <summary>Formats up to twenty names as a quoted list for use in a message.</summary>
     public static string List(IEnumerable<string> names)
     {
         string[] shown = [.. names.Take(21).Select(name => $"\"{Shorten(name)}\"")];

@@ -123,7 +123,8 @@ internal static class DateText
     }
 
     /// <summary>
-    /// Replaces the dots in Oracle's time format, as in 01-FEB-24 01.45.00.000000 PM, with colons. Returns null for other text.
+    /// Converts a time in Oracle's format, such as 01-FEB-24 01.45.00.000000 PM, by replacing the separating dots with colons.
+    /// Returns null for other text.
     /// </summary>
     private static string? WithColons(ReadOnlySpan<char> text)
     {

@@ -38,7 +38,7 @@ internal static class MonthNames
             return month;
         }
 
-        // Accept misspellings such as "Febuary" by their first three letters.
+        // Match English names on their first three letters, to accept misspellings such as "Febuary".
         for (int i = 0; i < English.Length && word.Length is >= LettersMin and <= LettersMax; i++)
         {
             month = word.StartsWith(English[i], StringComparison.OrdinalIgnoreCase) ? i + 1 : month;

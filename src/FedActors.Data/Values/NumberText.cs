@@ -183,7 +183,7 @@ internal static class NumberText
             plain[length++] = '.';
         }
 
-        // The rest must be digits and an exponent, which double.TryParse validates.
+        // The remaining text must consist of digits and an optional exponent, which double.TryParse validates.
         if (rest.IndexOfAny(Spaces) >= 0)
         {
             return 0;

@@ -64,7 +64,7 @@ internal static class PlainNumber
         return BitConverter.UInt64BitsToDouble(BitConverter.DoubleToUInt64Bits(size) | ((ulong)minus << 63));
     }
 
-    /// <summary>Combines 16 digits into one number: first in pairs, then in fours, and then all together.</summary>
+    /// <summary>Combines 16 digits into one number: first in pairs, then in groups of four, and then all together.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static long Join(Vector128<byte> digits)
     {

@@ -57,7 +57,8 @@ internal static class Wording
     internal static IEnumerable<string> WordsFor(bool yes) => yes ? YesWords : NoWords;
 
     /// <summary>
-    /// Returns the known name that is closest to a spelling, for suggestions in messages, or null if none is close.
+    /// Returns the known name that is most similar to the given text, or null if none is similar enough. Error messages use it
+    /// to suggest a correction.
     /// </summary>
     /// <param name="spelling">The text that the user wrote.</param>
     public static string? Nearest(string spelling, IEnumerable<string> known)

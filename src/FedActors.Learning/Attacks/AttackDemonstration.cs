@@ -55,8 +55,8 @@ internal sealed class AttackDemonstration(IReadOnlyList<AttackImages> pictures, 
     {
         ModelSpec spec = ModelSpec.Mlp([set.Members.FeatureCount, 64, 10], Activation.Relu, Loss.CrossEntropy);
 
-        // The reference model uses a different noise stream. An attacker does not know the real noise, and using the same
-        // stream would cancel the noise.
+        // Train the reference model with a different noise stream. An attacker does not know the real noise, and sharing a
+        // stream would make the noise cancel out.
         float[] model = Trained(spec, set.Members, privacy, seed, noiseStream: 0), reference = Trained(spec, set.Own, privacy, seed, noiseStream: 1);
         double rate = (double)Batch / set.Members.Count;
         double? epsilon = privacy is null

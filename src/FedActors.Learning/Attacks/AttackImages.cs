@@ -12,7 +12,7 @@ internal sealed record AttackImages(ExampleSet Members, ExampleSet Others, Examp
     /// </summary>
     public const int CountEach = 1000;
 
-    /// <summary>The number of images in a small batch, or in a small cohort with one image per site.</summary>
+    /// <summary>The number of images in a small batch, or in a small cohort in which each site has one image.</summary>
     public const int Few = 6;
 
     /// <summary>The fraction of images that get a random label. A model can learn such labels only by memorising them.</summary>

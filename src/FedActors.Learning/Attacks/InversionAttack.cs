@@ -35,7 +35,7 @@ internal static class InversionAttack
 /// <param name="Likeness">The mean similarity between the true and reconstructed images.</param>
 internal sealed record InversionRow(string Setting, bool IsProtected, IReadOnlyList<float[]> Truth, IReadOnlyList<float[]> Found, ImageSimilarity Likeness)
 {
-    /// <summary>The peak signal-to-noise ratio, in dB, above which an attack counts as successful.</summary>
+    /// <summary>The peak signal-to-noise ratio, in dB, above which an inversion attack counts as successful.</summary>
     public const double PsnrBound = 30;
 
     public bool Succeeds => Likeness.PeakSignalToNoise > PsnrBound;

@@ -47,7 +47,10 @@ internal static class MembershipAttack
 /// </param>
 internal sealed record MembershipResult(double Auc, IReadOnlyList<double> Found)
 {
-    /// <summary>Evaluates scores that are higher for likely members. Ties count as half.</summary>
+    /// <summary>
+    /// Evaluates an attack from its scores, where a higher score indicates a likely member of the training set. Tied scores
+    /// count as half in the AUC.
+    /// </summary>
     /// <param name="members">The scores of examples in the training set; at least one.</param>
     /// <param name="others">The scores of examples outside the training set; at least one.</param>
     public static MembershipResult Of(ReadOnlySpan<double> members, ReadOnlySpan<double> others)
@@ -73,7 +76,9 @@ internal sealed record MembershipResult(double Auc, IReadOnlyList<double> Found)
 }
 
 /// <summary>The results of membership attacks on several models with the same training settings.</summary>
-/// <param name="Epsilon">The epsilon of each model's training at delta 1e-3; null without differential privacy.</param>
+/// <param name="Epsilon">
+/// The privacy parameter epsilon of each model's training, at delta = 1e-3; null without differential privacy.
+/// </param>
 /// <param name="Accuracy">The models' mean accuracy on examples that they were not trained on.</param>
 /// <param name="ByLikelihoodRatio">The results of the likelihood-ratio attack.</param>
 internal sealed record MembershipRow(string Setting, double? Epsilon, double Accuracy, MembershipTrials ByLoss, MembershipTrials ByLikelihoodRatio)
@@ -87,7 +92,9 @@ internal sealed record MembershipRow(string Setting, double? Epsilon, double Acc
 }
 
 /// <summary>The results of membership attacks on one model.</summary>
-/// <param name="Epsilon">The epsilon of the model's training at delta 1e-3; null without differential privacy.</param>
+/// <param name="Epsilon">
+/// The privacy parameter epsilon of the model's training, at delta = 1e-3; null without differential privacy.
+/// </param>
 /// <param name="Accuracy">The accuracy on examples that the model was not trained on.</param>
 /// <param name="ByLikelihoodRatio">The result of the likelihood-ratio attack.</param>
 internal sealed record MembershipTrial(double? Epsilon, double Accuracy, MembershipResult ByLoss, MembershipResult ByLikelihoodRatio);

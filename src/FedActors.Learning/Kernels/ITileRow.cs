@@ -9,7 +9,7 @@ namespace FedActors.Learning.Kernels;
 internal unsafe interface ITileRow<TSelf>
     where TSelf : unmanaged, ITileRow<TSelf>
 {
-    /// <summary>The number of float32 elements in the row, a multiple of <see cref="PanelLayout.Lane"/>.</summary>
+    /// <summary>The number of float32 elements in the tile row; a multiple of <see cref="PanelLayout.Lane"/>.</summary>
     static abstract int Width { get; }
 
     static abstract TSelf Load(float* source);
@@ -23,8 +23,8 @@ internal unsafe interface ITileRow<TSelf>
 }
 
 /// <summary>
-/// A tile row of exactly 16 elements (one lane). It also supports element-wise products, and adding its upper half to its lower
-/// half.
+/// A tile row of exactly 16 elements (one lane). It also supports element-wise products and adding the row's upper half to its
+/// lower half.
 /// </summary>
 internal interface ILane<TSelf> : ITileRow<TSelf>
     where TSelf : unmanaged, ILane<TSelf>

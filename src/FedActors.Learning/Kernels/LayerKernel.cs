@@ -68,7 +68,9 @@ internal static unsafe class LayerKernel
         }
     }
 
-    /// <summary>Copies PyTorch's weight[out, in] and bias[out] into the working copy; padding becomes zero.</summary>
+    /// <summary>
+    /// Copies weight[out, in] and bias[out] from PyTorch's layout into the packed working copy, and sets the padding to zero.
+    /// </summary>
     public static void Pack(in PanelLayout layout, float* weight, float* bias, float* packed)
     {
         for (int panel = 0; panel < layout.Panels; panel++)
@@ -85,7 +87,7 @@ internal static unsafe class LayerKernel
         }
     }
 
-    /// <summary>Copies the working copy back into weight[out, in] and bias[out].</summary>
+    /// <summary>Copies the packed working copy of the weights back into weight[out, in] and bias[out].</summary>
     public static void Unpack(in PanelLayout layout, float* packed, float* weight, float* bias)
     {
         for (int panel = 0; panel < layout.Panels; panel++)

@@ -76,7 +76,8 @@ internal static unsafe class LossKernel
             d[label] -= scale;
         }
 
-        // A tie does not count as a correct prediction. The variable "best" is the index of the first maximum.
+        // A tie for the largest output does not count as a correct prediction. The variable "best" is the index of the first
+        // maximum.
         hit = best == label && !float.IsNaN(sum) && !z[(label + 1)..].Contains(z[label]);
         return Math.Log(sum) + z[best] - z[label];
     }

@@ -34,7 +34,7 @@ internal readonly struct PanelLayout
 
     public int PaddedOutputs => Lanes * Lane;
 
-    /// <summary>The number of float32 elements in the working copy, including the bias.</summary>
+    /// <summary>The number of float32 elements in the layer's packed weights, including the bias.</summary>
     public int Length => checked((Inputs + 1) * PaddedOutputs);
 
     public static int LanesOf(int columns) => (columns + Lane - 1) / Lane;

@@ -16,7 +16,7 @@ internal static unsafe class Transposition
         int tiledRows = Sse.IsSupported ? rows - (rows % Tile) : 0;
         for (int column = 0; column < columns; column += PanelLayout.Lane)
         {
-            // Transpose one cache line of each source row at a time, into sixteen destination rows.
+            // Transpose one cache line of each source row at a time, filling sixteen destination rows.
             int taken = Math.Min(PanelLayout.Lane, columns - column);
             float* from = source + column, to = destination + (column * destinationStride);
             int tiledColumns = taken - (taken % Tile);

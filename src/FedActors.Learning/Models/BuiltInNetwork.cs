@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// The tensors and initial weights of a network that libtorch trains. They are defined here so that a seed node, which only
-/// aggregates models, does not need libtorch.
+/// The tensors and initial weights of a network that libtorch trains. They are defined in managed code so that a seed node,
+/// which only aggregates models, does not need libtorch.
 /// </summary>
 internal abstract class BuiltInNetwork
 {
@@ -14,7 +14,7 @@ internal abstract class BuiltInNetwork
 
     /// <summary>
     /// Initialises the model as PyTorch does: weights and biases are uniform within ±1 / sqrt(inputs), and normalisation layers
-    /// start with weight 1 and bias 0. The same random seed gives the same bits on every machine.
+    /// start with weight 1 and bias 0. A given random seed produces bit-identical weights on every machine.
     /// </summary>
     public ModelVector Initialise(ulong seed)
     {

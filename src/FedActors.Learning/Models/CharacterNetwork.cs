@@ -26,7 +26,7 @@ internal sealed class CharacterNetwork : BuiltInNetwork
             + "classes. Use text as data, or model.kind = mlp");
 
     /// <summary>
-    /// Returns null if all values are character codes, or otherwise an error message without a final full stop.
+    /// Returns null if all values are valid character codes; otherwise, an error message without a final full stop.
     /// </summary>
     public string? FlawOf(ReadOnlySpan<float> features)
     {

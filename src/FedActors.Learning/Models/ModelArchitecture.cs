@@ -8,7 +8,7 @@ internal sealed record ModelArchitecture
     private static readonly string[] Kinds = ["softmax", "logistic", "linear", "mlp"];
 
     /// <summary>
-    /// The value of <c>model.kind</c>: softmax, logistic, linear or mlp. Files written by other versions may have other kinds.
+    /// The value of <c>model.kind</c>: softmax, logistic, linear or mlp. Files written by other releases may have other kinds.
     /// </summary>
     public required string Kind { get; init; }
 
@@ -22,7 +22,7 @@ internal sealed record ModelArchitecture
     /// <summary>The number of groups per hidden layer; 1 unless the model uses <see cref="Normalisation.Group"/>.</summary>
     public int Groups { get; init; } = 1;
 
-    /// <summary>Whether the model is a stack of dense layers, which this version can run without a trainer process.</summary>
+    /// <summary>Whether the model is a stack of dense layers, which this release can run without a trainer process.</summary>
     [JsonIgnore]
     public bool IsDense => Kinds.Contains(Kind);
 

@@ -10,14 +10,12 @@ internal sealed class ModelRest(Func<IReadOnlyList<StoredTensor>> tensors, Tenso
     private readonly Lazy<IReadOnlyList<StoredTensor>> _tensors = new(tensors, LazyThreadSafetyMode.PublicationOnly);
 
     /// <summary>
-    /// The possible digests of the frozen floating-point tensors. There may be several, because a file and a trainer may name
-    /// the tensors differently.
+    /// The candidate digests of the frozen floating-point tensors. There may be several, because a model file and a trainer may
+    /// name the tensors differently.
     /// </summary>
     public IEnumerable<Sha256Digest> FrozenDigests { get; init; } = [];
 
-    /// <summary>
-    /// The first of the possible digests of the frozen tensors; null if all floating-point tensors are exchanged.
-    /// </summary>
+    /// <summary>The first candidate digest of the frozen tensors; null if all floating-point tensors are exchanged.</summary>
     public Sha256Digest? FrozenDigest => FrozenDigests.Cast<Sha256Digest?>().FirstOrDefault();
 
     public Sha256Digest? KeptDigest => roles?.KeptDigest is { } digest ? Sha256Digest.Parse(digest) : null;
@@ -25,7 +23,8 @@ internal sealed class ModelRest(Func<IReadOnlyList<StoredTensor>> tensors, Tenso
     public static ModelRest Of(WeightsFile first) => new(() => first.Stored.Tensors, first.Roles);
 
     /// <summary>
-    /// Loads the tensors now instead of on first use, while the trainer process that holds them is known to be running.
+    /// Loads the tensors immediately instead of on first use. Call this while the trainer process that holds them is still
+    /// running.
     /// </summary>
     public void Fetch() => _ = _tensors.Value;
 

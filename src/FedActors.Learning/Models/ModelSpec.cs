@@ -83,7 +83,7 @@ internal sealed class ModelSpec
     /// <param name="loss">The training loss. The last layer is linear, and the loss applies softmax or sigmoid if needed.</param>
     /// <param name="groups">The number of groups for <see cref="Normalisation.Group"/>. It must divide every hidden size.</param>
     /// <exception cref="ArgumentException">
-    /// A size is not positive or does not fit the loss, or the model exceeds the maximum vector length.
+    /// A layer size is not positive or is incompatible with the loss, or the model exceeds the maximum vector length.
     /// </exception>
     public static ModelSpec Mlp(
         ReadOnlySpan<int> sizes, Activation activation, Loss loss, Initialisation initialisation = Initialisation.PyTorch,
@@ -103,7 +103,7 @@ internal sealed class ModelSpec
     public static ModelSpec LogisticRegression(int features, Initialisation initialisation = Initialisation.Zeros) =>
         new([features, 1], Activation.Relu, Loss.BinaryCrossEntropy, initialisation);
 
-    /// <summary>Creates the initial model. The same random seed gives the same bits on every machine.</summary>
+    /// <summary>Creates the initial model. A given random seed produces bit-identical weights on every machine.</summary>
     /// <param name="seed">
     /// The run's random seed. Layer N uses the stream (seed, 0, N, <see cref="RandomPurpose.ModelInitialisation"/>).
     /// </param>
@@ -133,7 +133,7 @@ internal sealed class ModelSpec
     internal TensorShape TensorOf(int layer, string name) =>
         Shape.Find($"layers.{layer}.{name}") ?? throw new Core.InvariantBrokenException($"Layer {layer} has no tensor {name}.");
 
-    /// <summary>Throws if the examples do not have the features and targets that this model needs.</summary>
+    /// <summary>Throws if the examples' features or targets do not match the model.</summary>
     internal void ThrowIfDoesNotFit(ExampleSet examples)
     {
         if (examples.FeatureCount != Features)

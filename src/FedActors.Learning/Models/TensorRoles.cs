@@ -33,8 +33,8 @@ internal sealed record TensorRoles
     public PeftAdapter? Adapter { get; set; }
 
     /// <summary>
-    /// Whether the roles can be inferred from the tensor names. If so, the file needs no metadata entry for them, and earlier
-    /// releases compute the same digest.
+    /// Whether the roles can be inferred from the tensor names. If so, the file needs no metadata entry for the roles, so it
+    /// has the same digest as in earlier releases.
     /// </summary>
     [JsonIgnore]
     public bool IsPlain => this is { Frozen: [], Kept: [], Tied: [], OmitsBase: false, KeptDigest: null, Adapter: null }
@@ -62,7 +62,7 @@ internal sealed record TensorRoles
     }
 
     /// <summary>
-    /// Returns metadata that contains only the file's unmodified entry for tensor roles, or null if there is no such entry.
+    /// Extracts the entry for tensor roles from a file's metadata, unmodified. Returns null if there is no such entry.
     /// </summary>
     public static IReadOnlyDictionary<string, string>? NoteOf(IReadOnlyDictionary<string, string>? notes) =>
         notes?.GetValueOrDefault(Note) is { } json ? new Dictionary<string, string> { [Note] = json } : null;

@@ -3,7 +3,8 @@ using System.Numerics.Tensors;
 namespace FedActors.Learning.Models;
 
 /// <summary>
-/// A file of initial weights, written by any FedActors release or by Hugging Face. It is never loaded into memory as a whole.
+/// A file of initial weights, written by any FedActors release or by Hugging Face libraries. The whole file is never loaded
+/// into memory at once.
 /// </summary>
 internal sealed class WeightsFile
 {
@@ -23,11 +24,12 @@ internal sealed class WeightsFile
     public IReadOnlyDictionary<string, string> Notes { get; }
 
     /// <summary>
-    /// The tensors' roles; null if the file does not record them. Running statistics are then recognised by their names.
+    /// The tensors' roles; null if the file does not record them, in which case running statistics are recognised by their
+    /// names.
     /// </summary>
     public TensorRoles? Roles { get; }
 
-    /// <summary>The tensors and their roles. This content is saved in the store and is included in the run identity.</summary>
+    /// <summary>The tensors and their roles, as saved in the store and included in the run identity.</summary>
     public TensorFile Stored { get; }
 
     /// <summary>The tensors that can be exchanged, without duplicates of tied tensors.</summary>
@@ -36,7 +38,7 @@ internal sealed class WeightsFile
         && !(Roles?.Kept.Contains(tensor.Name) ?? HasInfinity(tensor)))];
 
     /// <summary>Returns the tensor with one of the given names, or null.</summary>
-    /// <exception cref="MalformedInputException">The tensor has different dimensions.</exception>
+    /// <exception cref="MalformedInputException">The tensor in the file does not have the requested dimensions.</exception>
     public StoredTensor? Find(IEnumerable<string> names, IReadOnlyList<int> dimensions) =>
         names.SelectMany(NamesOf).Select(_named.GetValueOrDefault).FirstOrDefault(tensor => tensor is not null) is not { } found
             ? null

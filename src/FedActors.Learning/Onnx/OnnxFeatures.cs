@@ -26,8 +26,8 @@ internal static class OnnxFeatures
             parts.Add(columns[start].HasCategories ? Category(graph, columns[start], cells, present) : Numbers(graph, [.. columns.Skip(start).Take(end - start)], missing, present));
         }
 
-        // A row without any value gets NaN, unless all columns are tick-mark columns. In that case an empty row is valid and
-        // means "no" in each column.
+        // A row with no values gets NaN, unless all columns are tick-mark columns. In that case an empty row is valid and means
+        // "no" in each column.
         string features = Joined(graph, parts);
         return columns.All(IsTick) ? features : graph.Node("Where", [Any(graph, Joined(graph, present)), features, graph.Constant([float.NaN], 1, 1)]);
     }

@@ -4,7 +4,7 @@ namespace FedActors.Learning.Onnx;
 /// <remarks>Field numbers as in onnx.proto3.</remarks>
 internal sealed class OnnxGraph
 {
-    // Operator set 20 adds RegexFullMatch. Runtimes have supported it since early 2024.
+    // Operator set 20 is the first with RegexFullMatch. ONNX runtimes have supported it since early 2024.
     private const int OperatorSet = 20, IrVersion = 9;
     private const int AttributeFloat = 1, AttributeInt = 2, AttributeText = 3, AttributeFloats = 6, AttributeInts = 7, AttributeTexts = 8;
     private const int MachineLearningSet = 3;

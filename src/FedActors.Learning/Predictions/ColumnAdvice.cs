@@ -20,8 +20,8 @@ internal sealed class ColumnAdvice(Table table)
     }
 
     /// <summary>
-    /// Explains how to map the file's values to the model's levels. It does not suggest a mapping, because only the user knows
-    /// the correct one.
+    /// Returns instructions for mapping the file's values to the model's levels. No specific mapping is suggested, because only
+    /// the user knows the correct one.
     /// </summary>
     public static string HowToMap(string column, IReadOnlyList<string> found, IReadOnlyList<string> known)
     {

@@ -14,7 +14,9 @@ internal interface IPredictor
     /// <summary>The names of any additional scores that are output after the predicted value.</summary>
     IReadOnlyList<string> FurtherScores => [];
 
-    /// <summary>The names of the parts of each prediction's explanation, or null if there are no explanations.</summary>
+    /// <summary>
+    /// The names of the parts of each prediction's explanation, or null if the predictor does not produce explanations.
+    /// </summary>
     ExplanationNames? Explains => null;
 
     /// <summary>Warnings about the reliability of the predictions. They are available before scoring starts.</summary>
@@ -26,6 +28,6 @@ internal interface IPredictor
     /// <summary>The metrics of the predictions; null if the input has no true labels.</summary>
     ModelMetrics? Metrics { get; }
 
-    /// <summary>Reads and scores all input. It can be enumerated only once.</summary>
+    /// <summary>Reads and scores all input. The result can be enumerated only once.</summary>
     IEnumerable<Prediction> Run();
 }

@@ -17,7 +17,7 @@ internal sealed class ImagePredictor : IPredictor
 
     /// <param name="schema">The model's classes and image shape.</param>
     /// <param name="path">A folder, or one image.</param>
-    /// <param name="score">Writes the probability of each class for each image.</param>
+    /// <param name="score">A callback that computes the probability of each class for each image.</param>
     public ImagePredictor(Schema schema, string path, Action<float[], double[]> score)
     {
         (_schema, _shape, _score) = (schema, schema.Picture ?? throw new ArgumentException(

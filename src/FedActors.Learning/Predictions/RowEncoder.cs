@@ -124,7 +124,8 @@ internal sealed class RowEncoder
     }
 
     /// <summary>
-    /// Explains how to map unknown values to the model's levels, for the column with the most frequent unknown value.
+    /// Returns instructions for mapping unknown values to the model's levels, for the column that has the most frequent unknown
+    /// value.
     /// </summary>
     private string Spelling()
     {
@@ -157,7 +158,7 @@ internal sealed class RowEncoder
             + $"{ColumnAdvice.HowToMap(column.Name, [.. words.Take(NamedMax)], column.Categories)}";
     }
 
-    /// <summary>Returns a warning if a column's mean is far from its mean in training; otherwise null.</summary>
+    /// <summary>Returns a warning if a column's mean is far from its mean in the training data; otherwise null.</summary>
     private string? FarFromTraining(ColumnEncoder encoder)
     {
         SchemaColumn column = encoder.Column;

@@ -14,9 +14,9 @@ internal sealed class TablePredictor : IPredictor
     private readonly RowEncoder _rows;
     private readonly ScoreCounts? _counts;
 
-    /// <summary>Finds the columns of the model in the table.</summary>
+    /// <summary>Creates a predictor and locates the model's columns in the table.</summary>
     /// <param name="kept">The columns to output with the predictions.</param>
-    /// <exception cref="MalformedInputException">The table lacks a column.</exception>
+    /// <exception cref="MalformedInputException">The table lacks a required column.</exception>
     public TablePredictor(TrainedModel model, Table table, IReadOnlyList<string> kept)
     {
         (_model, _table) = (model, table);
@@ -48,7 +48,7 @@ internal sealed class TablePredictor : IPredictor
         Numeric = [.. options.Numeric, .. schema.Columns.Where(column => column.Kind == ColumnKind.Number).Select(column => column.Name)],
     });
 
-    /// <summary>Reads and scores the table, one block of rows at a time. It can be enumerated only once.</summary>
+    /// <summary>Reads and scores the table, one block of rows at a time. The result can be enumerated only once.</summary>
     /// <returns>One prediction per row, in file order.</returns>
     /// <exception cref="MalformedInputException">The file is damaged part way through.</exception>
     public IEnumerable<Prediction> Run()

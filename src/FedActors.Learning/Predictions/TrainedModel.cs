@@ -27,8 +27,8 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
 
     /// <summary>Arranges a file's tensors in layer order.</summary>
     /// <param name="tensors">The tensors in file order. Extra tensors that a strategy added are ignored.</param>
-    /// <param name="source">The file, for messages.</param>
-    /// <exception cref="MalformedInputException">The tensors do not form a model that this version can run.</exception>
+    /// <param name="source">The file name to use in error messages.</param>
+    /// <exception cref="MalformedInputException">The tensors do not form a model that this release can run.</exception>
     public static TrainedModel Of(ModelVector tensors, ModelCard card, string source)
     {
         ModelArchitecture architecture = card.Architecture ?? Guess(ModelArchitecture.SizesOf(tensors.Shape, source), card.Schema, source);

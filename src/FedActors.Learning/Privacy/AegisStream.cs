@@ -41,7 +41,7 @@ internal sealed unsafe class AegisStream : IDisposable
         }
     }
 
-    /// <summary>Overwrites memory with the next bytes of the stream.</summary>
+    /// <summary>Fills a buffer with the next bytes of the key stream.</summary>
     /// <param name="steps">The length to fill, in units of <see cref="StepBytes"/>.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Fill(byte* destination, int steps)
@@ -66,7 +66,7 @@ internal sealed unsafe class AegisStream : IDisposable
         (_state[0], _state[1], _state[2], _state[3], _state[4], _state[5], _state[6], _state[7]) = (s0, s1, s2, s3, s4, s5, s6, s7);
     }
 
-    /// <summary>Erases the state, from which all later bytes could be derived.</summary>
+    /// <summary>Erases the cipher state, because the rest of the key stream could be derived from it.</summary>
     public void Dispose() => CryptographicOperations.ZeroMemory(MemoryMarshal.AsBytes(_state.AsSpan()));
 
     /// <summary>Advances the state by one step, absorbing two blocks.</summary>
@@ -98,7 +98,7 @@ internal static class AesRound
         : ArmAes.IsSupported ? ArmAes.MixColumns(ArmAes.Encrypt(block, Vector128<byte>.Zero)) ^ key
         : WithoutInstruction(block, key);
 
-    /// <summary>The software fallback. No memory address or branch depends on the block.</summary>
+    /// <summary>The constant-time software fallback. No memory access or branch depends on the block's contents.</summary>
     internal static Vector128<byte> WithoutInstruction(Vector128<byte> block, Vector128<byte> key)
     {
         Vector128<byte> row = block >>> 4, column = block & Vector128.Create((byte)15), found = default;

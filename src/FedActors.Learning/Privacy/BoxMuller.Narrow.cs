@@ -76,7 +76,7 @@ internal sealed unsafe partial class BoxMuller
         }
     }
 
-    /// <summary>Computes four pairs of noisy values.</summary>
+    /// <summary>Adds Gaussian noise to four pairs of values.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static (Vector256<double> X, Vector256<double> Y) Pair<TResult>(
         double* directions, byte* words, double* radii, int* angles, float* first, float* second)

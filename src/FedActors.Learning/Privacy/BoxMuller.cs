@@ -51,7 +51,7 @@ internal sealed unsafe partial class BoxMuller
     /// <param name="deviation">The standard deviation of each Gaussian.</param>
     /// <param name="rounder">
     /// A constant equal to 2^52 times the step of the rounding grid. Adding it to a value rounds the value to the grid and
-    /// leaves the number of grid steps in the low mantissa bits, of which the lowest 32 are used.
+    /// leaves the number of grid steps in the mantissa, whose lowest 32 bits are used.
     /// </param>
     public BoxMuller(double deviation, double rounder)
     {

@@ -24,7 +24,8 @@ internal sealed unsafe class ClippedBackwardPass
     private int _rows;
 
     /// <param name="scratch">
-    /// The memory for the backpropagated errors. The length used is <see cref="ForwardPass.ScratchLength"/>.
+    /// The scratch memory for the backpropagated errors. The required length is given by
+    /// <see cref="ForwardPass.ScratchLength"/>.
     /// </param>
     /// <param name="bound">The clipping norm of each example's gradient; positive.</param>
     /// <param name="share">The factor applied to the clipped gradients: 1 / expected batch size.</param>
@@ -45,11 +46,13 @@ internal sealed unsafe class ClippedBackwardPass
     public float* OutputGradient => _errors[^1];
 
     /// <summary>
-    /// Backpropagates the errors and clips each example. <see cref="AddTo"/> or <see cref="Tile"/> then gives the scaled sum.
-    /// Examples with a non-finite gradient contribute nothing.
+    /// Backpropagates the errors and clips each example's gradient. <see cref="AddTo"/> or <see cref="Tile"/> then gives the
+    /// scaled sum. Examples with a non-finite gradient contribute nothing.
     /// </summary>
-    /// <param name="forward">The forward pass. The outputs of excluded examples are cleared.</param>
-    /// <param name="features">The inputs, float32[rows x features]. The rows of excluded examples are cleared.</param>
+    /// <param name="forward">The forward pass. The layer outputs of examples with a non-finite gradient are set to zero.</param>
+    /// <param name="features">
+    /// The inputs, float32[rows x features]. The rows of examples with a non-finite gradient are set to zero.
+    /// </param>
     public void Run(float* work, ForwardPass forward, float* features, nint featureStride, int rows)
     {
         _forward = forward;

@@ -4,8 +4,8 @@ namespace FedActors.Learning.Privacy;
 internal static class ExampleUse
 {
     /// <summary>
-    /// Returns the privacy events for all steps that a task may take. Steps that the deadline later prevents are also counted,
-    /// because the ledger is written before training.
+    /// Returns the privacy events for all steps that a task may take. Steps are counted even if the deadline later prevents
+    /// them from running, because the ledger is written before training.
     /// </summary>
     /// <param name="examples">The site's number of examples, at least 1.</param>
     public static IReadOnlyList<PrivacyEvent> Of(LocalTraining local, long examples)

@@ -26,12 +26,12 @@ internal sealed unsafe class LatticeNoise
     /// </summary>
     public const double ClipMargin = 1.0 / 1024;
 
-    /// <summary>The number of values that share one vector of radii and one of angles.</summary>
+    /// <summary>The number of values whose noise is generated from one vector of radii and one vector of angles.</summary>
     private const int Group = 16;
 
     /// <summary>
-    /// The maximum number of groups per request for random bits. The 6 KiB of bits fit in the L1 cache together with the
-    /// values.
+    /// The maximum number of 16-value groups for which random bits are generated at once. The resulting 6 KiB of bits fit in
+    /// the L1 cache together with the values.
     /// </summary>
     private const int GroupsMax = BoxMuller.GroupsMax;
 
@@ -44,15 +44,15 @@ internal sealed unsafe class LatticeNoise
     private readonly float _grid;
 
     /// <param name="sumMax">
-    /// An upper bound on the magnitude of any coordinate before noise is added. The grid step is increased if the number of
-    /// steps would not fit in 30 bits.
+    /// An upper bound on the magnitude of any coordinate before noise is added. The grid is made coarser if this bound,
+    /// measured in grid steps, would not fit in 30 bits.
     /// </param>
     public LatticeNoise(SecretBits secrets, double deviation, double sumMax)
     {
         Invariant.Require(GroupsMax * GroupBytes <= SecretBits.TakeMax);
         _secrets = secrets;
 
-        // Choose the grid step so that the number of steps in a noisy value fits in a 32-bit integer. The noise never exceeds
+        // Choose the grid step so that a noisy value, measured in grid steps, fits in a 32-bit integer. The noise never exceeds
         // 16 standard deviations.
         int exponent = Math.Max(Math.ILogB(deviation) - GridBits, Math.ILogB(sumMax + (16 * deviation)) + 1 - 30);
         _grid = (float)Math.ScaleB(1, exponent);
@@ -101,7 +101,9 @@ internal sealed unsafe class LatticeNoise
         }
     }
 
-    /// <summary>Adds noise from given random bits, so that a benchmark can exclude the time to generate them.</summary>
+    /// <summary>
+    /// Adds noise using pre-generated random bits, so that a benchmark can exclude the time spent generating them.
+    /// </summary>
     internal void AddGiven(byte* bits, float* values, int groups)
     {
         fixed (int* places = InOrder)
@@ -179,7 +181,7 @@ internal sealed class NoisePlaces
 
     public static int CountOf(int used, int rows) => rows * ((used + Half - 1) / Half);
 
-    /// <summary>Returns the offsets for a whole tile, row by row.</summary>
+    /// <summary>Returns the offsets of the eight-value blocks in a whole tile, row by row.</summary>
     /// <param name="width">The number of columns in the panel, including padding.</param>
     public int[] Of(int width, int used)
     {

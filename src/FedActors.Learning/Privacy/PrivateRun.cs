@@ -44,8 +44,8 @@ internal sealed unsafe class PrivateRun : IDisposable
         _releasesMetrics = releasesMetrics;
         _steps = new PrivateSteps(_local, _examples, task.Round.Value, plan.WorkLength, secrets);
 
-        // Batch sizes vary, so a chunk holds about twice the expected batch size. Larger batches use several chunks, so no
-        // sampled example is dropped.
+        // Batch sizes vary, so size each chunk at about twice the expected batch size. Larger batches are split into several
+        // chunks, so no sampled example is dropped.
         _chunkRows = (int)Math.Min(_examples, Math.Min(LocalRun.ChunkRows, (2 * _steps.ExpectedBatch) + 8));
         _scratch = new Scratch(
             (2 * Scratch.Rounded(plan.WorkLength)) + NoisePlaces.TileLength
@@ -166,7 +166,9 @@ internal sealed unsafe class PrivateRun : IDisposable
         }
     }
 
-    /// <summary>Sets the gradient to the noisy sum over the sample, divided by the expected batch size.</summary>
+    /// <summary>
+    /// Sets the gradient to the noisy sum of the sampled examples' clipped gradients, divided by the expected batch size.
+    /// </summary>
     private void Gradient(int drawn, CancellationToken cancellation)
     {
         new Span<float>(_gradient, _plan.WorkLength).Clear();

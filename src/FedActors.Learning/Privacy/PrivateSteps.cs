@@ -36,7 +36,9 @@ internal sealed unsafe class PrivateSteps : IDisposable
         }
     }
 
-    /// <summary>The expected batch size. Each step's sum is divided by it, regardless of the actual size.</summary>
+    /// <summary>
+    /// The expected batch size. Each step's gradient sum is divided by this value, regardless of the actual batch size.
+    /// </summary>
     public double ExpectedBatch { get; }
 
     /// <summary>The maximum norm of an example's gradient.</summary>
@@ -121,7 +123,7 @@ internal sealed class PoissonSampler(SecretBits secrets, double rate)
             return 0;
         }
 
-        // At very small rates, the gap could overflow a long, so cap it.
+        // At very low sampling rates, the gap to the next sampled example could overflow a long, so cap it.
         double gap = Math.Floor(Math.Log(secrets.NextUniform()) / _logMissed);
         return gap < int.MaxValue ? (long)gap : int.MaxValue;
     }

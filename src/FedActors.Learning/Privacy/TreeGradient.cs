@@ -24,7 +24,7 @@ internal sealed class TreeGradient
     private readonly double _rounder;
 
     /// <param name="deviation">The standard deviation of each tree node's noise; positive.</param>
-    /// <param name="sumMax">An upper bound on any coordinate of a sum before noise.</param>
+    /// <param name="sumMax">An upper bound on any coordinate of a gradient sum before noise is added.</param>
     public TreeGradient(SecretBits secrets, int length, double deviation, double sumMax, long restartSteps)
     {
         var noise = new LatticeNoise(secrets, deviation, sumMax);

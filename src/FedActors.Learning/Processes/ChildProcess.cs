@@ -3,7 +3,7 @@ using System.IO.Pipes;
 
 namespace FedActors.Learning.Processes;
 
-/// <summary>The operating-system handle and streams of a trainer process that this process started.</summary>
+/// <summary>The operating-system handle and standard streams of a trainer process that FedActors started.</summary>
 internal class ChildProcess(Process process, Stream input, Stream output, StreamReader errors) : IDisposable
 {
     public ChildProcess(Process started)
@@ -68,7 +68,8 @@ internal class ChildProcess(Process process, Stream input, Stream output, Stream
 internal sealed class ForkedProcess(Process process, Stream input, Stream output, StreamReader errors, Action<int> released)
     : ChildProcess(process, input, output, errors)
 {
-    // WaitStatus is the index of the exit status among the fields after the name in /proc/PID/stat; see proc(5).
+    // WaitStatus is the index of the exit status in /proc/PID/stat, counting from the field after the process name; see
+    // proc(5).
     private const int WaitStatus = 49, Killed = 9;
 
     public override bool HasExited => Status() is null or ["Z" or "X", ..];
@@ -78,10 +79,10 @@ internal sealed class ForkedProcess(Process process, Stream input, Stream output
         && (status & 0x7f) != 0 ? 128 + (status & 0x7f) : status >> 8;
 
     /// <param name="fork">
-    /// Asks a trainer to fork, with the given files as the new process's standard input, output and error. Returns the new
-    /// process id.
+    /// Asks a trainer to fork, with the given files as the new process's standard input, output and error. Returns the ID of
+    /// the new process.
     /// </param>
-    /// <param name="released">Called with the process id when its exit code is no longer needed.</param>
+    /// <param name="released">Called with the process ID once the process's exit code is no longer needed.</param>
     public static ForkedProcess Start(Func<string[], int> fork, Action<int> released)
     {
         AnonymousPipeServerStream[] pipes = [new(PipeDirection.Out), new(PipeDirection.In), new(PipeDirection.In)];

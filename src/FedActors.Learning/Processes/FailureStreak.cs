@@ -18,7 +18,7 @@ internal sealed class FailureStreak(TimeProvider time)
     /// <summary>Disables the circuit breaker permanently. Called after a task has trained successfully.</summary>
     public void End() => Volatile.Write(ref _isOver, true);
 
-    /// <summary>Records that a process ended during its task.</summary>
+    /// <summary>Records that a trainer process exited while running a task.</summary>
     public void Add(TrainerException error)
     {
         lock (_gate)
@@ -58,7 +58,7 @@ internal sealed class TrainerException(string message, bool isOver, string? told
 
     /// <summary>
     /// Whether the script had read its settings or arguments before it failed during a trial start. A trial start tests the
-    /// script before any run is known, so the settings may be missing.
+    /// script before there is a run, so the settings may be missing.
     /// </summary>
     public bool NeedsSettings { get; init; }
 }

@@ -1,8 +1,9 @@
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// A trainer process written in .NET. <see cref="TrainerLoop"/> implements the protocol and calls it from a single thread. An
-/// exception's message is reported as the reason for the failure.
+/// The model and training logic of a trainer process written in .NET. <see cref="TrainerLoop"/> implements the protocol and
+/// calls this interface from a single thread. If a method throws, the exception's message is reported as the reason for the
+/// failure.
 /// </summary>
 public interface ITrainerProgram
 {
@@ -12,7 +13,7 @@ public interface ITrainerProgram
     (TrainerMessage.Ready Ready, float[] First) Start(TrainerMessage.Start start);
 
     /// <summary>Stores a set of examples. Later tasks refer to the set by its number.</summary>
-    /// <param name="about">The set's number and dimensions.</param>
+    /// <param name="about">The number that identifies the example set, and the set's dimensions.</param>
     /// <param name="features">The features, float32[rows x features].</param>
     /// <param name="answers">One class per row, or the target values.</param>
     void Take(TrainerMessage.Examples about, float[] features, float[] answers);
@@ -43,7 +44,7 @@ public interface ITrainerProgram
     (TrainerMessage.Evaluated Result, float[] Answers) Evaluate(TrainerMessage.Evaluate asked, float[] model);
 }
 
-/// <summary>A trainer's handle on one task. It reports progress and indicates whether to continue.</summary>
+/// <summary>A trainer's handle to the current task, used to report progress and to check whether to continue.</summary>
 /// <param name="pipe">The pipe on which progress is reported.</param>
 /// <param name="stepsMax">The maximum number of steps; 0 sets no limit.</param>
 /// <param name="time">The clock.</param>

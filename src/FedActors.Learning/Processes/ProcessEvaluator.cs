@@ -12,7 +12,7 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
 
     public (Evaluation Measured, ScoreCounts? Scores) EvaluateAndScore(ReadOnlyMemory<float> model) => Pooled(model, wantsAnswers: true);
 
-    /// <summary>Evaluates the received model on the training examples, for a task that needs its loss.</summary>
+    /// <summary>Evaluates the received model on the training examples, for a task that must report that model's loss.</summary>
     /// <exception cref="TrainerException">The trainer reports no loss.</exception>
     internal static Evaluation Measure(TrainerLease lease, int centre, bool isTraining, ExampleSet? examples, ReadOnlySpan<float> model)
     {
@@ -110,8 +110,8 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
     }
 
     /// <summary>
-    /// Returns the counts for the predictions, or null if they are not valid probabilities or values. In that case only the
-    /// loss and accuracy are available.
+    /// Returns the score counts for the trainer's predictions, or null if the predictions are not valid probabilities or
+    /// values. In that case only the loss and accuracy are available.
     /// </summary>
     private static ScoreCounts? CountsOf(TrainerMessage.Evaluated found, float[] answers, ExampleSet examples)
     {

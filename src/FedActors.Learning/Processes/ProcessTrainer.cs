@@ -61,7 +61,10 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             + $"{local.LearningRate}) or check that the features and the model are finite.");
     }
 
-    /// <summary>Returns null if the process can perform the task, or otherwise the reason without a final full stop.</summary>
+    /// <summary>
+    /// Returns null if the trainer process can perform the task; otherwise, the reason why it cannot, without a final full
+    /// stop.
+    /// </summary>
     private string? FlawOf(TrainingTask task) => task.Local is var local && local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } unknown ?
         "the task requires example privacy (training.example-privacy), but per-example gradients are not available for this "
         + $"model: {unknown}. Use privacy.mechanism, or another model"

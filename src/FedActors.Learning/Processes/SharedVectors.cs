@@ -3,7 +3,8 @@ using System.IO.MemoryMappedFiles;
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// Memory shared between a trainer and its parent, on Linux. A pipe would copy each vector twice and allocate pages every time.
+/// Memory shared between a trainer process and its parent on Linux. Sending vectors through a pipe instead would copy each one
+/// twice and allocate pages for every transfer.
 /// </summary>
 internal sealed unsafe class SharedVectors : IDisposable
 {
@@ -28,7 +29,7 @@ internal sealed unsafe class SharedVectors : IDisposable
     public static SharedVectors? Make(long floats) => Try(() => MemoryMappedFile.CreateNew(null, sizeof(float) * floats));
 
     /// <summary>
-    /// Opens the shared memory of another process of the same user. Returns null if the system does not allow it.
+    /// Opens shared memory created by another process that runs as the same user. Returns null if the system does not allow it.
     /// </summary>
     public static SharedVectors? Of(int process, int file) => Try(() => MemoryMappedFile.CreateFromFile(
         System.IO.File.OpenHandle($"/proc/{process}/fd/{file}", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite), null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false));

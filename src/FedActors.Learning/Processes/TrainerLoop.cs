@@ -8,8 +8,8 @@ public static partial class TrainerLoop
     private const int DieWithParent = 1, Kill = 9, SetPipeSize = 1031, PipeBytes = 1 << 20;
 
     /// <summary>
-    /// Serves the parent process. When the parent ends or closes the pipe, this process exits immediately, even in the middle
-    /// of a batch.
+    /// Serves requests from the parent process. When the parent exits or closes the pipe, this process exits immediately, even
+    /// in the middle of a batch.
     /// </summary>
     public static void Run(ITrainerProgram program)
     {
@@ -156,7 +156,9 @@ public static partial class TrainerLoop
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int ControlFile(int file, int command, int argument);
 
-    /// <summary>Reuses the last task's vectors, because allocating fresh memory costs more than filling it.</summary>
+    /// <summary>
+    /// Reuses the previous task's vectors, because allocating fresh memory takes longer than filling it with values.
+    /// </summary>
     private sealed class VectorCache
     {
         private readonly ConcurrentBag<float[]> _free = [];

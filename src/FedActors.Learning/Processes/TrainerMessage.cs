@@ -38,7 +38,7 @@ public static class TrainerMessage
         /// <summary>The number of targets per example; 0 for classification, or if no examples are sent.</summary>
         public int Targets { get; init; }
 
-        /// <summary>The script's own settings, as an object; null for none.</summary>
+        /// <summary>The script-specific settings, as a JSON object; null for none.</summary>
         public JsonElement? Settings { get; init; }
 
         /// <summary>The script's command line.</summary>
@@ -54,11 +54,12 @@ public static class TrainerMessage
         public bool IsAlone { get; init; }
 
         /// <summary>
-        /// Whether this is a trial start before any run is known, in which case settings and arguments may be missing.
+        /// Whether this is a trial start, which tests the script before there is a run. If so, settings and arguments may be
+        /// missing.
         /// </summary>
         public bool IsTrial { get; init; }
 
-        /// <summary>The process id of FedActors.</summary>
+        /// <summary>The ID of the FedActors process that started the trainer.</summary>
         public int Parent { get; init; }
     }
 
@@ -71,7 +72,7 @@ public static class TrainerMessage
         /// <summary>The framework and its version, for display.</summary>
         public string Software { get; init; } = "";
 
-        /// <summary>The tensors in vector order, which is sorted by name as in model files.</summary>
+        /// <summary>The tensors in the order in which they appear in the vector: sorted by name, as in model files.</summary>
         public required IReadOnlyList<Tensor> Parameters { get; init; }
 
         /// <summary>
@@ -109,8 +110,8 @@ public static class TrainerMessage
         public int? SharedFile { get; init; }
 
         /// <summary>
-        /// Whether the trainer knows its number of examples only after training. If so, the counts in <see cref="Examples"/>
-        /// are estimates.
+        /// Whether the trainer can determine its number of examples only after training. If so, the counts in
+        /// <see cref="Examples"/> are estimates.
         /// </summary>
         public bool CountsLater { get; init; }
 
@@ -121,8 +122,8 @@ public static class TrainerMessage
         public bool Forks { get; init; }
 
         /// <summary>
-        /// Whether the trainer has used <see cref="Start.Site"/> or <see cref="Start.Centre"/>, and so cannot serve another
-        /// site.
+        /// Whether the trainer has read <see cref="Start.Site"/> or <see cref="Start.Centre"/>, and therefore cannot be reused
+        /// for another site.
         /// </summary>
         public bool IsOfSite { get; init; }
     }
@@ -180,9 +181,9 @@ public static class TrainerMessage
     }
 
     /// <summary>
-    /// Selects the tensors that all later vectors contain. The whole model follows this message, unless the trainer has listed
-    /// <see cref="Ready.Others"/>. In that case no values follow, and the trainer responds with its own values of the selected
-    /// tensors.
+    /// Selects the tensors that all later vectors contain. The whole model is sent after this message, unless the trainer has
+    /// listed <see cref="Ready.Others"/>. In that case no values are sent, and the trainer responds with its current values of
+    /// the selected tensors.
     /// </summary>
     /// <param name="Trained">The names of the tensors, in vector order.</param>
     public sealed record Part(IReadOnlyList<string> Trained)
@@ -192,7 +193,7 @@ public static class TrainerMessage
         /// </summary>
         public string? File { get; init; }
 
-        /// <summary>Whether the named tensors, and only those, are trained even if the model marks them as frozen.</summary>
+        /// <summary>Whether exactly the named tensors are trained, even if the model marks some of them as frozen.</summary>
         public bool Unfreezes { get; init; }
 
         /// <summary>
@@ -225,7 +226,7 @@ public static class TrainerMessage
         /// <summary>The name of the site.</summary>
         public string? Site { get; init; }
 
-        /// <summary>The name of the strategy, if it changes local training.</summary>
+        /// <summary>The name of the strategy, if the strategy affects local training.</summary>
         public string? Strategy { get; init; }
 
         /// <summary>
@@ -269,7 +270,7 @@ public static class TrainerMessage
         /// <summary>The maximum number of steps; 0 sets no limit.</summary>
         public int StepsMax { get; init; }
 
-        /// <summary>Whether to take no step and respond with the mean gradient instead of a model.</summary>
+        /// <summary>Whether the trainer should return the mean gradient instead of taking steps and returning a model.</summary>
         public bool GradientOnly { get; init; }
 
         /// <summary>The weight of each class in the loss; null for equal weights.</summary>
@@ -290,11 +291,11 @@ public static class TrainerMessage
         public ExamplePrivacy? ExamplePrivacy { get; init; }
 
         /// <summary>
-        /// With <see cref="ExamplePrivacy"/>, 32 secret bytes from which this task's samples and noise are derived.
+        /// If <see cref="ExamplePrivacy"/> is set, 32 secret bytes from which this task's batch sampling and noise are derived.
         /// </summary>
         public byte[]? Secret { get; init; }
 
-        /// <summary>The training settings in the form that dense models use.</summary>
+        /// <summary>The training settings, converted to the type that the dense-model trainer uses.</summary>
         [JsonIgnore]
         public LocalTraining Local => new()
         {
@@ -312,13 +313,15 @@ public static class TrainerMessage
     /// <param name="Loss">The mean training loss; null if the trainer does not know it.</param>
     public sealed record Trained(long Examples, int Steps, double? Loss)
     {
-        /// <summary>Named metrics of the training; null for none.</summary>
+        /// <summary>The named metrics that were computed during training; null for none.</summary>
         public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
-        /// <summary>Why a metric was dropped; null if none was.</summary>
+        /// <summary>The reason why a metric was dropped; null if no metric was dropped.</summary>
         public string? Problem { get; init; }
 
-        /// <summary>Whether the process holds no state that the site's next task needs.</summary>
+        /// <summary>
+        /// Whether the process can be discarded or reused, because it holds no state that the site's next task needs.
+        /// </summary>
         public bool IsStateless { get; init; }
 
         /// <summary>Whether a stop frame cut training short; null if the trainer does not report this.</summary>
@@ -349,7 +352,7 @@ public static class TrainerMessage
         /// <summary>The name of the site; null if it is not given.</summary>
         public string? Site { get; init; }
 
-        /// <summary>Whether to use the trainer's own training examples instead of its test examples.</summary>
+        /// <summary>Whether to evaluate on the training examples that the trainer loaded, instead of its test examples.</summary>
         public bool IsTraining { get; init; }
 
         /// <summary>Whether to also return the predictions for all examples.</summary>
@@ -377,11 +380,12 @@ public static class TrainerMessage
         /// <summary>The named metrics, including loss and accuracy if they are known; null if the trainer has none.</summary>
         public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
-        /// <summary>Why a metric was dropped; null if none was.</summary>
+        /// <summary>The reason why a metric was dropped; null if no metric was dropped.</summary>
         public string? Problem { get; init; }
 
         /// <summary>
-        /// Whether the script's own function did the evaluation, in which case the loss is not necessarily a squared error.
+        /// Whether a custom function in the script performed the evaluation, in which case the loss is not necessarily a
+        /// squared error.
         /// </summary>
         public bool IsCustom { get; init; }
     }
@@ -407,7 +411,7 @@ public static class TrainerMessage
 
         /// <summary>
         /// Whether the script had read its settings or arguments before it failed. This applies only to a trial start, which
-        /// tests the script before any run is known.
+        /// tests the script before there is a run.
         /// </summary>
         public bool NeedsSettings { get; init; }
     }

@@ -14,7 +14,9 @@ internal sealed class TrainerOutput
     private readonly Queue<string> _unheard = new();
     private bool _mayRepeat;
 
-    /// <summary>Receives each line. Buffered lines are delivered as soon as it is set.</summary>
+    /// <summary>
+    /// The listener that receives each line of output. Buffered lines are delivered as soon as a listener is set.
+    /// </summary>
     public Action<string>? Heard
     {
         get;

@@ -12,7 +12,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
 {
     private const int HeadBytes = 16, TextMax = 1 << 24;
 
-    // The flag in the frame header's length field that indicates that the values are in shared memory.
+    // A flag in the frame header's length field, set if the values are in shared memory.
     private const ulong IsShared = 1UL << 63;
 
     private readonly Lock _writing = new();
@@ -29,8 +29,8 @@ public sealed class TrainerPipe(Stream input, Stream output)
     internal void Share(SharedVectors? memory, bool begins) => (_shared, _sharesToo) = (memory, begins && memory is not null);
 
     /// <summary>
-    /// Returns shared memory in which the next outgoing vector can be built without a copy, or an empty span if the vector does
-    /// not fit.
+    /// Returns a span of shared memory in which the next outgoing vector can be built without copying, or an empty span if the
+    /// vector does not fit.
     /// </summary>
     internal Span<float> Room(int floats) => _sharesToo && floats <= _shared!.Values.Length ? _shared.Values[..floats] : default;
 
@@ -63,7 +63,9 @@ public sealed class TrainerPipe(Stream input, Stream output)
         }
     }
 
-    /// <summary>Writes a short frame, unless another write is in progress, which might block indefinitely.</summary>
+    /// <summary>
+    /// Writes a short frame unless another write is in progress, because waiting for that write might block indefinitely.
+    /// </summary>
     /// <returns>Whether the frame was written.</returns>
     public bool TryWrite(FrameKind kind, byte[] text)
     {
@@ -121,7 +123,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         return new TrainerFrame((FrameKind)kind, text, (int)(bytes / sizeof(float)));
     }
 
-    /// <summary>Reads some or all of the last frame's values.</summary>
+    /// <summary>Reads some or all of the float32 values of the frame that was read last.</summary>
     /// <exception cref="IOException">The stream ends before all requested values have been read.</exception>
     public void ReadFloats(Span<float> into)
     {
@@ -135,7 +137,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
         _sharedAt += into.Length;
     }
 
-    /// <summary>Skips the given number of values in the last frame.</summary>
+    /// <summary>Skips the given number of float32 values of the frame that was read last.</summary>
     internal void SkipFloats(int count)
     {
         var piece = new float[Math.Min(count, LargeVectors.PieceValues)];
@@ -146,7 +148,7 @@ public sealed class TrainerPipe(Stream input, Stream output)
     }
 }
 
-/// <summary>A frame whose text has been read. Its values are next in the stream.</summary>
+/// <summary>A frame whose header and JSON text have been read. Its float32 values have yet to be read from the stream.</summary>
 /// <param name="Kind">The kind of frame.</param>
 /// <param name="Text">One JSON object in UTF-8.</param>
 /// <param name="Floats">The number of float32 values that follow.</param>

@@ -26,7 +26,7 @@ internal sealed class TrainerProcess : IDisposable
 
     /// <summary>Starts the process and waits for its model description.</summary>
     /// <param name="origin">The process to fork from; null to run the command.</param>
-    /// <param name="keepsFirst">Whether to keep the process's initial model.</param>
+    /// <param name="keepsFirst">Whether to keep the initial model that the process sends at startup.</param>
     /// <exception cref="TrainerException">The process does not start, or its model has no trainable tensors.</exception>
     public TrainerProcess(
         TrainerCommand command, TrainerMessage.Start start, Action<string>? printed, TimeProvider time, bool keepsFirst = true,
@@ -54,10 +54,12 @@ internal sealed class TrainerProcess : IDisposable
 
     public TrainerMessage.Ready Ready { get; }
 
-    /// <summary>The process's initial model. The owner clears this property to release the memory.</summary>
+    /// <summary>
+    /// The initial model that the process sent at startup. Callers can clear this property to release the memory.
+    /// </summary>
     public float[] First { get; set; }
 
-    /// <summary>Whether a request is unfinished. A process that is left in this state cannot be used again.</summary>
+    /// <summary>Whether a request is still in progress. A process whose request was abandoned cannot be reused.</summary>
     public bool IsBusy { get; private set; }
 
     public long MemoryOwned => _process.MemoryOwned();

@@ -7,7 +7,7 @@ namespace FedActors.Learning.Processes;
 /// </summary>
 internal sealed class TrainerProcesses : IDisposable
 {
-    // The set number for temporary examples. Each such set replaces the previous one.
+    // The identifying number of the temporary example set. Each temporary set replaces the previous one.
     private const int Passing = int.MaxValue;
 
     private readonly TrainerCommand _command;
@@ -36,8 +36,8 @@ internal sealed class TrainerProcesses : IDisposable
         (_command, _start, _time, _failures) = (command, start with { Parent = Environment.ProcessId }, time, new FailureStreak(time));
         _places = new SemaphoreSlim(processesMax, processesMax);
 
-        // Every process may end up holding every site's examples, so each process may use only a fraction of the memory limit
-        // for examples.
+        // Every process may end up holding every site's examples, so limit each process's examples to a fraction of the total
+        // memory limit.
         _examplesBytesMax = command.MemoryBytesMax / 4 / processesMax;
         try
         {
@@ -107,8 +107,8 @@ internal sealed class TrainerProcesses : IDisposable
     public Action<string>? Progressed { get; set; }
 
     /// <summary>
-    /// Receives the full reason for a task's failure. If this callback is set, the trainer's error text stays at the site,
-    /// because it may quote data. If it is null, the task's result contains the full reason.
+    /// Receives the full reason for a task's failure. If this callback is set, the trainer's error text is kept out of the
+    /// task's result, because it may quote the site's data. If the callback is null, the result contains the full reason.
     /// </summary>
     public Action<string>? Troubled { get; set; }
 
@@ -151,7 +151,7 @@ internal sealed class TrainerProcesses : IDisposable
 
     public string NameOf(int centre) => (_start.IsAlone ? _start.Site : null) ?? $"{new ClientId(centre)}";
 
-    /// <summary>Logs a problem with metrics at this site, once per distinct text.</summary>
+    /// <summary>Logs a warning about metrics locally, once per distinct message.</summary>
     /// <param name="toOutput">
     /// Whether to write the problem to the trainer's output if there is no node to log it. Pass true if the problem will not
     /// appear in any task result.
@@ -243,7 +243,7 @@ internal sealed class TrainerProcesses : IDisposable
     }
 
     /// <summary>
-    /// Returns a model's predictions for temporary examples, one row each, in the format of
+    /// Returns a model's predictions for a temporary set of examples, one row per example, in the format of
     /// <see cref="TrainerMessage.Evaluated"/>.
     /// </summary>
     /// <exception cref="MalformedInputException">The process fails.</exception>
@@ -298,7 +298,7 @@ internal sealed class TrainerProcesses : IDisposable
         _ = lease.Site is { } site ? _turns[site].Release() : 0;
     }
 
-    /// <summary>Ends all idle processes now, and busy ones when their current work finishes.</summary>
+    /// <summary>Terminates idle processes immediately, and busy processes when their current work finishes.</summary>
     public void Dispose()
     {
         TrainerProcess[] resting;
@@ -323,8 +323,8 @@ internal sealed class TrainerProcesses : IDisposable
     }
 
     /// <summary>
-    /// Throws if the sites' processes together exceed the memory limit. Evicting a site's process is not an option, because its
-    /// state would be lost and results would depend on the machine's memory.
+    /// Throws if the combined memory use of the sites' processes exceeds the limit. A site's process cannot be evicted instead,
+    /// because its state would be lost and results would depend on the machine's memory.
     /// </summary>
     private void RequireRoom()
     {
@@ -387,13 +387,13 @@ internal sealed class TrainerProcesses : IDisposable
     }
 }
 
-/// <summary>The lease of a process for one request.</summary>
-/// <param name="set">The set number of the requested examples; 0 for examples that the process loads itself.</param>
+/// <summary>A lease on a trainer process for the duration of one request.</summary>
+/// <param name="set">The number that identifies the requested example set; 0 for examples that the process loads itself.</param>
 internal sealed class TrainerLease(TrainerProcesses owner, TrainerProcess process, int set) : IDisposable
 {
     public TrainerProcess Process => process;
 
-    /// <summary>The set number of the requested examples; 0 for examples that the process loads itself.</summary>
+    /// <summary>The number that identifies the requested example set; 0 for examples that the process loads itself.</summary>
     public int Set => set;
 
     /// <summary>The index of the site that the process is assigned to; null if sites may share processes.</summary>

@@ -11,7 +11,7 @@ internal static class TrainerStarter
     private static readonly BlockingCollection<Action> Waiting = Begin();
 
     /// <summary>Starts a process.</summary>
-    /// <exception cref="System.ComponentModel.Win32Exception">The program does not exist, or may not be executed.</exception>
+    /// <exception cref="System.ComponentModel.Win32Exception">The program does not exist or is not executable.</exception>
     public static Process Start(ProcessStartInfo start)
     {
         var started = new TaskCompletionSource<Process>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -53,10 +53,10 @@ internal sealed record TrainerCommand
 
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>A process that sends nothing for this long during a request is terminated.</summary>
+    /// <summary>The maximum time that a process may send nothing during a request before it is terminated.</summary>
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>A process that uses more memory than this is terminated.</summary>
+    /// <summary>The maximum memory that a process may use, in bytes, before it is terminated.</summary>
     public long MemoryBytesMax { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4 * 3;
 
     /// <summary>Returns the command line, for messages.</summary>

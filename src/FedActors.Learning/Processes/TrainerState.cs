@@ -6,7 +6,7 @@ namespace FedActors.Learning.Processes;
 /// </summary>
 internal sealed class TrainerState(TrainingTask task)
 {
-    // A strategy that trains a second model, such as Ditto, keeps separate state for that model.
+    // If a strategy such as Ditto trains a second model, that model's state is stored under a separate name.
     private readonly string _name = task.Draw == 0 || task.Local.GradientOnly ? "script-state" : $"script-state-{task.Draw}";
 
     /// <summary>The state before the task; null if there is none.</summary>

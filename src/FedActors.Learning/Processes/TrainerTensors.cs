@@ -34,7 +34,8 @@ internal sealed class TrainerTensors
     public bool HoldsRest { get; }
 
     /// <summary>
-    /// The first process's response to the selection of exchanged tensors; null if the trainer's default selection is used.
+    /// The first trainer process's response to the message that selects the exchanged tensors; null if the trainer's default
+    /// selection is used.
     /// </summary>
     public Taken? Arranged { get; private set; }
 
@@ -44,10 +45,14 @@ internal sealed class TrainerTensors
     /// <summary>Returns the tensor with the given name or alias, or null.</summary>
     public Tensor? Find(string name) => _named.GetValueOrDefault(name);
 
-    /// <summary>Selects the exchanged tensors, for the first process and all later ones.</summary>
-    /// <param name="whole">The complete initial model, for a trainer that does not hold the other tensors itself.</param>
+    /// <summary>
+    /// Selects the tensors to exchange. The selection applies to the first trainer process and to all that are started later.
+    /// </summary>
+    /// <param name="whole">
+    /// The complete initial model, needed if the trainer does not store the non-exchanged tensors itself.
+    /// </param>
     /// <returns>
-    /// The trainer's values of the selected tensors; empty if the trainer does not hold the other tensors itself.
+    /// The trainer's values of the selected tensors; empty if the trainer does not store the non-exchanged tensors itself.
     /// </returns>
     public float[] Arrange(TrainerProcess first, ModelShape shape, Part part, ModelVector? whole = null)
     {
@@ -57,7 +62,7 @@ internal sealed class TrainerTensors
     }
 
     /// <summary>Configures a new process to train the same model as the first process.</summary>
-    /// <exception cref="TrainerException">The process has a different frozen base model.</exception>
+    /// <exception cref="TrainerException">The process's frozen base model differs from that of the first process.</exception>
     public void Prepare(TrainerProcess process)
     {
         if (_arrange?.Invoke(process).Text is { } taken
@@ -96,8 +101,8 @@ internal sealed class TrainerTensors
             ReadOnlySpan<float> before = model.Slice(place.Offset, place.Length);
             if (tensor.Role == Tensor.Kept || (task.Local.GradientOnly && place.IsBuffer != averaged.Contains(place.Name)))
             {
-                // Send zeros for this tensor. If it is a buffer that the seed node does not recognise as one, the seed node
-                // would otherwise treat its change as a gradient.
+                // Send zeros for this tensor. Otherwise, a seed node that does not recognise it as a buffer would treat its
+                // change as a gradient.
                 values.Clear();
             }
             else if (!task.Local.GradientOnly || place.IsBuffer)

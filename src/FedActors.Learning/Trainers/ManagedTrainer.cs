@@ -35,7 +35,8 @@ internal sealed class ManagedTrainer : ITrainer
     }
 
     /// <summary>
-    /// Returns null if the training settings can be applied to the examples, or otherwise the reason without a final full stop.
+    /// Returns null if the training settings can be applied to the examples; otherwise, the reason why they cannot, without a
+    /// final full stop.
     /// </summary>
     public static string? FlawOf(LocalTraining local, ExampleSet examples) => local.ClassWeights is { } weights ? ClassWeighting.FlawOf(weights, examples, local) : null;
 

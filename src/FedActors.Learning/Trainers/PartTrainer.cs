@@ -1,7 +1,8 @@
 namespace FedActors.Learning.Trainers;
 
 /// <summary>
-/// Trains a subset of a dense model's tensors. The others keep their values and are not in the input or output vectors.
+/// Trains a subset of a dense model's tensors. The remaining tensors keep their values and are not included in the input or
+/// output vectors.
 /// </summary>
 internal sealed class PartTrainer(ModelSpec spec, ModelPart part, ExampleSet examples, TrainingSecrets? secrets = null) : ITrainer
 {
@@ -37,7 +38,7 @@ internal sealed class PartTrainer(ModelSpec spec, ModelPart part, ExampleSet exa
     }
 }
 
-/// <summary>Evaluates a partially trained model, given only its trained tensors.</summary>
+/// <summary>Evaluates a model of which only some tensors are trained, given a vector of just those tensors.</summary>
 internal sealed class PartEvaluator(IEvaluator whole, ModelPart part) : IEvaluator
 {
     public Evaluation Evaluate(ReadOnlyMemory<float> model) => whole.Evaluate(part.Join(model.Span).Memory);

@@ -8,7 +8,9 @@ internal sealed unsafe class BackwardPass
     private readonly NetworkPlan _plan;
     private readonly float* _first, _second;
 
-    /// <param name="scratch">The memory for output gradients. The length used is <see cref="ScratchLength"/>.</param>
+    /// <param name="scratch">
+    /// The scratch memory for output gradients. The required length is given by <see cref="ScratchLength"/>.
+    /// </param>
     public BackwardPass(NetworkPlan plan, Scratch scratch, int rowsMax)
     {
         _plan = plan;

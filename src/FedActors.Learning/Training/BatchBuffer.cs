@@ -1,6 +1,6 @@
 namespace FedActors.Learning.Training;
 
-/// <summary>The order of a site's examples within an epoch, and a copy of the current batch.</summary>
+/// <summary>Holds the order in which a site's examples are visited in an epoch, and a copy of the current batch.</summary>
 internal sealed unsafe class BatchBuffer
 {
     private readonly ExampleSet _examples;
@@ -49,11 +49,12 @@ internal sealed unsafe class BatchBuffer
     public void Shuffle() => _random.Shuffle(Order);
 
     /// <summary>
-    /// The indices of all examples in loading order. A sampler writes the indices that it selects to the start of this span.
+    /// The indices of all examples, in the order in which they are loaded into batches. A sampler writes the indices that it
+    /// selects to the start of this span.
     /// </summary>
     public Span<int> Order => new(_order, _examples.Count);
 
-    /// <summary>Copies a range of examples, taken in loading order, into the batch.</summary>
+    /// <summary>Copies a range of the examples, in the current epoch's order, into the batch buffer.</summary>
     public void Load(int start, int rows)
     {
         int features = _examples.FeatureCount, targets = _examples.TargetCount;

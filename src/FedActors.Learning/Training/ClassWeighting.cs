@@ -3,7 +3,8 @@ namespace FedActors.Learning.Training;
 internal static class ClassWeighting
 {
     /// <summary>
-    /// Returns null if the class weights can be applied to the examples, or otherwise the reason without a final full stop.
+    /// Returns null if the class weights can be applied to the examples; otherwise, the reason why they cannot, without a final
+    /// full stop.
     /// </summary>
     public static string? FlawOf(ClassWeights weights, ExampleSet examples, LocalTraining local) =>
         weights.Flaw() is { } flaw ? $"training.class-weights: {flaw}"

@@ -6,7 +6,9 @@ internal sealed unsafe class ForwardPass
     private readonly NetworkPlan _plan;
     private readonly float*[] _outputs;
 
-    /// <param name="scratch">The memory for the layer outputs. The length used is <see cref="ScratchLength"/>.</param>
+    /// <param name="scratch">
+    /// The scratch memory for the layer outputs. The required length is given by <see cref="ScratchLength"/>.
+    /// </param>
     public ForwardPass(NetworkPlan plan, Scratch scratch, int rowsMax)
     {
         _plan = plan;
@@ -33,7 +35,10 @@ internal sealed unsafe class ForwardPass
     /// <summary>The outputs of a layer in the last forward pass, after its activation.</summary>
     public float* OutputsOf(int layer) => _outputs[layer];
 
-    /// <summary>The normalisation between layers and activations, with the state that its backward pass needs.</summary>
+    /// <summary>
+    /// The normalisation that is applied between each hidden layer and its activation, including the state needed for the
+    /// backward pass.
+    /// </summary>
     public NormalisationPass Normalisation { get; }
 
     /// <param name="isTraining">Whether the examples are a training batch, which affects batch normalisation.</param>

@@ -30,7 +30,7 @@ internal sealed unsafe class LocalRun : IDisposable
         _task = task;
         _local = task.Local;
         _examples = examples.Count;
-        // A task that only computes a gradient uses all examples, unless it requests the gradient of a single step.
+        // A gradient-only task uses all examples, unless it requests the gradient of a single batch.
         bool takesAll = _local.BatchSize == 0 || (_local.GradientOnly && _local.StepsMax != 1);
         _batchSize = takesAll ? _examples : Math.Min(_local.BatchSize, _examples);
         _chunkRows = Math.Min(_batchSize, ChunkRows);

@@ -45,8 +45,8 @@ internal sealed unsafe class ManagedEvaluator : IEvaluator
     /// <exception cref="ArgumentException">The vector's length differs from the model's.</exception>
     public ScoreCounts? Score(ReadOnlyMemory<float> model)
     {
-        // The counts are exact, so the result does not depend on how examples are divided among threads. One set of counts per
-        // thread is therefore enough.
+        // The prediction counts are exact, so the result does not depend on how examples are divided among threads. One set of
+        // counts per thread is therefore enough.
         var parts = new ScoreCounts?[Math.Min(_threadsMax, BlockCount)];
         Run(model, parts.Length, (work, part) =>
         {
@@ -117,7 +117,10 @@ internal static class Evaluations
     public static Evaluation Of(Loss loss, long examples, LossTally tally) =>
         new(examples, tally.LossSum / examples, loss == Loss.MeanSquaredError ? null : (double)tally.Correct / examples);
 
-    /// <summary>Converts the loss to the targets' original units. A squared error scales with the square of the unit.</summary>
+    /// <summary>
+    /// Converts the loss to the targets' original units. A squared error is multiplied by the square of the targets' scale
+    /// factor.
+    /// </summary>
     public static Evaluation InUnitsOf(ExampleSet examples, Evaluation measured) => measured with { Loss = measured.Loss * UnitOf(examples) };
 
     /// <inheritdoc cref="InUnitsOf(ExampleSet, Evaluation)"/>

@@ -10,8 +10,8 @@ internal sealed unsafe class NetworkPlan
 {
     private readonly LayerPlan[] _layers;
 
-    // For partial training: a mask that is 1 for trained values, and the frozen values. Both use the layout of the working copy
-    // of the weights.
+    // Used when only some tensors are trained: a mask that is 1 for each trained element, and the values of the frozen
+    // elements. Both use the layout of the working copy of the weights.
     private readonly float[]? _trained, _rest;
 
     public NetworkPlan(ModelSpec spec, ModelPart? part = null)
@@ -113,7 +113,7 @@ internal sealed unsafe class NetworkPlan
         }
     }
 
-    /// <summary>Restores the frozen values after a step.</summary>
+    /// <summary>Restores the frozen parameters to their original values after an optimiser step.</summary>
     /// <param name="length">The number of elements to process: <see cref="WorkLength"/> or <see cref="CopyLength"/>.</param>
     public void KeepRest(float* work, int length)
     {

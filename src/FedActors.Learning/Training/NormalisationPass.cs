@@ -2,7 +2,9 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Learning.Training;
 
-/// <summary>The forward and backward passes of hidden-layer normalisation, in the working copy's layout.</summary>
+/// <summary>
+/// Implements the forward and backward passes of hidden-layer normalisation on the working copy of the weights.
+/// </summary>
 /// <remarks>
 /// S. Ioffe, C. Szegedy, "Batch normalization", ICML 2015, algorithms 1 and 2, with running statistics of momentum 0.1 and
 /// unbiased variances as in PyTorch; J. L. Ba, J. R. Kiros, G. E. Hinton, "Layer normalization", 2016; Y. Wu, K. He, "Group

@@ -2,7 +2,7 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Learning.Training;
 
-/// <summary>An optimiser's state and step, for optimisers that need a stored gradient.</summary>
+/// <summary>Holds the state and applies the steps of optimisers that need a stored gradient.</summary>
 /// <remarks>
 /// SGD with momentum as in PyTorch: v = momentum * v + g, w -= rate * v. Adam: D. Kingma, J. Ba, "Adam: a method for stochastic
 /// optimization", ICLR 2015, algorithm 1. In both optimisers, weight decay is added to the gradient and also applies to biases.
@@ -54,7 +54,7 @@ internal sealed unsafe class OptimiserState
         Step(weights, gradient, 0, _length);
     }
 
-    /// <summary>Begins a step that updates the weights in parts.</summary>
+    /// <summary>Begins an optimiser step that the caller then applies to the weights one part at a time.</summary>
     public void Begin() => _steps++;
 
     /// <summary>Applies the current step to one part of the weights. The gradient is overwritten.</summary>

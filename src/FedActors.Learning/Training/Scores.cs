@@ -3,7 +3,9 @@ namespace FedActors.Learning.Training;
 /// <summary>Accumulates prediction counts from the last layer's outputs.</summary>
 internal static unsafe class Scores
 {
-    /// <summary>Creates empty counts for the examples. Returns null if they have too many classes to count.</summary>
+    /// <summary>
+    /// Creates an empty set of prediction counts for the examples. Returns null if the examples have too many classes.
+    /// </summary>
     public static ScoreCounts? Begin(ExampleSet examples) =>
         !examples.IsClassification ? ScoreCounts.ForValues(examples.TargetCount)
         : examples.ClassCount is >= 2 and <= ScoreCounts.ClassesMax ? ScoreCounts.ForClasses(examples.ClassCount)

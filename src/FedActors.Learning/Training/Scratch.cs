@@ -1,8 +1,8 @@
 namespace FedActors.Learning.Training;
 
 /// <summary>
-/// One pooled block of float32 from which a training or evaluation task takes all its buffers, each aligned to a cache line.
-/// Pooling avoids allocating megabytes for each of thousands of simulated sites.
+/// A pooled block of float32 memory from which a training or evaluation task takes all its buffers, each aligned to a cache
+/// line. Pooling avoids allocating megabytes for each of thousands of simulated sites.
 /// </summary>
 internal sealed unsafe class Scratch : IDisposable
 {

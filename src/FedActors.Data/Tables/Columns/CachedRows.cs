@@ -8,8 +8,8 @@ namespace FedActors.Data.Tables.Columns;
 internal sealed unsafe class CachedRows(int columns) : IDisposable
 {
     /// <summary>
-    /// The placeholder that is cached for a level that the column scan no longer tracks. To get the actual level, a reader must
-    /// read the file again.
+    /// The placeholder that is cached for a level that is not tracked because the column has too many distinct strings. To get
+    /// the actual level, the file must be read again.
     /// </summary>
     public const float Lost = float.NegativeInfinity;
 

@@ -1,9 +1,9 @@
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>
-/// Distinguishes codes and compact dates from ordinary numbers. In both cases, all values must have the same number of digits.
-/// The values are codes if some begin with 0, like the postal codes 02139 and 94110, and dates if all look like 20240201. A
-/// sample of the cells is sufficient.
+/// Distinguishes codes and compact dates from ordinary numbers. Either kind requires all values to have the same number of
+/// digits. The values are codes if some begin with 0, like the postal codes 02139 and 94110, and dates if all look like
+/// 20240201. A sample of the cells is sufficient.
 /// </summary>
 internal struct CodeFinder
 {

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Decides the kind and format of a column from all of its cells.</summary>
+/// <summary>Determines the kind and format of a column from all of its cells.</summary>
 /// <param name="delimiter">The field delimiter. With semicolons, the decimal separator is probably a comma.</param>
 /// <param name="numbers">The evidence about number formats from all columns.</param>
 /// <param name="dates">The evidence about date formats from all columns.</param>
@@ -52,7 +52,9 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
             : null;
     }
 
-    /// <summary>Whether no setting declares the column to be categorical or numeric.</summary>
+    /// <summary>
+    /// Whether the column's kind is left to detection, because the settings declare it neither categorical nor numeric.
+    /// </summary>
     private bool MayMeasureNothing(ColumnScan column) => !column.IsCategory && !options.Numeric.Any(name => Wording.Key(name) == Wording.Key(column.Name)) && !(options.IsRegression && IsLabel(column));
 
     private bool IsAnalysed(ColumnScan column) => options.Analysed.Any(name => Wording.Key(name) == Wording.Key(column.Name));

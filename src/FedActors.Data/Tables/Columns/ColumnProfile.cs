@@ -10,7 +10,7 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// <summary>Whether the numbers are percentages, which are read as fractions: 12 % is 0.12.</summary>
     public bool IsPercent { get; init; }
 
-    /// <summary>The number of rows with a value.</summary>
+    /// <summary>The number of rows that have a value in this column.</summary>
     public required long Present { get; init; }
 
     public required long Missing { get; init; }
@@ -59,7 +59,10 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// </summary>
     public string? Doubt { get; init; }
 
-    /// <summary>Returns the profile with 12 % read as 12, for runs in which other sites omit the percent sign.</summary>
+    /// <summary>
+    /// Returns a copy of the profile in which 12 % is read as 12 instead of 0.12, for runs in which other sites omit the
+    /// percent sign.
+    /// </summary>
     internal ColumnProfile WithoutPercent() => this with
     {
         IsPercent = false, Mean = 100 * Mean, Squares = 10_000 * Squares,

@@ -26,10 +26,10 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
     /// <summary>Whether the settings declare the column to be a category or the class label.</summary>
     public bool IsCategory => isCategory;
 
-    /// <summary>The evidence on whether the numbers are codes.</summary>
+    /// <summary>The evidence collected so far about whether the column's numbers are codes, such as postal codes.</summary>
     public ref readonly CodeFinder Codes => ref _codes;
 
-    /// <summary>How ambiguous values are read in this pass.</summary>
+    /// <summary>The format used to parse ambiguous values in the current pass over the file.</summary>
     public ColumnReading Reading { get; private set; } = new();
 
     public ref readonly RunningMoments Numbers => ref _numbers;
@@ -69,7 +69,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
     /// <summary>The first cell that holds a number too large for float32.</summary>
     public FoundCell TooLarge { get; private set; }
 
-    /// <summary>Whether each value is the previous value plus one.</summary>
+    /// <summary>Whether the column's values are consecutive numbers, each one greater than the previous value by 1.</summary>
     public bool CountsUp => _countsUp && _numbers.Count > 1;
 
     /// <summary>The column's values in a uniform sample of rows, with NaN for cells that are not numbers.</summary>

@@ -29,8 +29,8 @@ internal static partial class Identifiers
     /// </summary>
     public static bool NamesWhose(string column)
     {
-        // A numeric column with a plural name, such as the German Kunden (customers) or Mitarbeiter (employees), is a count,
-        // not an identifier.
+        // A numeric column with a plural name, such as the German "Kunden" (customers) or "Mitarbeiter" (employees), holds
+        // counts, not identifiers.
         string letters = LettersOf(column);
         return Personal().IsMatch(letters) || (Whose().IsMatch(letters) && letters is not ("mitarbeiter" or "kunder") && !letters.EndsWith("en", StringComparison.Ordinal));
     }

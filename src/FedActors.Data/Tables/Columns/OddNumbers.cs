@@ -9,7 +9,8 @@ internal static class OddNumbers
     private const int TimesMin = 3, OthersMin = 5, OddMax = 3;
 
     /// <summary>
-    /// Returns a warning that lists such numbers and the setting that marks them as missing, or null if there are none.
+    /// Returns a warning that lists the suspected missing-value codes and names the setting that marks them as missing. Returns
+    /// null if none are found.
     /// </summary>
     public static string? Note(IEnumerable<ColumnScan> columns)
     {

@@ -10,7 +10,9 @@ internal static class Ticks
 
     public static bool Is(ReadOnlySpan<char> cell) => cell.Length == 1 && Marks.Contains(cell[0]);
 
-    /// <summary>Whether every cell of a column either means "yes" or is empty, and both cases occur.</summary>
+    /// <summary>
+    /// Whether every cell of a column either means "yes" or is empty, and there is at least one cell of each kind.
+    /// </summary>
     /// <param name="words">The column's distinct strings.</param>
     /// <param name="needsMarks">
     /// Whether to accept only tick marks and not the word "yes". In a column of "yes" values, an empty cell may mean that the

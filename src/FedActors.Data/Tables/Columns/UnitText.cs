@@ -16,7 +16,9 @@ internal static class UnitText
 
     /// <summary>Returns the unit that nearly all values share, or null. A column that mixes kg and g is not numeric.</summary>
     /// <param name="words">The column's distinct strings.</param>
-    /// <param name="openDecimal">As for <see cref="NumberText.TryRead"/>.</param>
+    /// <param name="openDecimal">
+    /// The decimal separator to assume for ambiguous numbers; see <see cref="NumberText.TryRead"/>.
+    /// </param>
     public static string? Of(IEnumerable<SpellingCount> words, char openDecimal)
     {
         // Do not mistake a suffix that dates share for a unit. For example, all dates in one month may end in /02/2024, and all

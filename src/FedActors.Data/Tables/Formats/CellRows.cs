@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>Reads a file one row at a time, as text cells.</summary>
+/// <summary>Reads a file one row at a time, exposing each cell as text.</summary>
 internal abstract class CellRows : IDisposable
 {
     // The minimum number of dashes in a separator line. One or two dashes denote a missing value.
@@ -18,10 +18,12 @@ internal abstract class CellRows : IDisposable
     /// <summary>Whether the row begins with a quote.</summary>
     public virtual bool BeginsQuoted => false;
 
-    /// <summary>The trimmed text of a cell. It is valid until the next call.</summary>
+    /// <summary>
+    /// The trimmed text of a cell in the current row. The span is valid only until the next call to this reader.
+    /// </summary>
     public abstract ReadOnlySpan<char> this[int cell] { get; }
 
-    /// <summary>Advances to the next row. Returns false at the end.</summary>
+    /// <summary>Advances to the next row. Returns false at the end of the file.</summary>
     public abstract bool Read();
 
     /// <summary>Whether a string could be the start of a separator line, such as a row of dashes.</summary>

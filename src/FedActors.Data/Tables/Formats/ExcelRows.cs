@@ -3,10 +3,10 @@ using ExcelDataReader;
 
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>The rows of a sheet, up to the given number of columns.</summary>
+/// <summary>Reads the rows of an Excel worksheet, limited to the given number of columns.</summary>
 internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : CellRows
 {
-    // The day 0 of each of Excel's two date systems. ExcelDataReader returns a time without a date as a time on day 0.
+    // Day 0 in each of Excel's two date systems. ExcelDataReader returns a time without a date as a time on day 0.
     private static readonly DateTime DayZero = new(1899, 12, 31), MacDayZero = new(1904, 1, 1);
 
     // Excel stores the value of a vertically merged cell only in its first row, but the value applies to all of the merged
@@ -60,8 +60,8 @@ internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : Ce
 
     private string TextOf(int cell) => reader.GetValue(cell) switch
     {
-        // A cell displayed as 1.25 % is stored as 0.0125. Return it as a percentage with its sign, because other sites may
-        // write the same value as 1.25.
+        // A cell displayed as 1.25 % is stored as 0.0125. Return the displayed value with its percent sign, because other sites
+        // may write the same value as 1.25.
         double and > -1e9 and < 1e9 and var share when reader.GetNumberFormatString(cell)?.Contains('%') == true => $"{TypedText.Of((decimal)share * 100)}%",
         DateTime { Year: <= 1904 } moment => TextOf(moment, Literals().Replace(reader.GetNumberFormatString(cell) ?? "", "")),
         var value => TypedText.Of(value),

@@ -3,7 +3,7 @@ namespace FedActors.Data.Tables.Formats;
 /// <summary>Recognises unsupported file formats by their first bytes, so that the error can name the format.</summary>
 internal static class ForeignFile
 {
-    /// <summary>The number of bytes that are inspected.</summary>
+    /// <summary>The number of bytes at the start of a file that are inspected to detect its format.</summary>
     public const int Length = 1024;
 
     private const int ZerosMin = 32;

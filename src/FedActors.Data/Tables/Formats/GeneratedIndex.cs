@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Data.Tables.Formats;
 
-/// <summary>Recognises the names that programs generate when they store an unnamed index.</summary>
+/// <summary>Recognises the column names that programs such as pandas generate for an unnamed row index.</summary>
 internal static partial class GeneratedIndex
 {
     public static bool IsName(string name) => Generated().IsMatch(name);

@@ -5,7 +5,7 @@ namespace FedActors.Data.Tables.Formats;
 /// <summary>Streams one column of a row group as text, a batch of values at a time.</summary>
 internal abstract class ParquetColumn : IDisposable
 {
-    /// <summary>Reads the cells of the next rows. A null value becomes the empty string.</summary>
+    /// <summary>Reads this column's values for the next rows. A null value becomes the empty string.</summary>
     /// <exception cref="InvalidDataException">The column has fewer values than its row group has rows.</exception>
     public abstract void Read(Span<string> cells);
 

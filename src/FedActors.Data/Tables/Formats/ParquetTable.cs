@@ -41,7 +41,9 @@ internal sealed class ParquetTable
     /// <summary>The columns that pandas stored as the row index.</summary>
     public IReadOnlySet<string> Index { get; }
 
-    /// <summary>The columns with values that do not fit in a cell, such as lists. They are read as empty.</summary>
+    /// <summary>
+    /// The columns whose values cannot be represented as a single cell, such as lists. Their cells are read as empty.
+    /// </summary>
     public IReadOnlyList<string> Unread { get; }
 
     private static string[] NamesOf(ParquetPart part, IReadOnlyList<ParquetField> fields)

@@ -98,8 +98,8 @@ internal static unsafe class ParquetTypes
         : throw new InvalidDataException($"a cell is longer than {TableLimits.LineCharactersMax:#,0} bytes.");
 
     /// <summary>
-    /// Converts a binary value to text. Older writers store strings as plain binary, so valid UTF-8 is decoded. For any other
-    /// value, the text only has to distinguish different values.
+    /// Converts a binary value to text. Older writers store strings as plain binary, so valid UTF-8 is decoded. Other values
+    /// need not be readable; they only have to remain distinguishable from each other.
     /// </summary>
     private static string Binary(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) ? Text(bytes)
         : $"0x{Convert.ToHexStringLower(bytes.Length <= BinaryBytesShown ? bytes : SHA256.HashData(bytes))}";

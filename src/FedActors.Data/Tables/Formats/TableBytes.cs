@@ -4,7 +4,8 @@ using System.IO.Compression;
 namespace FedActors.Data.Tables.Formats;
 
 /// <summary>
-/// Opens the bytes of a table: the file itself, its gzip contents, or the single table in a ZIP or tar archive.
+/// Provides access to the raw bytes of a table: the file itself, its gzip contents, or the single table in a ZIP or tar
+/// archive.
 /// </summary>
 internal sealed class TableBytes
 {
@@ -20,7 +21,7 @@ internal sealed class TableBytes
     private readonly bool _isTar;
 
     /// <exception cref="MalformedInputException">
-    /// The file is an archive with no table or with several, or its compression ratio is too high.
+    /// The file is an archive that does not contain exactly one table, or its compression ratio is too high.
     /// </exception>
     public TableBytes(string path, TableOptions options)
     {

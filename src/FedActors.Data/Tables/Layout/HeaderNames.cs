@@ -59,7 +59,9 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
         : header.Cells.Count(name.Equals) > 1 && above.Cells.Take(place + 1).LastOrDefault(group => group.Length > 0) is { } group && group != name ? $"{group} {name}"
         : name;
 
-    /// <summary>Whether two columns have identical values, like the currency columns that SAP puts after each amount.</summary>
+    /// <summary>
+    /// Whether two columns have identical values, as is common for the currency columns that SAP puts after each amount.
+    /// </summary>
     private bool AreSame(int one, int other, SampledRow header) =>
         rows.Where(row => row.Line > header.Line && row.Cells.Length > other).All(row => row.Cells[one] == row.Cells[other]);
 

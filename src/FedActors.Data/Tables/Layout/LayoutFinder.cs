@@ -92,7 +92,8 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
         Number(below[0].Cells[cell]) is null && !Cells.Usual.IsMissingNumber(below[0].Cells[cell]) && below.Skip(1).All(row => Number(row.Cells[cell]) is not null));
 
     /// <summary>
-    /// Whether a row is a header. Each column casts a vote by comparing the row's cell with the cells below it.
+    /// Whether a row is a header. This is decided by a vote across the columns, comparing each of the row's cells with the
+    /// cells below it.
     /// </summary>
     private bool NamesColumns(SampledRow row, IReadOnlyList<SampledRow> below)
     {

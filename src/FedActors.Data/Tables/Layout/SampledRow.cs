@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Layout;
 
-/// <summary>One of the first rows of a file.</summary>
+/// <summary>A row from the sample at the start of a file that is used to detect the layout.</summary>
 internal sealed record SampledRow(long Line, string[] Cells, bool BeginsQuoted)
 {
     /// <summary>The number of fields, excluding trailing empty ones.</summary>

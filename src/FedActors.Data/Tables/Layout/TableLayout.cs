@@ -17,7 +17,9 @@ internal sealed record TableLayout
     /// <summary>The line number at which the totals or footer begin. That line and all later lines are not data.</summary>
     public long TotalsLine { get; init; } = long.MaxValue;
 
-    /// <summary>Tests whether the row with a given line number is selected; null if all rows are selected.</summary>
+    /// <summary>
+    /// A predicate that returns whether the row with a given line number is selected; null if all rows are selected.
+    /// </summary>
     public Predicate<long>? IsSelected { get; init; }
 
     /// <summary>The name of each column, in file order.</summary>

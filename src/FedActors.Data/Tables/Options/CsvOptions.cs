@@ -31,5 +31,5 @@ internal sealed record CsvOptions
     public string PathIn(string? directory) => Path.Combine(directory ?? BaseDirectory, File);
 }
 
-/// <summary>The declared levels of one column, in class or feature order.</summary>
+/// <summary>The declared levels of one column, in the order in which they become classes or features.</summary>
 internal sealed record CsvCategories(string Column, IReadOnlyList<string> Values);

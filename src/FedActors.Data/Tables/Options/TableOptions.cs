@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Options;
 
-/// <summary>The user's settings for a table. Anything that is not set is detected from the file.</summary>
+/// <summary>The user's settings for a table. Unset options are detected from the file.</summary>
 internal sealed record TableOptions
 {
     /// <summary>The column to predict; null if it is not set.</summary>
@@ -13,11 +13,14 @@ internal sealed record TableOptions
     public string? Key { get; init; }
 
     /// <summary>
-    /// The grouping column: rows with the same value stay on the same side of the test split. It is not a feature.
+    /// The grouping column. Rows with the same value in this column all go to the training set or all go to the test set. The
+    /// column is not used as a feature.
     /// </summary>
     public string? Group { get; init; }
 
-    /// <summary>Returns <see cref="Key"/> and <see cref="Group"/>, if they are set.</summary>
+    /// <summary>
+    /// Returns the column names given by <see cref="Key"/> and <see cref="Group"/>, omitting any that is not set.
+    /// </summary>
     public IEnumerable<string> Owners() => new[] { Key, Group }.OfType<string>();
 
     /// <summary>Columns to treat as categories, whatever their values look like.</summary>
@@ -27,19 +30,20 @@ internal sealed record TableOptions
     public IReadOnlyList<string> Numeric { get; init; } = [];
 
     /// <summary>
-    /// The columns that a study uses. They identify the worksheet and the header line, and their values are read as numbers
-    /// even if they look like codes. This property is not a configuration setting.
+    /// The columns that a study uses. Their names help to locate the worksheet and the header line, and their values are read
+    /// as numbers even if they look like codes. This property is not a configuration setting.
     /// </summary>
     public IReadOnlyList<string> Analysed { get; init; } = [];
 
     /// <summary>
-    /// The declared levels of categories and of the label, by column. Other columns use the levels found in the table.
+    /// The declared levels of categorical columns and of the label, keyed by column name. Other columns use the levels found in
+    /// the table.
     /// </summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Categories { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
 
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
-    /// <summary>The subset of <see cref="Ignored"/> that only this run excludes.</summary>
+    /// <summary>The columns in <see cref="Ignored"/> that are excluded for this run only, not by the site's settings.</summary>
     public IReadOnlyList<string> Unused { get; init; } = [];
 
     /// <summary>The field delimiter; null to detect it.</summary>
@@ -65,26 +69,29 @@ internal sealed record TableOptions
     /// <summary>The name of the text encoding, such as windows-1250; null to detect it.</summary>
     public string? Encoding { get; init; }
 
-    /// <summary>The worksheet to read; null for the first that has the label column.</summary>
+    /// <summary>The worksheet to read; null to use the first worksheet that has the label column.</summary>
     public string? Sheet { get; init; }
 
     /// <summary>Maps this table's column names and values to the run's spellings.</summary>
     public IReadOnlyList<Spelling> Spellings { get; init; } = [];
 
     /// <summary>
-    /// Opens a seekable snapshot of the file at a path; null to open the file itself. This property is not a configuration
-    /// setting.
+    /// A function that opens a seekable snapshot of the file at a given path; null to open the file directly. This property is
+    /// not a configuration setting.
     /// </summary>
     public Func<string, Stream>? OpenFile { get; init; }
 
-    /// <summary>Returns the options with the schema's missing-value markers, unless the table has its own markers.</summary>
+    /// <summary>
+    /// Returns these options with the schema's missing-value markers applied, unless markers are already configured for the
+    /// table.
+    /// </summary>
     public TableOptions By(Schema schema) => MissingWords is null && schema.MissingWords.Count > 0 ? this with { MissingWords = schema.MissingWords } : this;
 
-    /// <summary>Returns the run's name for a column of this table.</summary>
+    /// <summary>Returns the name that the run uses for a column of this table.</summary>
     public string SpelledColumn(string name) => Spelled(name, spelling => spelling.Column is null);
 
-    /// <summary>Returns the run's spelling of a value in this table.</summary>
-    /// <param name="column">The run's name for the value's column.</param>
+    /// <summary>Converts a value in this table to the spelling that the run uses.</summary>
+    /// <param name="column">The name that the run uses for the column that contains the value.</param>
     public string SpelledValue(string value, string column) =>
         Spelled(value, spelling => spelling.Column is null || Wording.Key(spelling.Column) == Wording.Key(column));
 

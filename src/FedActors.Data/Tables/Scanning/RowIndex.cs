@@ -14,7 +14,7 @@ internal static partial class RowIndex
     /// <summary>Whether the name alone shows that a column is an index.</summary>
     public static bool IsIndexName(string name) => GeneratedIndex.IsName(name) || Placeholder().IsMatch(name);
 
-    /// <summary>Marks the index columns as skipped, unless a setting names them.</summary>
+    /// <summary>Marks the row-index columns as skipped, unless the settings refer to them by name.</summary>
     /// <param name="stored">The columns that the file itself declares as its index.</param>
     public static IReadOnlyList<ColumnProfile> Mark(IReadOnlyList<ColumnProfile> columns, TableScan scan, IReadOnlySet<string>? stored, TableOptions options)
     {

@@ -41,6 +41,6 @@ internal sealed class RowScan(ColumnScan?[] columns, Cells cells)
         }
     }
 
-    /// <summary>Reduces every column's sample to the given indices.</summary>
+    /// <summary>Reduces every column's sample to the entries at the given indices.</summary>
     public void Thin(int[] kept) => Array.ForEach(_columns, column => column.Thin(kept));
 }

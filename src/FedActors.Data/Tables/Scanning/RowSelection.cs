@@ -44,8 +44,8 @@ internal sealed class RowSelection
     /// </summary>
     public ColumnScan NewColumn(int place, bool isCategory, Cells cells, TableOptions options)
     {
-        // Labels are parsed by different rules than features, so a column is classified again if it becomes or stops being the
-        // label.
+        // Labels and features are parsed by different rules, so classify a column again if it changes from a feature to the
+        // label or vice versa.
         string name = Whole.Layout.Names[place];
         bool changesRole = IsLabel(name, options) != IsLabel(name, Whole.Options) || (IsLabel(name, options) && options.IsRegression != Whole.Options.IsRegression);
         ColumnReading reading = changesRole ? new() : Whole.Readings[place];

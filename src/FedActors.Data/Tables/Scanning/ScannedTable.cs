@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Scanning;
 
-/// <summary>The result of a scan of all rows.</summary>
+/// <summary>The result of scanning all rows of a table.</summary>
 /// <param name="Signs">The evidence about each column's number and date format.</param>
 internal sealed record ScannedTable(
     TableOptions Options, TableLayout Layout, TableProfile Profile, IReadOnlyList<ColumnReading> Readings,

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Tables.Scanning;
 
-/// <summary>Reports findings about a file that the user may not expect.</summary>
+/// <summary>Builds notes for the user about unexpected findings in a table file.</summary>
 internal static class TableNotes
 {
     public static IReadOnlyList<string> Of(TableFile file, TableLayout layout, TableScan scan, IReadOnlyList<ColumnProfile> profiles, TableOptions options)
@@ -64,7 +64,7 @@ internal static class TableNotes
     }
 
     /// <summary>
-    /// Returns the note for an unnamed first column that only numbers or names the rows, as pandas and R write it.
+    /// Returns the note for an unnamed first column that holds only row numbers or row names, as written by pandas and R.
     /// </summary>
     public static string OfIndex(ColumnProfile index) =>
         $"the first column has no name and is skipped as a row index: {index.PassedOver}";

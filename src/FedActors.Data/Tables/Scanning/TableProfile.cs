@@ -22,7 +22,7 @@ internal sealed record TableProfile
     /// </summary>
     public IReadOnlyList<string> MissingWords { get; init; } = [];
 
-    /// <summary>Returns the column with the given name in any spelling, or null.</summary>
+    /// <summary>Returns the column with the given name, ignoring differences in spelling, or null if there is none.</summary>
     public ColumnProfile? Find(string name) => Columns.FirstOrDefault(column => column.Name == name)
         ?? Columns.FirstOrDefault(column => Wording.Key(column.Name) == Wording.Key(name));
 }

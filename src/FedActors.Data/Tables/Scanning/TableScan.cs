@@ -42,7 +42,7 @@ internal sealed class TableScan
     /// <summary>The totals and remarks that were skipped at the end of the file; null if there are none.</summary>
     public TableEnd? End { get; private set; }
 
-    /// <summary>The location of the table, excluding the skipped rows at the end.</summary>
+    /// <summary>The table's layout in the file, excluding the skipped rows at the end.</summary>
     public TableLayout Layout => _layout;
 
     /// <summary>The format of each column, in file order.</summary>
@@ -51,7 +51,7 @@ internal sealed class TableScan
     /// <summary>The column scans; null for ignored columns.</summary>
     public IReadOnlyList<ColumnScan?> Columns => _columns;
 
-    /// <summary>Scans the file, repeating until every column's format is settled.</summary>
+    /// <summary>Scans the file, repeating the scan until every column's format has been determined.</summary>
     public IReadOnlyList<ColumnProfile> Run()
     {
         bool isClear;
@@ -193,7 +193,7 @@ internal sealed class TableScan
         long count = 0, empty = 0, emptyBefore = 0;
         bool isCategory = _columns[0] is { IsCategory: true }, isApart = false;
 
-        // Do not look for a footer in a row selection, because the end of the table is already known.
+        // Do not look for a footer when scanning a subset of the rows, because the end of the table is already known.
         TotalsFinder? totals = _selection is null ? new() : null;
         Lines.Clear();
         for (; ReadRow(rows, _layout, ref empty, totals); count++)

@@ -23,7 +23,10 @@ internal sealed class TotalsFinder
     /// </summary>
     public long NamesAgain { get; set; }
 
-    /// <summary>Returns the footer's first line and the start of each of its rows, or null if there is no footer.</summary>
+    /// <summary>
+    /// Returns the line number at which the footer starts and the leading text of each footer row, or null if there is no
+    /// footer.
+    /// </summary>
     /// <param name="rows">The number of rows including the footer, but excluding those passed to <see cref="Takes"/>.</param>
     /// <param name="judge">Distinguishes footer remarks from data rows; null if the columns must be scanned again first.</param>
     /// <exception cref="MalformedInputException">A data row has the wrong number of fields.</exception>
@@ -38,7 +41,8 @@ internal sealed class TotalsFinder
     }
 
     /// <summary>
-    /// Returns the last row if its numbers are the sums of the rows above, regardless of its first cell; otherwise null.
+    /// Returns the last row if its numbers are the column sums of the rows above, whatever its first cell contains. Otherwise
+    /// returns null.
     /// </summary>
     /// <param name="columns">The column scans, which include the last row. Text columns are ignored.</param>
     /// <param name="last">The last row's values by column, followed by its line number, as in <see cref="CachedRows"/>.</param>
